@@ -51,7 +51,6 @@ datapath:
   returned: when the host answered
   type: dict
   contains:
-    exists: {description: Whether the datapath exists., type: bool}
     name: {description: Its name., type: str}
     index: {description: Its interface index., type: int}
     flows: {description: Number of installed flows., type: int}
@@ -84,6 +83,7 @@ datapath:
               contains:
                 interface: {description: The interface., type: str}
                 error: {description: The error from Open vSwitch., type: str}
+    exists: {description: Whether the datapath exists., type: bool}
     ports:
       description: Its ports; null when there is no datapath.
       type: list
@@ -133,11 +133,8 @@ datapath:
         started_s: {description: 'When the query started by the host''s clock, in seconds since 1970-01-01 UTC.', type: float}
         duration_s: {description: 'How long the query took, in seconds.', type: float}
   sample:
-    exists: true
     name: midonet
     index: 5
-    samples:
-      - {started_s: 1798315974.0, duration_s: 0.97}
     flows: 0
     hits: 0
     lost: 0
@@ -145,9 +142,12 @@ datapath:
     ports:
       - {number: 0, name: midonet, kind: internal, rx_packets: 0, tx_packets: 0, rx_bytes: 0, tx_bytes: 0, rx_errors: 0,
         tx_errors: 0, rx_dropped: 0, tx_dropped: 0, delta: null}
-    delta: null
-    open_vswitch: null
     linux_bridges: null
+    open_vswitch: null
+    exists: true
+    delta: null
+    samples:
+      - {started_s: 1798315974.0, duration_s: 0.97}
 upcalls:
   description: How the datapath hands packets without a flow to the agent. Null if unavailable; RV(about) says why.
   returned: when the host answered
@@ -178,6 +178,7 @@ tunnels:
         large_packets: {description: Number of packets in flows that average at least 1200 bytes per packet., type: int}
         largest_mean_bytes: {description: 'The highest mean packet size of any flow, in bytes.', type: int}
         dropped_packets: {description: Number of packets in drop flows., type: int}
+        last_used_ms: {description: 'When any of the flows was last used, in milliseconds since boot; 0 if never.', type: int}
         idle_s: {description: 'Seconds since any of the flows was last used, negative if during the dump; null if never.',
           type: float}
         delta:
@@ -206,7 +207,7 @@ tunnels:
       type: dict
       contains: *id001
     key_drops:
-      description: Dropped tunnel packets by key; null unless two samples list all their keys.
+      description: Tunnel packets dropped between the samples, by key; null unless both list all their keys.
       type: list
       elements: dict
       contains:

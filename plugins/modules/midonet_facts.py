@@ -643,11 +643,23 @@ ansible_facts:
             count: {description: Number of agent processes., type: int}
             pid: {description: PID of the newest agent., type: int}
             uptime_s: {description: 'Uptime of the newest agent, in seconds.', type: int}
+            watchdog: {description: Whether the watchdog is running., type: bool}
+            restarts_last_hour: {description: Number of restarts by the watchdog in the last hour; null if the end of
+                the log is missing., type: int}
+            restarts_stopped: {description: Whether the agent has now been running for much longer than between its last
+                restarts., type: bool}
+            last_exit_code: {description: The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper
+                was lost., type: int}
+            ended_by: {description: 'What ended the last agent: its own exit, a signal from outside, the watchdog, or
+                a request to stop. Null if it has not ended.', type: str}
+            ended_age_s: {description: 'Time since it ended, in seconds.', type: float}
+            jvm_error: {description: 'The last fatal JVM error on the agent''s stderr, if any.', type: str}
+            last_output: {description: The last lines on stderr of a start that failed; null while an agent is running.,
+              type: str}
             starting: {description: 'Whether it began minutes ago, and its logs show that it has not finished starting.',
               type: bool}
             stopping_s: {description: Seconds since the running agent logged that it shuts down; null if it did not.,
               type: float}
-            watchdog: {description: Whether the watchdog is running., type: bool}
             host_id: {description: The host's UUID in NSDB., type: str}
             version: {description: 'Version of the first installed package among midolman, midonet-cluster and midonet-api.',
               type: str}
@@ -669,18 +681,6 @@ ansible_facts:
                 max_heap_bytes: {description: 'Maximum heap size in the start script, in bytes; null if not set.', type: int}
                 watchdog_disabled: {description: Whether the start script disables the watchdog; null if it was not read.,
                   type: bool}
-            restarts_last_hour: {description: Number of restarts by the watchdog in the last hour; null if the end of
-                the log is missing., type: int}
-            restarts_stopped: {description: Whether the agent has now been running for much longer than between its last
-                restarts., type: bool}
-            last_exit_code: {description: The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper
-                was lost., type: int}
-            ended_by: {description: 'What ended the last agent: its own exit, a signal from outside, the watchdog, or
-                a request to stop. Null if it has not ended.', type: str}
-            ended_age_s: {description: 'Time since it ended, in seconds.', type: float}
-            jvm_error: {description: 'The last fatal JVM error on the agent''s stderr, if any.', type: str}
-            last_output: {description: The last lines on stderr of a start that failed; null while an agent is running.,
-              type: str}
             session_lost: {description: Whether the agent logged an exit after losing ZooKeeper in the last hour; null
                 if the log does not cover that hour., type: bool}
             minions_errors:
@@ -1113,11 +1113,8 @@ ansible_facts:
           os_version: '12'
           uid: 0
         datapath:
-          exists: true
           name: midonet
           index: 5
-          samples:
-            - {started_s: 1798315974.0, duration_s: 0.97}
           flows: 0
           hits: 0
           lost: 0
@@ -1125,9 +1122,12 @@ ansible_facts:
           ports:
             - {number: 0, name: midonet, kind: internal, rx_packets: 0, tx_packets: 0, rx_bytes: 0, tx_bytes: 0, rx_errors: 0,
               tx_errors: 0, rx_dropped: 0, tx_dropped: 0, delta: null}
-          delta: null
-          open_vswitch: null
           linux_bridges: null
+          open_vswitch: null
+          exists: true
+          delta: null
+          samples:
+            - {started_s: 1798315974.0, duration_s: 0.97}
         about:
           host:
             state: known

@@ -201,3 +201,14 @@ def flow_b(flow):
 
 def dump_b(flows):
     return f"{len(flows)} flow{'' if len(flows) == 1 else 's'}\n" + "".join(map(flow_b, flows))
+
+
+def as_parsed(datapath):
+    """What the collection must read from a printed datapath. A port's counter that Java prints negative is unknown."""
+    counters = {f"{way}_{what}": way + what.title() for way in ("rx", "tx") for what in ("packets", "bytes", "errors", "dropped")}
+    ports = []
+    for port in datapath["ports"]:
+        known = {name: count for name, count in (port["stats"] or {}).items() if count >= 0}
+        counts = {field: known.get(name) for field, name in counters.items()}
+        ports.append({"number": port["no"], "name": port["name"], "kind": port["type"].lower(), **counts, "delta": None})
+    return {"name": datapath["name"], "index": datapath["index"], **datapath["stats"], "ports": ports}

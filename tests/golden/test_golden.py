@@ -23,9 +23,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mm_ctl
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import tools
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, summary
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl
+from formats.mm_dpctl import as_parsed
 
 GOLDEN = Path(os.environ.get("GOLDEN_DIR") or Path(__file__).parent / "data")
 PRINTED_FLAGS = 0x1FF  # FIN … NS; the classes print nothing for other bits
@@ -118,11 +119,10 @@ def test_show(path: Path) -> None:
     assert (parsed.state, parsed.unread, parsed.error) == ("ok", [], None)
     assert set(truth) - ABOUT <= SHOW
     assert all(set(port) == PORT for port in truth["ports"])
-    old = is_old(truth, path)
-    # 2015.06 sorts ports by number and does not tell of megaflows; 5.x prints ports in the kernel's order.
-    expected = {name: truth.get(name) for name in SHOW} | {"supports_megaflows": None if old else truth["supports_megaflows"]}
+    # 2015.06 sorts ports by number; 5.x prints them in the kernel's order.
+    expected = as_parsed(truth)
     for ports in (expected["ports"], parsed.data["ports"]):
-        ports.sort(key=lambda port: port["no"])
+        ports.sort(key=lambda port: port["number"])
     assert parsed.data == expected
 
 
@@ -158,7 +158,7 @@ def test_the_reducer_counts_the_same_flows(path: Path) -> None:
     assert (found["packets"], found["bytes"]) == tuple(sum(flow[name] for flow in truth["flows"]) for name in ("packets", "bytes"))
 
 
-WITHOUT = {"show": mm_dpctl.parse_show, "mm-ctl": mm_ctl.parse}
+WITHOUT = {"show": mm_dpctl.parse_show, "mm-ctl": tools.parse_mm_ctl}
 
 
 def reader(path: Path) -> Any:

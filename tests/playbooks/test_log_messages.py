@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction import free_text
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services.rhythm import is_overdue
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services.messages import is_overdue
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import waiting
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import MEASUREMENTS, known_messages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record

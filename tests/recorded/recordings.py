@@ -11,15 +11,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import (
-    host_id,
-    midolman_conf,
-    mm_ctl,
-    mm_meter,
-    mm_trace,
-    mn_conf,
-    watchdog_log,
-)
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import config, midolman_conf, mn_conf, tools, watchdog_log
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import (
     routers,
     vtysh,
@@ -30,9 +22,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp impo
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import cassandra_yaml, nodetool
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.nsdb import client
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import brctl, mm_dpctl, ovs_vsctl
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl, switches
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logback_xml, logs, ps
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logback_xml, logs, programs
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
     bonds,
     clock,
@@ -92,7 +84,7 @@ KINDS = tuple(
         (r"bridge (?:-\S+ )*link", r"[0-9]+: \S+: <.* state (?:forwarding|disabled|blocking|listening|learning)\b", None),
         (r"bridge (?:-\S+ )*fdb", r"[0-9a-f:]{17} ", None),
         (r"brctl showmacs", r"port no", None),
-        (r"brctl show", r"bridge name", brctl.parse),
+        (r"brctl show", r"bridge name", switches.parse_brctl),
         (r"tc (?=.*-j)", _JSON, None),
         (r"tc ", r"qdisc ", None),
         (r"ntpq\b", r" +remote |\S*No association|ntpq: ", time_daemons.parse_ntpq),
@@ -104,9 +96,9 @@ KINDS = tuple(
         (r"nodetool .*(?:compactionstats)\b", r"pending tasks", nodetool.parse_nodetool_compactionstats),
         (r"nodetool .*(?:tpstats)\b", r"Pool Name", nodetool.parse_nodetool_tpstats),
         (r"nodetool (?:-\S+ \S+ )*info\b", r"ID +:|Token +:|Gossip active", nodetool.parse_nodetool_info),
-        (r"mm-ctl .*--list-hosts", r"Host: id=|Command ", mm_ctl.parse),
-        (r"mm-trace list", r"mm-trace --", mm_trace.parse),
-        (r"mm-meter list", r"meters:", mm_meter.parse),
+        (r"mm-ctl .*--list-hosts", r"Host: id=|Command ", tools.parse_mm_ctl),
+        (r"mm-trace list", r"mm-trace --", tools.parse_mm_trace),
+        (r"mm-meter list", r"meters:", tools.parse_mm_meter),
         (r"mn-conf (?:-\S+ )*(?:get|dump)\b", r"\S+ ?[={]", mn_conf.parse),
         (r"(?:sestatus|getenforce)\b", r"SELinux status|Enforcing|Permissive|Disabled", security.parse_selinux),
         (r"(?:aa-status|apparmor_status)\b", r"apparmor module|\{", None),
@@ -115,7 +107,7 @@ KINDS = tuple(
         (r"conntrack -[CS]\b", r"[0-9]+$|cpu=", stack.parse_conntrack),
         (r"firewall-cmd .*--list-all", r"\S+ ?(?:\(.*\))?$", firewall.parse_firewall_cmd),
         (r"ip (?:-\S+ )*netns(?: list)?$", _ANY, routers.parse_ip_netns),
-        (r"ps(?: [^|]*)?$", r" *[0-9]+ +[0-9]+ |.*\bPID\b", ps.parse),
+        (r"ps(?: [^|]*)?$", r" *[0-9]+ +[0-9]+ |.*\bPID\b", programs.parse_ps),
         (r"date '?\+%s %z %Z", r"[0-9]+ [+-]", clock.parse_date),
         (r"date$", r"[A-Z][a-z]{2} ", clock.parse_date),
         (r"getent a?hosts", r"[0-9a-f.:]+ ", names.parse_getent_hosts),
@@ -124,7 +116,7 @@ KINDS = tuple(
         (r"cat \S*cassandra\.yaml", r"[a-z#]", cassandra_yaml.parse_config),
         (r"cat \S*(?:midolman|midonet)\.conf", r"[#\[a-z]", midolman_conf.parse),
         (r"cat \S*logback\S*\.xml", r"<", logback_xml.parse),
-        (r"cat \S*host_(?:uu)?id\.properties", r"#|host", host_id.parse),
+        (r"cat \S*host_(?:uu)?id\.properties", r"#|host", config.parse_host_id),
         (r"(?:tail|cat) .*/(?:mid|mm-trace|minions|zookeeper|system|catalina)\S*\.(?:log|out)", _ANY, logs.parse),
         (r"(?:tail|cat) .*upstart-stderr\.log", r"\[wdog\]", watchdog_log.parse),
         (r"mm-dpctl .*(?:--show|--show-dp|-s)\b", r"Name: |Datapath name", mm_dpctl.parse_show),
@@ -172,7 +164,7 @@ KINDS = tuple(
         (r"(?:echo )?mntr\b", _ANY, four_letter_words.parse_mntr),
         (r"(?:echo )?conf\b", _ANY, four_letter_words.parse_conf),
         (r"(?:echo )?cons\b", _ANY, four_letter_words.parse_zookeeper_cons),
-        (r"ovs-vsctl show", _ANY, ovs_vsctl.parse),
+        (r"ovs-vsctl show", _ANY, switches.parse_ovs_vsctl),
         # The recorder's own words.
         (r"echo rc=", r"rc=[0-9]+$", None),
         # What nothing here reads.

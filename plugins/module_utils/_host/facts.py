@@ -18,22 +18,20 @@ import traceback
 from functools import lru_cache
 from typing import Any, Literal, Mapping, Sequence, TypedDict, cast
 
-from .agent.facts import Agent
+from .agent.facts import Agent, Metadata
 from .agent.files import Files
-from .agent.metadata import Metadata
 from .agent.presence import groups_without_agent
 from .agent.processes import Process
 from .annotated import Annotated
 from .api.server import Api
 from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
-from .connectivity.facts import Connectivity
+from .connectivity.results import Connectivity
 from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, not_collected, with_detail
 from .nsdb.client import Nsdb
-from .overlay.datapath import Datapath
+from .overlay.datapath import Datapath, Upcalls
 from .overlay.path_flows import PathFlows
 from .overlay.tunnels import Tunnels
-from .overlay.upcalls import Upcalls
 from .underlay.bonds import Bond
 from .underlay.clock import Clock
 from .underlay.filesystems import Filesystem
@@ -56,7 +54,7 @@ from .underlay.routing_rules import RoutingRule
 from .underlay.security import Security
 from .underlay.stack import Conntrack, Stack
 from .underlay.watch import Series
-from .vm.facts import Libvirt
+from .vm.libvirt import Libvirt
 from .zookeeper.facts import Zookeeper
 
 State = Literal["known", "partial", "unknown", "not_applicable"]

@@ -29,7 +29,7 @@ def with_damage(texts: list[str]) -> Iterator[str]:
     ("module", "pattern", "read", "item"),
     [
         (text, "_WRITTEN_PREAMBLE", text.load, ""),
-        (logs, "_USUAL", logs.parse, "zookeeper.log"),
+        (logs, "_USUAL", logs.parse.__wrapped__, "zookeeper.log"),
     ],
 )
 def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, item: str) -> None:

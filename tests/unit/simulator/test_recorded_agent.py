@@ -58,7 +58,7 @@ def link_heads(text: str) -> set[tuple[str, ...]]:
 
 def built_in_ports(text: str) -> set[tuple[int, str, str]]:
     ports = mm_dpctl.parse_show(text.partition("### ")[0]).data["ports"]
-    return {(port["no"], port["name"], port["type"]) for port in ports if not port["name"].startswith("tap")}
+    return {(port["number"], port["name"], port["kind"]) for port in ports if not port["name"].startswith("tap")}
 
 
 def masks(text: str, pattern: str) -> set[str]:

@@ -6,15 +6,13 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import (
-    Literal,
-    NamedTuple,
-    TypedDict,
-)
+from typing import Literal, NamedTuple, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, first_line, subsystem
-from . import file_status
+from ..parsing import logtime
+from ..parsing.lines import Scan
+from ..parsing.parsed import Parsed
 
 Kind = Literal["config", "identity", "log", "heap_dump"]
 UndoneBy = Literal["timer", "script", "nothing"]
@@ -62,6 +60,7 @@ class _Requirement(NamedTuple):
 _COMMAND = "agent.files"
 
 
+_FILE = re.compile(r"(-?[0-9]{1,19}) ([0-9]{1,19}) ([0-7]{1,5}) (\S{1,256}) (/.{1,1000})")
 # The locations of each service's files. The first match wins.
 _LOCATIONS = {
     "bgp": r"/etc/(?:quagga|frr)/|/var/log/quagga/|/var/log/midolman/quagga\.",
@@ -86,12 +85,11 @@ _REQUIREMENTS = (
 @subsystem("files", [_COMMAND])
 def build(evidence: Evidence) -> Files:
     """The files that were found, and whether those that the host's groups need are among them."""
-    listing = evidence.read(_COMMAND, file_status.parse, accept=(0, 1), empty_is_known=False)
+    listed = evidence.read(_COMMAND, parse_file_status, accept=(0, 1), empty_is_known=False)
     errors = evidence.stderr(_COMMAND)
     for line in errors.splitlines():
         if line.strip():
             evidence.note_gap(f"{_COMMAND}: {first_line(line.strip())}")
-    listed = [_file(status, listing["now_s"]) for status in listing["files"]]
     files = [file for file in listed if not _TOOL_PATH.fullmatch(file["path"])]
     # A file may still exist in an unreadable directory, or in the truncated part of the list.
     list_is_complete = "Permission denied" not in errors and _COMMAND not in evidence.truncated
@@ -108,16 +106,35 @@ def _tools(files: list[File]) -> list[OptInTool]:
     return tools
 
 
-def _file(status: file_status.File, now: int | None) -> File:
-    return File(
-        path=status["path"],
-        service=service_of(status["path"]),
-        kind=_kind(status["path"]),
-        size_bytes=status["bytes"],
-        age_s=None if now is None else now - status["modified_s"],
-        mode=status["mode"],
-        owner=status["owner"],
-    )
+def parse_file_status(text: str) -> Parsed[list[File]]:
+    """Files with their age and size, as `stat -c '%Y %s %a %U %n'` of GNU and busybox prints them, after the host's clock.
+
+    1795353042 2026-11-22 22:10:42 +0900
+    1795349000 1534 644 root /etc/midolman/midolman.conf
+    1795353041 87213345 644 root /var/log/midolman/midolman.log
+
+    The files in the order of the text. A truncated last line is left out.
+    """
+    scan = Scan(text)
+    clock, body = logtime.split_clock(text)
+    files: list[File] = []
+    for line in body:
+        if not line.text.strip():
+            continue
+        match = _FILE.fullmatch(line.text)
+        if match is None:
+            scan.reject(line)
+        elif not line.terminated:
+            scan.truncated = True
+        else:
+            files.append(_file(match, clock))
+    return scan.result(files, understood=bool(clock or files or scan.truncated))
+
+
+def _file(line: re.Match[str], clock: logtime.Now | None) -> File:
+    modified_s, size, mode, owner, path = line.groups()
+    age_s = clock.epoch_s - int(modified_s) if clock else None
+    return File(path=path, service=service_of(path), kind=_kind(path), size_bytes=int(size), age_s=age_s, mode=mode, owner=owner)
 
 
 @lru_cache(maxsize=256)

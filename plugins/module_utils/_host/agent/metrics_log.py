@@ -14,6 +14,8 @@ from __future__ import annotations
 import re
 from typing import TypedDict
 
+from ..annotated import Annotated
+from ..evidence import Evidence, age_s, sum_of_known
 from ..parsing import logtime
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
@@ -35,6 +37,26 @@ class Metrics(TypedDict):
     measures: list[Measure]
 
 
+class Throughput(TypedDict):
+    """Packets between the agent's last two reports; null without two reports of the same process."""
+
+    seconds: Annotated[float, "Time between the reports, in seconds."]
+    received: Annotated[int | None, "Packets that the datapath passed up (count)."]
+    processed: Annotated[int, "Packets that the workers finished, including flow state and those that a rule drops (count)."]
+    abandoned: Annotated[int | None, "Packets that they gave up after an error or a timeout (count)."]
+
+
+class Pipeline(TypedDict):
+    """The agent's queue metrics (5.x); null if it logs none."""
+
+    age_s: Annotated[float | None, "Age of the latest sample, in seconds."]
+    packets_on_hold: Annotated[float | None, "Packets waiting for NSDB, across all workers (count)."]
+    queue_overflows_per_s: Annotated[float | None, "Packets dropped by full worker queues in the last minute (per second)."]
+    htb_drops_per_s: Annotated[float | None, "Packets dropped by per-port rate limits in the last minute (per second)."]
+    throughput: Throughput | None
+
+
+METRICS = "agent.metrics"
 _LINE = re.compile(
     r"(?P<time>[0-9]{4}[-./][0-9]{2}[-./][0-9]{2}[ T][0-9]{2}:[0-9]{2}:[0-9]{2}(?:[.,][0-9]{1,6})?) (?P<host>\S{1,255}) - "
     r"type=(?P<kind>[A-Z]{1,20}), name=(?P<name>[^,\s]{1,300})(?P<values>(?:, [a-z0-9_]{1,30}=[^,\n]{0,100}){0,40})\s{0,10}"
@@ -68,9 +90,55 @@ def _values(text: str) -> dict[str, float | None]:
     for pair in text.split(", ")[1:]:
         name, _equals, value = pair.partition("=")
         if not name.endswith("_unit"):
-            values[name] = _number(value)
+            values[name] = float(value) if _NUMBER.fullmatch(value) else None
     return values
 
 
-def _number(text: str) -> float | None:
-    return float(text) if _NUMBER.fullmatch(text) else None
+def read_pipeline(evidence: Evidence) -> Pipeline | None:
+    """The latest queue metrics. None, without a gap, if the agent logs none."""
+    metrics = evidence.read_if_answered(METRICS, parse)
+    if not metrics or not metrics["measures"]:
+        return None
+    latest = {measure["name"]: measure["values"] for measure in metrics["measures"]}
+
+    def total(name_suffix: str, field: str) -> float | None:
+        return sum_of_known(values.get(field) for name, values in latest.items() if name.endswith(name_suffix))
+
+    return Pipeline(
+        age_s=age_s(metrics["measures"][-1]["time_s"], metrics["now_s"]),
+        packets_on_hold=total(".packetsOnHold", "count"),
+        queue_overflows_per_s=total(".packetQueue.overflow", "m1"),
+        htb_drops_per_s=total(".htbDrops", "m1"),
+        throughput=_throughput(metrics["measures"]),
+    )
+
+
+def _throughput(measures: list[Measure]) -> Throughput | None:
+    history: dict[str, list[Measure]] = {}
+    for measure in measures:
+        history.setdefault(measure["name"], []).append(measure)
+
+    def growth(*name_suffixes: str) -> int | None:
+        """Summed over all workers."""
+        growths = [_last_growth(series) for name, series in history.items() if name.endswith(name_suffixes)]
+        return sum(filter(None, growths)) if growths and None not in growths else None
+
+    reports = next((series for name, series in history.items() if name.endswith(".packetsProcessed")), None)
+    processed = growth(".packetsProcessed", ".statePacketsProcessed")
+    if reports is None or processed is None:
+        return None
+    earlier_s, later_s = (report["time_s"] for report in reports[-2:])
+    if earlier_s is None or later_s is None:
+        return None
+    received = growth("NetlinkMeter.notifications")
+    return Throughput(seconds=round(later_s - earlier_s), received=received, processed=processed, abandoned=growth(".packetsDropped"))
+
+
+def _last_growth(series: list[Measure]) -> int | None:
+    """None without two counts, or if a restart has reset the counter."""
+    if len(series) < 2:
+        return None
+    earlier, later = (measure["values"].get("count") for measure in series[-2:])
+    if earlier is None or later is None or later < earlier:
+        return None
+    return int(later - earlier)

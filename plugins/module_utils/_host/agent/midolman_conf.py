@@ -14,6 +14,7 @@ import re
 
 from ..parsing.errors import error_message
 from ..parsing.lines import Scan, lines, outcome, strip_ansi
+from ..parsing.memo import memoised
 from ..parsing.parsed import Parsed
 from ..parsing.strings import split_commas, unquote
 
@@ -28,6 +29,7 @@ _MAX_LENGTH = 4096
 _MAX_DEPTH = 32
 
 
+@memoised
 def parse(text: str) -> Parsed[dict[str, str]]:
     """Values by dotted name ("zookeeper.root_key"); the last one wins. The last line does not need a newline."""
     scan = Scan(text)

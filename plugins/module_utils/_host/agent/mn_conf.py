@@ -25,6 +25,7 @@ from typing import Any, NamedTuple
 
 from ..parsing.errors import error_message
 from ..parsing.lines import outcome, strip_ansi
+from ..parsing.memo import memoised
 from ..parsing.parsed import Parsed, Unread
 
 # Real configurations nest five levels deep.
@@ -71,6 +72,7 @@ class _SyntaxError(ValueError):
         self.offset = offset
 
 
+@memoised
 def parse(text: str) -> Parsed[dict[str, Any]]:
     """Values by dotted name ("agent.loggers.root"). Lists stay lists, an empty object is {}, and truncated input gives its complete
     values.

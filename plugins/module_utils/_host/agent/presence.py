@@ -1,17 +1,33 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Detect compute and gateway hosts that have no MidoNet agent."""
+"""MidoNet's packages on a host, and the compute and gateway hosts that have no agent."""
 
 from __future__ import annotations
 
 import re
-from typing import Any, Mapping
+from typing import Any, Mapping, TypedDict
 
-from ..evidence import FINISHED, Output, Outputs
-from ..services import packages
+from ..annotated import Annotated
+from ..evidence import FINISHED, Evidence, Output, Outputs
+from ..parsing.lines import each_line
+from ..parsing.memo import memoised
+from ..parsing.parsed import Parsed
 
+
+class Package(TypedDict):
+    name: Annotated[str, "Its name."]
+    version: Annotated[str | None, "Its version."]
+
+
+class ListedPackage(Package):
+    installed: bool
+
+
+PACKAGES = "agent.packages"
 AGENT_GROUPS = ("compute", "gateway")
 
+_VERSIONED_PACKAGES = ("midolman", "midonet-cluster", "midonet-api")
+_PACKAGE = re.compile(r"([a-zA-Z0-9][a-zA-Z0-9+._-]{0,100})(?::[a-z0-9]{2,10})? (\S{0,100}) ?(installed|[uihrp][ncHUFWti]?R?)")
 _AGENT_PROCESS = re.compile(r"midolman", re.IGNORECASE)
 # Also in "/etc/midolman: Permission denied".
 _AGENT_FILE = re.compile(r"/midolman\b|/midonet_host_id\.")
@@ -30,14 +46,14 @@ def groups_without_agent(outputs: Outputs, host: Mapping[str, Any]) -> list[str]
 
 
 def _agent_is_absent(outputs: Outputs) -> bool:
-    package_list = _complete_output(outputs, "agent.packages")
+    package_list = _complete_output(outputs, PACKAGES)
     process_list = _complete_output(outputs, "agent.processes")
     file_list = _complete_output(outputs, "agent.files")
     if package_list is None or process_list is None or file_list is None:
         return False
     if _may_be_running(process_list):
         return False
-    is_installed = {package["name"]: package["installed"] for package in packages.parse(package_list.stdout or "").data}
+    is_installed = {package["name"]: package["installed"] for package in parse_packages(package_list.stdout or "").data}
     if "midolman" in is_installed:
         return not is_installed["midolman"]  # a removed package may leave its configuration behind
     return not _may_have_files(file_list)
@@ -60,3 +76,36 @@ def _may_have_files(file_list: Output) -> bool:
     if not listing.strip():
         return True
     return bool(_AGENT_FILE.search(listing) or _AGENT_FILE.search(file_list.stderr or ""))
+
+
+def read_packages(evidence: Evidence) -> list[Package] | None:
+    packages = evidence.read_optional(PACKAGES, parse_packages, accept=(0, 1))
+    if packages is None:
+        return None
+    return [Package(name=package["name"], version=package["version"]) for package in packages if package["installed"]]
+
+
+def midonet_version(packages: list[Package] | None) -> str | None:
+    versions = {package["name"]: package["version"] for package in packages or []}
+    return next((versions[name] for name in _VERSIONED_PACKAGES if versions.get(name)), None)
+
+
+@memoised
+def parse_packages(text: str) -> Parsed[list[ListedPackage]]:
+    """Packages as `dpkg-query -W -f '${ListedPackage} ${Version} ${db:Status-Abbrev}\\n'` or the like of rpm prints them.
+
+    midolman 5.2.2 ii
+    midonet-api 2015.06.1 rc           # removed, its configuration is left
+    midonet-tools  un                  # only known by name
+    """
+    return each_line(text, _package)
+
+
+def _package(line: str) -> ListedPackage | None:
+    match = _PACKAGE.fullmatch(line)
+    if match is None:
+        return None
+    name, version, state = match.groups()
+    # dpkg's first letter is the desired state, and its second the actual one.
+    installed = state == "installed" or state[1:2] == "i"
+    return ListedPackage(name=name, version=version or None, installed=installed)

@@ -5,13 +5,11 @@
 from __future__ import annotations
 
 import re
-from typing import (
-    Literal,
-    TypedDict,
-)
+from typing import Literal, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, sections_by_name, subsystem
+from ..parsing.parsed import blank
 from ..services import daemons
 from ..services.programs import identify_program
 from ..underlay.kernel_files import RESOURCES
@@ -31,6 +29,14 @@ class Process(TypedDict):
         State | None,
         "stopped by a signal (T), blocked in the kernel, usually by a disk (D), or normal; null if the record does not show it.",
     ]
+
+
+class AgentProcess(TypedDict):
+    running: Annotated[bool | None, "An agent process is running; null on hosts without an agent."]
+    count: Annotated[int | None, "Agent processes (count)."]
+    pid: Annotated[int | None, "PID of the newest agent."]
+    uptime_s: Annotated[int | None, "Uptime of the newest agent, in seconds."]
+    watchdog: Annotated[bool | None, "The watchdog is running."]
 
 
 _STATE_LINE = re.compile(r"^/proc/([0-9]{1,10})/status:State:\s([TD]) ", re.MULTILINE)
@@ -60,3 +66,24 @@ def _halted(evidence: Evidence) -> dict[int, State] | None:
     if section is None:
         return None
     return {int(pid): _STATES[letter] for pid, letter in _STATE_LINE.findall(section.text)}
+
+
+def read_agent_process(evidence: Evidence) -> AgentProcess:
+    """Every field is None if the processes could not be listed."""
+    processes = daemons.read_processes(evidence)
+    if processes is None:
+        return blank(AgentProcess)
+    jvms = {process["pid"]: process for process in processes if identify_program(process["command"]) == "agent"}
+    # A child of the agent has the same command line until it has started its own program.
+    agents = [process for process in jvms.values() if process["parent_pid"] not in jvms]
+    newest = min(agents, key=lambda process: process["age_s"] or 0, default=None)
+    has_watchdog = any(identify_program(process["command"]) == "watchdog" for process in processes)
+    # What was not found may be in the truncated part of the list.
+    is_whole = daemons.PROCESSES not in evidence.truncated
+    return AgentProcess(
+        running=bool(agents) if agents or is_whole else None,
+        count=len(agents) if is_whole else None,
+        pid=newest["pid"] if newest else None,
+        uptime_s=newest["age_s"] if newest else None,
+        watchdog=has_watchdog if has_watchdog or is_whole else None,
+    )

@@ -12,12 +12,34 @@ The rest of the log is the output of the start script and the JVM. It is the onl
 from __future__ import annotations
 
 import re
-from typing import NamedTuple, TypedDict
+from itertools import zip_longest
+from typing import Literal, NamedTuple, TypedDict
 
+from ..annotated import Annotated
+from ..evidence import Evidence, first_line
 from ..parsing import logtime
 from ..parsing.lines import Scan
 from ..parsing.memo import memoised
-from ..parsing.parsed import Parsed
+from ..parsing.parsed import Parsed, blank
+from ..services import log_summary
+from ..services.messages import is_overdue
+
+EndedBy = Literal["exit", "signal", "watchdog", "request"]
+
+
+class History(TypedDict):
+    """How earlier agents ended."""
+
+    restarts_last_hour: Annotated[int | None, "Restarts by the watchdog in the last hour (count); null if the end of the log is missing."]
+    restarts_stopped: Annotated[bool | None, "The agent has now been running for much longer than between its last restarts."]
+    last_exit_code: Annotated[int | None, "The agent's last exit code; null if the log shows no exit. 29 means that ZooKeeper was lost."]
+    ended_by: Annotated[
+        EndedBy | None,
+        "What ended the last agent: its own exit, a signal from outside, the watchdog, or a request to stop. Null if it has not ended.",
+    ]
+    ended_age_s: Annotated[float | None, "Time since it ended, in seconds."]
+    jvm_error: Annotated[str | None, "The last fatal JVM error on the agent's stderr, if any."]
+    last_output: Annotated[str | None, "The last lines on stderr of a start that failed; null while an agent is running."]
 
 
 class Event(TypedDict):
@@ -31,7 +53,7 @@ class Event(TypedDict):
 class Ending(TypedDict):
     """How the latest child ended."""
 
-    cause: str  # exit, signal, watchdog (ended because it hung) or request (the service was stopped)
+    cause: EndedBy  # watchdog: it was ended because it hung; request: the service was stopped
     time_s: float | None  # seconds since the epoch; None when the time could not be read
 
 
@@ -45,6 +67,10 @@ class WatchdogLog(TypedDict):
     ending: Ending | None  # None if the latest child has not ended
 
 
+WATCHDOG_LOG = "agent.watchdog_log"
+# The watchdog logs an unresponsive child, kills it, and then logs its death. That is one restart.
+SAME_RESTART_S = 60
+_UNREADABLE_FILE = re.compile(r"(?i)no such file|cannot open|can't open|permission denied")
 _DIED = re.compile(r"[Cc]hild .{0,40}?(?:died|exited) with (?:exit )?(?:status|code):? ?(-?[0-9]{1,6})")
 # Excludes a requested shutdown: "Child received SIGTERM and exited gracefully".
 _KILLED = re.compile(r"[Cc]hild .{0,40}?received signal:? ?([0-9]{1,2})\b")
@@ -73,35 +99,87 @@ class _Meaning(NamedTuple):
     status: int | None = None
 
 
+def read_history(evidence: Evidence, is_running: bool) -> History:
+    """Every field is None if the log could not be read. While an agent is running, so are those about the end of the last one."""
+    log = evidence.read_optional(WATCHDOG_LOG, parse)
+    if log is None:
+        return blank(History)
+    if not log["events"] and _UNREADABLE_FILE.search(evidence.error_line(WATCHDOG_LOG)):
+        evidence.note_error_line(WATCHDOG_LOG)
+        return blank(History)
+    exit_codes = [event["status"] for event in log["events"] if event["event"] == "died"]
+    history = History(
+        restarts_last_hour=_restarts_last_hour(evidence, log),
+        restarts_stopped=is_running and is_overdue(_recent_death_ages_s(log)),
+        last_exit_code=exit_codes[-1] if exit_codes else None,
+        jvm_error=first_line(log["jvm_error"]) or None,
+        last_output=None if is_running else "; ".join(map(first_line, log["last_output"])) or None,
+        ended_by=None,
+        ended_age_s=None,
+    )
+    ending = None if is_running else log["ending"]
+    if ending and ending["time_s"] is not None and log["now_s"] is not None:
+        history["ended_by"] = ending["cause"]
+        history["ended_age_s"] = max(0.0, log["now_s"] - ending["time_s"])
+    return history
+
+
+def _restarts_last_hour(evidence: Evidence, log: WatchdogLog) -> int | None:
+    events = log["events"]
+    if log["now_s"] is None or any(event["time_s"] is None for event in events):
+        evidence.note_gap(f"{WATCHDOG_LOG}: restart times could not be read")
+        return None
+    if log_summary.lacks_end(evidence, WATCHDOG_LOG):
+        return None
+    restarts = [event for event, following in zip_longest(events, events[1:]) if not _is_same_restart(event, following)]
+    return sum(log_summary.is_in_last_hour(restart["time_s"], log["now_s"]) for restart in restarts)
+
+
+def _recent_death_ages_s(log: WatchdogLog) -> list[float]:
+    now_s = log["now_s"]
+    if now_s is None:
+        return []
+    times_s = [event["time_s"] for event in log["events"] if event["event"] == "died"]
+    return [now_s - time_s for time_s in times_s if time_s is not None and log_summary.is_in_last_hour(time_s, now_s)]
+
+
+def _is_same_restart(event: Event, following: Event | None) -> bool:
+    """Whether the event is an unresponsive child whose death follows soon afterwards."""
+    if following is None or event["event"] == "died" or following["event"] != "died":
+        return False
+    seconds_apart = (following["time_s"] or 0.0) - (event["time_s"] or 0.0)
+    return seconds_apart <= SAME_RESTART_S
+
+
 def parse(text: str) -> Parsed[WatchdogLog]:
     """The watchdog's events in their order."""
     scan = Scan(text)
     clock, body = logtime.split_clock(text)
-    history = _History(clock)
+    reader = _Reader(clock)
     for line in body:
         before_mark, mark, message = line.text.partition(_MARK)
         if not mark:
-            history.add_child_output(line.text)
+            reader.add_child_output(line.text)
             if not line.terminated and line.text.strip():
                 scan.reject(line)
         elif line.terminated and not before_mark.strip():
-            history.add_message(message)
+            reader.add_message(message)
         else:
             scan.reject(line)
     log = WatchdogLog(
         now_s=clock.epoch_s if clock else None,
-        events=history.events,
-        jvm_error=history.jvm_error,
-        last_output=history.output,
-        ending=_ending(history.messages_since_start, clock),
+        events=reader.events,
+        jvm_error=reader.jvm_error,
+        last_output=reader.output,
+        ending=_ending(reader.messages_since_start, clock),
     )
-    understood = bool(clock or history.events)
+    understood = bool(clock or reader.events)
     if not understood:
         scan.reject_all()
     return scan.result(log, understood)
 
 
-class _History:
+class _Reader:
     """Follows what happened to the watchdog's children."""
 
     def __init__(self, clock: logtime.Now | None) -> None:
@@ -131,8 +209,6 @@ class _History:
             self._started_s = _time_s(text.strip(), self._clock)
         message = text.strip()[:_MAX_LENGTH]
         self.messages_since_start.append(message)
-        if not _may_be_event(message):
-            return
         meaning = _meaning(_without_time(message))
         if meaning is not None:
             self.events.append({"event": meaning.event, "time_s": _time_s(message, self._clock), "status": meaning.status})
@@ -146,11 +222,6 @@ class _History:
     def _forget_old_output(self, died_s: float | None) -> None:
         if died_s is not None and self._started_s is not None and died_s - self._started_s > _FAILED_START_S:
             self.output = []
-
-
-def _may_be_event(message: str) -> bool:
-    """A quick filter: most messages have none of these words."""
-    return "status" in message or "code" in message or "signal" in message or "respon" in message or "SIGTERM" in message
 
 
 def _without_time(message: str) -> str:
@@ -180,7 +251,7 @@ def _is_end(message: str) -> bool:
     return meaning is not None and meaning.event == "died"
 
 
-def _cause_of_end(text: str) -> str:
+def _cause_of_end(text: str) -> EndedBy:
     if _STOP_REQUESTED in text:
         return "request"
     killed = _KILLED.search(text)

@@ -7,12 +7,13 @@ from __future__ import annotations
 import re
 from typing import Literal, NamedTuple, TypedDict
 
+from ..agent import midolman_conf
 from ..annotated import Annotated
 from ..evidence import Evidence, file_sections, first_line, subsystem, with_detail
 from ..parsing.lines import outcome
 from ..parsing.parsed import Parsed
 from ..parsing.xml_text import tags
-from ..services import daemons, log_summary, logs, shared
+from ..services import daemons, log_summary, logback_xml, logs
 from ..services.programs import identify_program
 from . import http_response, rest
 from .rest import DETAILS, LISTS, NOT_FOUND, OK, UNAUTHORIZED, Response, Responses
@@ -205,11 +206,11 @@ def _config(evidence: Evidence) -> Config | None:
         if file.name.endswith("web.xml"):
             server_settings = evidence.parse_section(_CONFIG, file, parse_web_xml) or {}
         elif file.name.endswith(".xml"):
-            logback = evidence.parse_section(_CONFIG, file, shared.parse_logback_xml)
+            logback = evidence.parse_section(_CONFIG, file, logback_xml.parse)
             if logback:
                 log_level = logback["root_level"]
         else:
-            client_settings = evidence.parse_section(_CONFIG, file, shared.parse_midolman_conf) or {}
+            client_settings = evidence.parse_section(_CONFIG, file, midolman_conf.parse) or {}
     provider_class = server_settings.get("auth-auth_provider")
     return Config(
         files=[file.name for file in files],

@@ -14,8 +14,7 @@ from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import optional_int
 from ..parsing.parsed import Parsed
 from ..parsing.sections import sections
-from ..services import daemons, log_summary, logs, shared
-from ..services.shared import parse_logs
+from ..services import daemons, log_summary, logs
 from ..underlay import listening
 
 SessionEvent = Literal["connected", "disconnected", "expired"]
@@ -105,7 +104,7 @@ def _zookeeper_ports(config_files: str) -> set[int]:
     """The ports of the configured servers, or the default port if the configuration is unknown."""
     ports: set[int] = set()
     for file in sections(config_files, is_name=is_path):
-        servers = shared.parse_midolman_conf(file.text).data.get("zookeeper.zookeeper_hosts")
+        servers = midolman_conf.parse(file.text).data.get("zookeeper.zookeeper_hosts")
         if not servers:
             continue
         for server in midolman_conf.servers(servers, _ZOOKEEPER_PORT):
@@ -119,7 +118,7 @@ def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:
     """The logs of the agent and the API that could be read, by command ID."""
     logs_by_command = {}
     for command_id in _LOGS:
-        log = evidence.read_if_answered(command_id, parse_logs)
+        log = evidence.read_if_answered(command_id, logs.parse)
         if log is not None:
             logs_by_command[command_id] = log
     return logs_by_command

@@ -17,10 +17,41 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from typing import Any, Dict
+from typing import TypedDict, cast
 
+from ..annotated import Annotated
 from ..parsing.lines import Line, Scan, lines
 from ..parsing.parsed import Parsed
+from ..underlay import links
+
+
+class Port(TypedDict):
+    number: Annotated[int, "Port number in the datapath."]
+    name: Annotated[str, "The port or interface name."]
+    kind: Annotated[str, "The port type, such as internal, netdev (an interface), gre or vxlan."]
+    rx_packets: Annotated[int | None, "Packets received since the port was created (count)."]
+    tx_packets: Annotated[int | None, "Packets sent since the port was created (count)."]
+    rx_bytes: Annotated[int | None, "Bytes received since the port was created."]
+    tx_bytes: Annotated[int | None, "Bytes sent since the port was created."]
+    rx_errors: Annotated[int | None, "Receive errors since the port was created (count)."]
+    tx_errors: Annotated[int | None, "Transmit errors since the port was created (count)."]
+    rx_dropped: Annotated[int | None, "Receive drops since the port was created (count)."]
+    tx_dropped: Annotated[int | None, "Transmit drops since the port was created (count)."]
+    delta: Annotated[links.Growth | None, "Counter deltas between the two samples; null without a second sample or after a reset."]
+
+
+class Header(TypedDict):
+    name: Annotated[str | None, "Its name."]
+    index: Annotated[int | None, "Its interface index."]
+    flows: Annotated[int | None, "Installed flows (count)."]
+    hits: Annotated[int | None, "Packets that matched a flow since the datapath was created (count)."]
+    lost: Annotated[int | None, "Upcalls that did not reach the agent since the datapath was created (count)."]
+    misses: Annotated[int | None, "Packets that matched no flow since the datapath was created (count)."]
+
+
+class Listing(Header):
+    ports: list[Port]
+
 
 # Errors from mm-dpctl, its wrapper script or its logger. Up to 2015.06, most go to stdout.
 _ERROR = re.compile(
@@ -45,31 +76,25 @@ _PORT_START = re.compile(r"\s*Port\s*#", re.IGNORECASE)
 # A printed page breaks a port's line in two or three.
 _MAX_PIECES = 4
 
-_TYPES = {"netdev": "NetDev", "internal": "Internal", "gre": "Gre", "vxlan": "VXLan"}
-COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped")
+# mm-dpctl's name for each counter of Port.
+PORT_COUNTERS = {
+    "rx_packets": "rxPackets",
+    "tx_packets": "txPackets",
+    "rx_bytes": "rxBytes",
+    "tx_bytes": "txBytes",
+    "rx_errors": "rxErrors",
+    "tx_errors": "txErrors",
+    "rx_dropped": "rxDropped",
+    "tx_dropped": "txDropped",
+}
 _PORT_STATS = re.compile(r"Stats\s*\{([^{}]*)\}\s*", re.IGNORECASE)
 _COUNTER = re.compile(r"(?:^|,)\s*(\w{1,20})\s*=\s*(-?[0-9]{1,20})\s*(?=,|$)")
 
 
-Port = Dict[str, Any]
-Datapath = Dict[str, Any]
-
-
-def parse_show(text: str) -> Parsed[Datapath]:
-    """One datapath: name, index, whether the kernel has megaflows, counters, ports.
-
-    Data: name, index, supports_megaflows (None where it is not printed), stats {flows, hits, lost, misses},
-    ports [{no, name, type (NetDev, Internal, Gre, VXLan, else as printed), stats {rxPackets, …} or None}]; None for what
-    the text does not tell. Counters are numbers since the port was made.
-    """
+def parse_show(text: str) -> Parsed[Listing]:
+    """One datapath with its ports, which have no delta yet. A value that the text does not show is None."""
     scan = Scan(text)
-    datapath: Datapath = {
-        "name": None,
-        "index": None,
-        "supports_megaflows": None,
-        "stats": {"flows": None, "hits": None, "lost": None, "misses": None},
-        "ports": [],
-    }
+    datapath = Listing(name=None, index=None, flows=None, hits=None, lost=None, misses=None, ports=[])
     understood = False
     pending = deque(lines(text))
     while pending:
@@ -99,25 +124,23 @@ def _is_error(line: Line) -> bool:
     return _ERROR.match(line.text.lstrip()) is not None
 
 
-def _read_header(datapath: Datapath, line: Line) -> bool:
+def _read_header(datapath: Listing, line: Line) -> bool:
     """Read a line about the datapath itself. A truncated one is recognised, but its name or number is ignored."""
     if counter := _STAT.fullmatch(line.text):
         if line.terminated:
-            datapath["stats"][counter.group(1).lower()] = int(counter.group(2))
+            datapath[counter[1].lower()] = int(counter[2])  # type: ignore[literal-required]
     elif name := _NAME.fullmatch(line.text):
         if line.terminated:
             datapath["name"] = name.group(1).strip()
     elif index := _INDEX.fullmatch(line.text):
         if line.terminated:
             datapath["index"] = int(index.group(1))
-    elif megaflows := _MEGAFLOWS.fullmatch(line.text):
-        datapath["supports_megaflows"] = megaflows.group(1).lower() == "yes"
     else:
-        return bool(_STATS.fullmatch(line.text) or _NO_PORT.fullmatch(line.text))
+        return bool(_MEGAFLOWS.fullmatch(line.text) or _STATS.fullmatch(line.text) or _NO_PORT.fullmatch(line.text))
     return True
 
 
-def _add_port(datapath: Datapath, first: Line, pending: deque[Line], scan: Scan) -> None:
+def _add_port(datapath: Listing, first: Line, pending: deque[Line], scan: Scan) -> None:
     """Add the port that starts on this line, and consume the pieces of it that a printed page put on the next lines."""
     text = first.text
     pieces = [first]
@@ -148,18 +171,20 @@ def _read_port(text: str) -> Port | None:
     if head is None:
         return None
     rest = text[head.end() :]
-    stats = _counters(rest)
-    if stats is None and rest.strip() != "null":
+    counters = dict.fromkeys(PORT_COUNTERS) if rest.strip() == "null" else _counters(rest)
+    if counters is None:
         return None
-    number, name, port_type = head.groups()
-    return {"no": int(number), "name": name, "type": _TYPES.get(port_type.lower(), port_type), "stats": stats}
+    number, name, kind = head.groups()
+    return cast(Port, {"number": int(number), "name": name, "kind": kind.lower(), **counters, "delta": None})
 
 
-def _counters(text: str) -> dict[str, int] | None:
-    """Read "Stats{rxPackets=1, …}"; None unless it holds all counters and nothing else."""
+def _counters(text: str) -> dict[str, int | None] | None:
+    """Read "Stats{rxPackets=1, …}" into the fields of Port; None unless it holds all counters and nothing else."""
     match = _PORT_STATS.fullmatch(text)
     if match is None:
         return None
-    stats = {name: int(count) for name, count in _COUNTER.findall(match[1])}
-    is_whole = stats.keys() == set(COUNTERS) and match[1].count(",") == len(COUNTERS) - 1
-    return stats if is_whole else None
+    printed = {name: int(count) for name, count in _COUNTER.findall(match[1])}
+    if printed.keys() != set(PORT_COUNTERS.values()) or match[1].count(",") != len(PORT_COUNTERS) - 1:
+        return None
+    # Java prints a count above 2^63 as a negative number.
+    return {field: printed[name] if printed[name] >= 0 else None for field, name in PORT_COUNTERS.items()}

@@ -6,14 +6,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import (
-    Any,
-    Dict,
-    Iterable,
-    NamedTuple,
-    TypedDict,
-    cast,
-)
+from typing import Any, Dict, Iterable, NamedTuple, TypedDict, cast
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, NotApplicable, counter_deltas, subsystem

@@ -4,17 +4,16 @@
 
 from __future__ import annotations
 
-from typing import (
-    Literal,
-    NamedTuple,
-    TypedDict,
-    cast,
-)
+import re
+from typing import Literal, NamedTuple, Sequence, TypedDict, cast
 
 from ..annotated import Annotated
 from ..evidence import FINISHED, Evidence, Missing, NotApplicable, subsystem
+from ..parsing.lines import Scan
+from ..parsing.numbers import maybe_integer
+from ..parsing.parsed import Parsed
 from ..parsing.sections import sections
-from . import mm_dpctl, tunnel_flows
+from . import mm_dpctl
 
 Direction = Literal["to", "from"]
 
@@ -31,8 +30,8 @@ class Growth(TypedDict):
     idle_before_s: Annotated[float | None, "idle_s at the first sample, in seconds; null if no flow had been used."]
 
 
-class Peer(TypedDict):
-    """Flow totals to or from one tunnel address."""
+class Totals(TypedDict):
+    """The flows to or from one tunnel address, each counted since it was created."""
 
     address: Annotated[str, "Tunnel address of the peer."]
     direction: Annotated[Direction, "to: sent to the peer; from: received from it."]
@@ -42,6 +41,12 @@ class Peer(TypedDict):
     large_packets: Annotated[int, "Packets in flows that average at least 1200 bytes per packet (count)."]
     largest_mean_bytes: Annotated[int, "The highest mean packet size of any flow, in bytes."]
     dropped_packets: Annotated[int, "Packets in drop flows (count)."]
+    last_used_ms: Annotated[int, "When any of the flows was last used, in milliseconds since boot; 0 if never."]
+
+
+class Peer(Totals):
+    """Flow totals to or from one tunnel address."""
+
     idle_s: Annotated[float | None, "Seconds since any of the flows was last used, negative if during the dump; null if never."]
     delta: Growth | None
 
@@ -54,7 +59,7 @@ class Losses(TypedDict):
 
 
 class KeyDrops(TypedDict):
-    """Packets from one peer with one tunnel key that were dropped between the samples."""
+    """Packets from one peer with one tunnel key that were dropped."""
 
     address: Annotated[str, "Tunnel address of the peer."]
     key: Annotated[int, "The tunnel key, which stands for a virtual port."]
@@ -69,7 +74,7 @@ class Tunnels(TypedDict):
     peers: Annotated[list[Peer], "One entry for each peer and direction."]
     drops: Annotated[Losses | None, "Flows that drop packets from local ports."]
     dead_ends: Annotated[Losses | None, "Flows that output to ports which the datapath no longer has."]
-    key_drops: Annotated[list[KeyDrops] | None, "Dropped tunnel packets by key; null unless two samples list all their keys."]
+    key_drops: Annotated[list[KeyDrops] | None, "Tunnel packets dropped between the samples, by key; null unless both list all their keys."]
 
 
 class _Sample(NamedTuple):
@@ -82,8 +87,8 @@ class _Sample(NamedTuple):
 
     flows: int
     at_ms: int
-    peers: dict[tuple[str, str], tunnel_flows.Peer]
-    losses: list[tunnel_flows.Loss]
+    peers: dict[tuple[str, Direction], Totals]
+    losses: list[Loss]
     by_key: dict[tuple[str, int], int] | None
 
 
@@ -94,8 +99,8 @@ _COMMAND = "overlay.datapath"
 _JITTER_MS = 2000
 _WORST_PORTS = 5
 _LARGE_PACKET_BYTES = 1200
-_NO_FLOWS = tunnel_flows.Peer(
-    address="", direction="", flows=0, packets=0, bytes=0, large_packets=0, largest_mean_bytes=0, dropped_packets=0, last_used_ms=0
+_NO_FLOWS = Totals(
+    address="", direction="to", flows=0, packets=0, bytes=0, large_packets=0, largest_mean_bytes=0, dropped_packets=0, last_used_ms=0
 )
 
 
@@ -134,7 +139,7 @@ def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
         raise Missing(evidence.describe_gaps())
     if section is None:
         raise NotApplicable("there is no datapath, or its flows were not summed")
-    totals = evidence.parse_section_if_any(_COMMAND, section, tunnel_flows.parse)
+    totals = evidence.parse_section_if_any(_COMMAND, section, parse_tunnel_flows)
     if totals is None or totals["seen"] is None:
         raise Missing(f"{_COMMAND}: the flows could not be read")
     seen = totals["seen"]
@@ -149,7 +154,7 @@ def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
     return _Sample(flows=seen, at_ms=totals["at_ms"], peers=peers, losses=totals["losses"], by_key=_dropped_by_key(totals))
 
 
-def _dropped_by_key(totals: tunnel_flows.TunnelFlows) -> dict[tuple[str, int], int] | None:
+def _dropped_by_key(totals: TunnelFlows) -> dict[tuple[str, int], int] | None:
     by_key = {(drops["address"], drops["key"]): drops["packets"] for drops in totals["key_drops"]}
     has_all_keys = sum(by_key.values()) == sum(peer["dropped_packets"] for peer in totals["peers"])
     return by_key if has_all_keys else None
@@ -169,28 +174,17 @@ def _peers_with_growth(first: _Sample, second: _Sample) -> list[Peer]:
     return peers
 
 
-def _peer(totals: tunnel_flows.Peer, sampled_ms: int, delta: Growth | None) -> Peer:
-    return Peer(
-        address=totals["address"],
-        direction=cast(Direction, totals["direction"]),
-        flows=totals["flows"],
-        packets=totals["packets"],
-        bytes=totals["bytes"],
-        large_packets=totals["large_packets"],
-        largest_mean_bytes=totals["largest_mean_bytes"],
-        dropped_packets=totals["dropped_packets"],
-        idle_s=_idle_s(totals, sampled_ms),
-        delta=delta,
-    )
+def _peer(totals: Totals, sampled_ms: int, delta: Growth | None) -> Peer:
+    return Peer(**totals, idle_s=_idle_s(totals, sampled_ms), delta=delta)
 
 
-def _idle_s(totals: tunnel_flows.Peer, sampled_ms: int) -> float | None:
+def _idle_s(totals: Totals, sampled_ms: int) -> float | None:
     if not totals["last_used_ms"]:
         return None
     return (sampled_ms - totals["last_used_ms"]) / 1000
 
 
-def _growth(before: tunnel_flows.Peer, after: tunnel_flows.Peer, first_sample_ms: int) -> Growth:
+def _growth(before: Totals, after: Totals, first_sample_ms: int) -> Growth:
     """Growth between the samples. Flows end one by one, so all that is left of a fallen total may be old."""
     intact = after["flows"] >= before["flows"] and after["packets"] >= before["packets"] and after["bytes"] >= before["bytes"]
     idle_before_s = _idle_s(before, first_sample_ms)
@@ -211,7 +205,7 @@ def _growth(before: tunnel_flows.Peer, after: tunnel_flows.Peer, first_sample_ms
     )
 
 
-def _was_used(before: tunnel_flows.Peer, after: tunnel_flows.Peer) -> bool:
+def _was_used(before: Totals, after: Totals) -> bool:
     has_more_packets = after["packets"] > before["packets"] or after["bytes"] > before["bytes"]
     # The packet that makes a flow is not counted in it.
     has_more_flows = after["flows"] > before["flows"]
@@ -252,4 +246,77 @@ def _lost_packets_by_port(sample: _Sample, kind: str) -> dict[int, int]:
 def _port_names(evidence: Evidence) -> dict[int, str]:
     """The datapath's ports by number, which the command lists before its first section."""
     listing = evidence.text(_COMMAND).partition("### ")[0]
-    return {port["no"]: port["name"] for port in mm_dpctl.parse_show(listing).data["ports"]}
+    return {port["number"]: port["name"] for port in mm_dpctl.parse_show(listing).data["ports"]}
+
+
+# --- the collector's totals
+
+
+class Loss(TypedDict):
+    """Packets of flows that lead nowhere."""
+
+    port: int
+    kind: str  # drops: they come from the port and are dropped; gone: they go to the port, which does not exist
+    packets: int
+
+
+class TunnelFlows(TypedDict):
+    """seen is less than announced when the dump was cut, and 0 when there were too many flows."""
+
+    seen: int | None
+    announced: int | None
+    at_ms: int  # since boot
+    peers: list[Totals]
+    losses: list[Loss]
+    key_drops: list[KeyDrops]
+
+
+_HEAD = re.compile(r"([0-9]{1,12}) of ([0-9]{1,12}|\?) flows at ([0-9]{1,15})")
+_LOSS = re.compile(r"port ([0-9]{1,10}) (drops|gone) (-?[0-9]{1,25})")
+_KEY_DROPS = re.compile(r"([0-9.]{7,15}) key (-?[0-9]{1,20}) drops (-?[0-9]{1,25})")
+_PEER = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){3}) (to|from)" + r" (-?[0-9]{1,25})" * 7)
+
+
+def parse_tunnel_flows(text: str) -> Parsed[TunnelFlows]:
+    """A datapath's flows summed by tunnel peer, as the collector's tunnel_flows prints them.
+
+    200 of 200 flows at 400017
+    10.0.3.8 from 3 2452479 836070274 210627 1234 0 4000129
+    10.0.3.18 to 5 1254578 1501754941 1076664 1351 0 4000176
+    10.0.3.9 key 41 drops 12
+    port 7 drops 310
+    """
+    scan = Scan(text)
+    data: TunnelFlows = {"seen": None, "announced": None, "at_ms": 0, "peers": [], "losses": [], "key_drops": []}
+    for line, _stripped in scan.complete_lines():
+        if peer := _PEER.fullmatch(line.text):
+            data["peers"].append(_totals(peer.groups()))
+        elif head := _HEAD.fullmatch(line.text):
+            seen, announced, uptime_cs = head.groups()
+            data["seen"] = int(seen)
+            data["announced"] = maybe_integer(announced)
+            data["at_ms"] = 10 * int(uptime_cs)
+        elif loss := _LOSS.fullmatch(line.text):
+            port, kind, packets = loss.groups()
+            data["losses"].append({"port": int(port), "kind": kind, "packets": int(packets)})
+        elif drops := _KEY_DROPS.fullmatch(line.text):
+            address, key, packets = drops.groups()
+            data["key_drops"].append({"address": address, "key": int(key), "packets": int(packets)})
+        else:
+            scan.reject(line)
+    return scan.result(data, understood=data["seen"] is not None)
+
+
+def _totals(words: Sequence[str]) -> Totals:
+    address, direction, flows, packets, size, large, mean, dropped, used = words
+    return {
+        "address": address,
+        "direction": cast(Direction, direction),
+        "flows": int(flows),
+        "packets": int(packets),
+        "bytes": int(size),
+        "large_packets": int(large),
+        "largest_mean_bytes": int(mean),
+        "dropped_packets": int(dropped),
+        "last_used_ms": int(used),
+    }

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from functools import partial, update_wrapper
 from typing import Callable, Dict, TypeVar
 
 T = TypeVar("T")
@@ -31,4 +32,4 @@ def memoised(read: Callable[[str], T]) -> Callable[[str], T]:
 
     Unlike functools.lru_cache it is bounded by the length of the texts, which hosts decide.
     """
-    return _Memo(read).__getitem__
+    return update_wrapper(partial(_Memo(read).__getitem__), read)

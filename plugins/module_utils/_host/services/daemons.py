@@ -5,19 +5,18 @@
 from __future__ import annotations
 
 import re
-from typing import (
-    Any,
-    Literal,
-    Mapping,
-    TypedDict,
-)
+from typing import Literal, Mapping, TypedDict, cast, get_args
 
 from ..agent import midolman_conf
 from ..annotated import Annotated
-from ..evidence import FINISHED, Evidence, Missing, convert_each, first_line
+from ..evidence import FINISHED, Evidence, Missing, first_line
+from ..parsing.lines import Scan, nonblank
+from ..parsing.memo import memoised
+from ..parsing.parsed import Parsed
 from ..underlay import listening
-from . import ps, shared, shell_variables
-from .programs import identify_program
+from .programs import Process, identify_program, parse_ps
+
+ConnectResult = Literal["open", "refused", "timeout", "unreachable", "unresolved", "no_tool"]
 
 
 class Connection(TypedDict):
@@ -25,7 +24,7 @@ class Connection(TypedDict):
     address: Annotated[str, "Its address or name."]
     port: Annotated[int, "Its TCP port."]
     result: Annotated[
-        Literal["open", "refused", "timeout", "unreachable", "unresolved", "no_tool"],
+        ConnectResult,
         "open, refused (nothing is listening), timeout, unreachable (no route), unresolved (unknown name) or no_tool (nothing to test "
         "with).",
     ]
@@ -39,14 +38,17 @@ _SOCKETS = "underlay.sockets"
 
 # Printed by process listings when /proc is mounted with hidepid.
 _HIDEPID_WARNING = re.compile(r"^.*\bhidepid\b.*$", re.MULTILINE)
+_CONNECT_LINE = re.compile(r"connect (\S+) ([0-9]{1,5}) ([a-z_]+)(?: .*)?")
+_SIZE_UNITS = {"": 1, "k": 1024, "m": 1024**2, "g": 1024**3, "t": 1024**4}
+_JAVA_SIZE = re.compile(r"([0-9]{1,15})([kKmMgGtT]?)")  # 2048M, 6g, 512k, or bytes
 _REFUSED = re.compile(r"[Cc]onnection refused|\brefused\b")
 _TIMED_OUT = re.compile(r"[Tt]imed out|TIMEOUT")
 
 
-def read_processes(evidence: Evidence) -> list[ps.Process] | None:
+def read_processes(evidence: Evidence) -> list[Process] | None:
     """The relevant processes, or None if unavailable. The list may be incomplete if the kernel hides some."""
     # The exit code comes from the end of the pipeline. No output on either stream means no such process.
-    processes = evidence.read_optional(PROCESSES, shared.parse_ps, accept=(0, 1))
+    processes = evidence.read_optional(PROCESSES, parse_ps, accept=(0, 1))
     if not processes and evidence.error_line(PROCESSES):
         evidence.note_error_line(PROCESSES)
         return None
@@ -136,17 +138,35 @@ def read_connections(evidence: Evidence, command_id: str) -> list[Connection] | 
     """The result of connecting to each server, or None without a second round."""
     if not evidence.was_collected(command_id, round_number=2):
         return None
-    attempts = evidence.read_optional(command_id, shared.parse_connect, round_number=2, accept=None, empty_is_known=False)
-    return convert_each(_connection, attempts)
+    return evidence.read_optional(command_id, parse_connect, round_number=2, accept=None, empty_is_known=False)
 
 
-def _connection(attempt: Mapping[str, Any]) -> Connection:
-    return Connection(
-        server=f"{attempt['host']}:{attempt['port']}",
-        address=attempt["host"].strip("[]"),
-        port=attempt["port"],
-        result=attempt["result"],
-    )
+@memoised
+def parse_connect(text: str) -> Parsed[list[Connection]]:
+    """Read the lines of the collector's own `connect` function.
+
+    connect 10.20.0.12 2181 open
+    connect 10.20.0.13 2181 refused Connection refused
+    """
+    scan = Scan(text)
+    attempts: list[Connection] = []
+    for line, stripped in nonblank(text):
+        attempt = _connection(stripped)
+        if attempt:
+            attempts.append(attempt)
+        elif line.terminated:
+            scan.reject(line)
+        else:
+            scan.truncated = True
+    return scan.result(attempts, understood=bool(attempts))
+
+
+def _connection(line: str) -> Connection | None:
+    match = _CONNECT_LINE.fullmatch(line)
+    if match is None or match[3] not in get_args(ConnectResult):
+        return None
+    host, port, result = match.groups()
+    return Connection(server=f"{host}:{int(port)}", address=host.strip("[]"), port=int(port), result=cast(ConnectResult, result))
 
 
 def server_list(setting: object, default_port: int) -> list[str] | None:
@@ -158,7 +178,5 @@ def server_list(setting: object, default_port: int) -> list[str] | None:
 
 def max_heap_bytes(environment: Mapping[str, str]) -> int | None:
     """The heap size among the variables of a JVM's start script; None if it is not set or is not a size."""
-    try:
-        return shell_variables.size_bytes(environment.get("MAX_HEAP_SIZE", ""))
-    except ValueError:
-        return None
+    size = _JAVA_SIZE.fullmatch(environment.get("MAX_HEAP_SIZE", "").strip())
+    return int(size[1]) * _SIZE_UNITS[size[2].lower()] if size else None

@@ -4,17 +4,12 @@
 
 from __future__ import annotations
 
-from typing import (
-    Any,
-    TypedDict,
-)
+from typing import Any, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, age_s, first_line
-from . import logs
-from . import messages as _messages
-from .exceptions import innermost_exception
-from .shared import parse_logs
+from . import logs, messages
+from .messages import innermost_exception
 
 
 class Signature(TypedDict):
@@ -53,10 +48,7 @@ class Log(TypedDict):
     ]
     errors: Annotated[int, "Entries at ERROR or above in the part that was read (count)."]
     warnings: Annotated[int, "Entries at WARN in the part that was read (count)."]
-    errors_last_hour: Annotated[
-        int | None,
-        "Errors in the last hour (count); null if the end of the log is missing.",
-    ]
+    errors_last_hour: Annotated[int | None, "Errors in the last hour (count); null if the end of the log is missing."]
     warnings_last_hour: Annotated[int | None, "Warnings in the last hour (count); null if the end of the log is missing."]
     last_entry_age_s: Annotated[float | None, "Age of the newest entry that was collected, harmless ones included, in seconds."]
     last_error_age_s: Annotated[float | None, "Age of the newest error, in seconds; null if there is none."]
@@ -64,7 +56,7 @@ class Log(TypedDict):
     loggers: Annotated[list[Logger], "Up to 20 loggers with errors or warnings, most errors first."]
     newest: Annotated[list[Message], "The last five errors, warnings and known messages, newest last."]
     last_burst: Annotated[list[Message], "The first five different errors in the minute up to the last error, oldest first."]
-    messages: Annotated[list[_messages.MessageGroup], "Warnings, errors and known messages of the last hour, grouped by message."]
+    messages: Annotated[list[messages.MessageGroup], "Warnings, errors and known messages of the last hour, grouped by message."]
 
 
 HOUR_S = 3600
@@ -98,7 +90,7 @@ def build(evidence: Evidence, command_id: str) -> Log | None:
 
 def read(evidence: Evidence, command_id: str) -> logs.Log | None:
     """A command's log records, or None if no log was readable. Any unreadable log is noted as a gap."""
-    log = evidence.read_optional(command_id, parse_logs, accept=None)
+    log = evidence.read_optional(command_id, logs.parse, accept=None)
     if log is None:
         return None
     evidence.note_error_line(command_id)
@@ -156,7 +148,7 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
         loggers=_loggers(records),
         newest=[_message(record, now) for record in notable[-_NEWEST_MESSAGES:]],
         last_burst=[_message(record, now) for record in _last_burst(errors)],
-        messages=_messages.group(_occurrence(record, now) for record in with_minions if _is_notable(record) or _has_no_levels(record)),
+        messages=messages.group(_occurrence(record, now) for record in with_minions if _is_notable(record) or _has_no_levels(record)),
     )
 
 
@@ -230,9 +222,9 @@ def _has_no_levels(record: logs.Record) -> bool:
     return record["level"] is None and (record["logger"] or "").isupper()
 
 
-def _occurrence(record: logs.Record, now: int | None) -> _messages.Occurrence:
+def _occurrence(record: logs.Record, now: int | None) -> messages.Occurrence:
     age = _age(record, now)
-    return _messages.Occurrence(age, record["level"], record["signature"], record["message"], record["stack"], record["thread"])
+    return messages.Occurrence(age, record["level"], record["signature"], record["message"], record["stack"], record["thread"])
 
 
 def _last_burst(errors: list[logs.Record]) -> list[logs.Record]:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""logback.xml of the agent, the cluster and the API: levels, and where they log to.
+"""logback.xml of the agent, the cluster and the API: the level of the root logger.
 
 <configuration scan="true">
     <appender name="LOG-FILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
@@ -18,24 +18,24 @@ from __future__ import annotations
 from typing import TypedDict
 
 from ..parsing.lines import outcome
+from ..parsing.memo import memoised
 from ..parsing.parsed import Parsed
-from ..parsing.xml_text import Tag, tags
+from ..parsing.xml_text import tags
 
 
 class Logback(TypedDict):
     """Levels in capitals."""
 
     root_level: str | None  # None: the file has no root (its level is then DEBUG, as logback's default)
-    loggers: dict[str, str]  # those with a level of their own
-    files: list[str]  # of the appenders, with variables unexpanded
 
 
 _MAX_DEPTH = 200
 
 
+@memoised
 def parse(text: str) -> Parsed[Logback]:
     """Parse the file, skipping comments. It counts as truncated without </configuration>."""
-    config = Logback(root_level=None, loggers={}, files=[])
+    config = Logback(root_level=None)
     understood = False
     complete = False
     open_elements: list[str] = []
@@ -46,7 +46,10 @@ def parse(text: str) -> Parsed[Logback]:
         if tag.closes:
             _close_element(open_elements, tag.name)
             continue
-        _read_element(config, tag, in_root=open_elements[-1:] == ["root"])
+        if tag.name == "root" and tag.attributes.get("level"):
+            config["root_level"] = tag.attributes["level"].upper()
+        elif tag.name == "level" and open_elements[-1:] == ["root"] and tag.attributes.get("value"):
+            config["root_level"] = tag.attributes["value"].upper()
         if not tag.self_closing and len(open_elements) < _MAX_DEPTH:
             open_elements.append(tag.name)
     return outcome(text, config, understood, [], truncated=not complete)
@@ -57,15 +60,3 @@ def _close_element(open_elements: list[str], name: str) -> None:
     if name in open_elements:
         while open_elements.pop() != name:
             pass
-
-
-def _read_element(config: Logback, tag: Tag, in_root: bool) -> None:
-    level = tag.attributes.get("level", "").upper()
-    if tag.name == "root" and level:
-        config["root_level"] = level
-    elif tag.name == "logger" and level and "name" in tag.attributes:
-        config["loggers"][tag.attributes["name"]] = level
-    elif tag.name == "level" and in_root and tag.attributes.get("value"):
-        config["root_level"] = tag.attributes["value"].upper()
-    elif tag.name.lower() == "file" and tag.text:
-        config["files"].append(tag.text)

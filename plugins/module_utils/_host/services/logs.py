@@ -24,7 +24,7 @@ from ..parsing.lines import Line, Scan
 from ..parsing.memo import memoised
 from ..parsing.parsed import Parsed
 from . import signatures
-from .exceptions import innermost_exception
+from .messages import innermost_exception
 
 
 class Record(TypedDict):
@@ -39,7 +39,6 @@ class Record(TypedDict):
     signature: str | None
     benign: bool
     stack: list[str]  # the first lines of it, and its last "Caused by" if that comes later
-    stack_lines: int
 
 
 class Log(TypedDict):
@@ -126,6 +125,7 @@ _CATALOGUES = {
 _DEFAULT_CATALOGUE = _of_roles("api", "agent", "zookeeper", "cassandra")
 
 
+@memoised
 def parse(text: str) -> Parsed[Log]:
     """Parse one or more logs in order. A truncated last line is reported as unread, but kept if it reaches the message."""
     scan = Scan(text)
@@ -215,7 +215,6 @@ def _any_record(line: str, file: str | None, clock: logtime.Now | None) -> Recor
         signature=None,
         benign=False,
         stack=[],
-        stack_lines=0,
     )
 
 
@@ -282,7 +281,6 @@ def _continue_record(record: Record, line: str) -> None:
         record["level"] = _level(second_line["level"])
         record["message"] = second_line["message"].strip()[:_MAX_MESSAGE_LENGTH]
         return
-    record["stack_lines"] += 1
     if len(record["stack"]) < _STACK_KEPT:
         record["stack"].append(stripped[:_MAX_STACK_LINE_LENGTH])
     elif stripped.startswith("Caused by: "):

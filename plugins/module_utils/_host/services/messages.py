@@ -5,18 +5,12 @@
 from __future__ import annotations
 
 import re
-from typing import (
-    Iterable,
-    NamedTuple,
-    Sequence,
-    TypedDict,
-)
+from math import sqrt
+from typing import Iterable, NamedTuple, Sequence, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import first_line
 from ..parsing.memo import memoised
-from .exceptions import innermost_exception
-from .rhythm import is_overdue
 
 
 class MessageGroup(TypedDict):
@@ -52,6 +46,8 @@ _REPEATS = 3
 # One event, such as a start, logs several lines within seconds. A flood pushes all but its last seconds out of what is collected.
 _BURST_S = 4
 _FLOOD = 30
+SHORTEST_SILENCE_S = 45
+_DEVIATIONS = 4  # as in TCP's retransmission timer (RFC 6298)
 _LONGEST_SILENCE_S = 300
 # The packet, port or session that the agent puts before a message.
 _CONTEXT = re.compile(r"^(?:\[[^\]]*\] *)+")
@@ -115,3 +111,42 @@ def _count_occasions(ages_s: Iterable[float]) -> int:
         if not occasions or age_s - occasions[-1] >= _BURST_S:
             occasions.append(age_s)
     return len(occasions)
+
+
+def is_overdue(ages_s: Iterable[float]) -> bool:
+    """Whether the next event is much later than the intervals so far allow. False without any event.
+
+    ages_s  seconds since each event, in any order. Events within one second count as one.
+    """
+    seconds = sorted(set(map(round, ages_s)))
+    if not seconds:
+        return False
+    intervals = [earlier - later for later, earlier in zip(seconds, seconds[1:])] or [0]
+    mean_s = sum(intervals) / len(intervals)
+    deviation_s = sqrt(sum((interval - mean_s) ** 2 for interval in intervals) / len(intervals))
+    margin_s = max(_DEVIATIONS * deviation_s, mean_s / 2)
+    return seconds[0] > max(mean_s + margin_s, SHORTEST_SILENCE_S)
+
+
+# --- Java exceptions
+
+
+_PACKAGE = r"(?:[a-z_][\w$]{0,60}\.)"
+_CLASS = r"[A-Z][\w$]{0,120}(?:Exception|Error|Throwable)\b"
+_STACK_LINE = re.compile(rf"(?:Caused by: )?{_PACKAGE}*({_CLASS}.*)")
+_IN_MESSAGE = re.compile(rf"(?<![^ ]){_PACKAGE}+({_CLASS}.*)")
+# An exception without a text of its own prints its cause.
+_WRAPPER = re.compile(rf"{_CLASS}: {_PACKAGE}+(?={_CLASS})")
+_NO_TEXT = re.compile(r": null$")
+
+
+def innermost_exception(stack: Sequence[str], message: str = "") -> str:
+    """The exception at the bottom of a stack trace, or else the one that the message quotes, as "Class: text"; empty if there is none."""
+    in_stack = next(filter(None, map(_STACK_LINE.fullmatch, reversed(stack))), None)
+    match = in_stack or _IN_MESSAGE.search(message)
+    if match is None:
+        return ""
+    exception = match[1]
+    while wrapper := _WRAPPER.match(exception):
+        exception = exception[wrapper.end() :]
+    return _NO_TEXT.sub("", exception)

@@ -23,7 +23,6 @@ from ..parsing.parsed import Parsed
 _ASSIGNMENT = re.compile(r"\s{0,200}(?:export\s+|declare\s+-x\s+)?([A-Za-z_][A-Za-z0-9_]{0,80})=(.*)")
 _VARIABLE = re.compile(r"\$(?:([A-Za-z_][A-Za-z0-9_]{0,80})|\{([A-Za-z_][A-Za-z0-9_]{0,80})(?::?-([^}$]{0,200}))?\})")
 _MAX_LENGTH = 4096
-_UNITS = {"": 1, "k": 1024, "m": 1024**2, "g": 1024**3, "t": 1024**4}
 
 
 def parse(text: str) -> Parsed[dict[str, str]]:
@@ -77,12 +76,3 @@ def _closing_double_quote(raw: str) -> int | None:
     while offset > 0 and raw[offset - 1] == "\\":
         offset = raw.find('"', offset + 1)
     return offset if offset > 0 else None
-
-
-def size_bytes(value: str) -> int:
-    """A size of memory as Java takes it: 2048M, 6g, 512k, bytes. ValueError for anything else."""
-    match = re.fullmatch(r"([0-9]{1,15})([kKmMgGtT]?)", value.strip())
-    if match is None:
-        raise ValueError("not a size: " + value[:40])
-    amount, unit = match.groups()
-    return int(amount) * _UNITS[unit.lower()]

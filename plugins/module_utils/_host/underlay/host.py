@@ -37,6 +37,7 @@ _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}")
 _REDHAT = (("centos", "centos"), ("red hat", "rhel"), ("fedora", "fedora"), ("scientific", "scientific"), ("oracle", "ol"))
 
 
+@memoised
 def parse_system(text: str) -> Parsed[System]:
     """System information: `uname -a`, `hostname`, /proc/uptime, os-release and redhat-release, concatenated.
 
@@ -195,7 +196,6 @@ _COMMAND = "underlay.system"
 
 # Roles whose commands have nothing to find on a host without an agent.
 _AGENT_ROLES = ("agent.", "nsdb.", "overlay.")
-_shared_system = memoised(parse_system)
 
 
 @subsystem("host", [_COMMAND])
@@ -222,4 +222,4 @@ def build(evidence: Evidence) -> Host:
 def read_system(evidence: Evidence) -> System:
     """What the host reports about itself; all None, with a gap, if it could not be read."""
     # The command reads two files, and hosts only have one of them, so ignore the exit code.
-    return evidence.read_optional(_COMMAND, _shared_system, accept=None, empty_is_known=False) or blank(System)
+    return evidence.read_optional(_COMMAND, parse_system, accept=None, empty_is_known=False) or blank(System)

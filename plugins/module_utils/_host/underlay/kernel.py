@@ -29,6 +29,7 @@ class Module(TypedDict):
 _MODULE_NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
 
+@memoised
 def parse_proc_modules(text: str) -> Parsed[list[Module]]:
     """`/proc/modules` and `lsmod`: loaded kernel modules.
 
@@ -75,6 +76,7 @@ _MODINFO_FIELDS = frozenset(("filename", "name", "license", "description", "auth
 _FIELD = re.compile(r"([A-Za-z0-9_ -]{1,40}):(?:[ \t]+(.*)|$)")
 
 
+@memoised
 def parse_modinfo(text: str) -> Parsed[ModuleFile]:
     """`modinfo openvswitch`: the file that would be loaded for a module, and for which kernel it was built.
 
@@ -122,8 +124,6 @@ _COMMAND = "underlay.kernel_modules"
 _OVS_MODULES = ("openvswitch", "openvswitch_mod")  # early out-of-tree packages used the second name
 _MODULE_NOT_FOUND = re.compile(r"(?i)openvswitch'? not found|could not find module|could not get modinfo")
 _GREP_FOUND_NOTHING = 1
-_shared_modules = memoised(parse_proc_modules)
-_shared_modinfo = memoised(parse_modinfo)
 
 
 @subsystem("kernel", [_COMMAND], groups=["compute", "gateway"])
@@ -133,8 +133,8 @@ def build(evidence: Evidence) -> Kernel:
     listings = sections_by_name(evidence.text(_COMMAND, accept=None))
     modules = None
     if "" in listings:
-        modules = evidence.parse_section(_COMMAND, listings[""], _shared_modules, empty_is_known=False)
-    ovs_file = evidence.parse_section_if_any(_COMMAND, listings.get("modinfo"), _shared_modinfo)
+        modules = evidence.parse_section(_COMMAND, listings[""], parse_proc_modules, empty_is_known=False)
+    ovs_file = evidence.parse_section_if_any(_COMMAND, listings.get("modinfo"), parse_modinfo)
     built_in = _is_built_in(evidence, listings.get("builtin"), ovs_file)
 
     ovs_is_known = ovs_file is not None or built_in is not None or _file_is_missing(evidence)

@@ -66,6 +66,7 @@ _match_feature = memoised(_FEATURE.fullmatch)
 _match_note = memoised(_NOTES.fullmatch)
 
 
+@memoised
 def parse_ethtool(text: str) -> Parsed[list[LinkSettings]]:
     """`ethtool IF`, `ethtool -i IF`, `ethtool -S IF` and `ethtool -k IF`, alone or one after another for the same interface.
 
@@ -183,11 +184,8 @@ def _speed_mbps(text: str) -> int | None:
     return int(speed.group(1))
 
 
-_shared_ethtool = memoised(parse_ethtool)
-
-
 @subsystem("link_settings", [_COMMAND])
 def build(evidence: Evidence) -> list[LinkSettings]:
     """What ethtool reports for each physical interface. An empty list where there is none (containers, some clouds)."""
-    devices = evidence.read(_COMMAND, _shared_ethtool, accept=(0, 1, 75, 80, 81, 82))
+    devices = evidence.read(_COMMAND, parse_ethtool, accept=(0, 1, 75, 80, 81, 82))
     return [device for device in devices if device["name"] is not None]

@@ -12,9 +12,8 @@ from ..evidence import Evidence, Missing, share, subsystem
 from ..parsing.lines import Scan
 from ..parsing.numbers import maybe_integer, optional_int
 from ..parsing.parsed import Parsed
-from ..services import shared
 from ..services.daemons import PROCESSES, hides_processes
-from ..services.programs import identify_program
+from ..services.programs import identify_program, parse_ps
 from .kernel_files import RESOURCES, read_resources
 
 
@@ -89,7 +88,7 @@ def _swapped_processes(evidence: Evidence) -> list[Swapped] | None:
     if not swapped:
         return None if hides_processes(evidence, RESOURCES) else []
     # The status files have no command lines, so take them from the list of processes.
-    command_lines = {process["pid"]: process["command"] for process in shared.parse_ps(evidence.stdout(PROCESSES)).data}
+    command_lines = {process["pid"]: process["command"] for process in parse_ps(evidence.stdout(PROCESSES)).data}
     for process in swapped:
         process["program"] = identify_program(command_lines.get(process["pid"], ""))
     return sorted(swapped, key=lambda process: (-process["bytes"], process["pid"]))

@@ -16,6 +16,7 @@ import json
 from typing import Any, Literal, Mapping, TypedDict
 
 from ..annotated import Annotated
+from ..evidence import Evidence, NotApplicable, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed
 
@@ -46,12 +47,18 @@ class Domain(TypedDict):
     interfaces: Annotated[list[Interface], "Its network interfaces."]
 
 
-class Listing(TypedDict):
+class Libvirt(TypedDict):
+    """libvirt's guests. Only root can read them."""
+
+    version: Annotated[str | None, "The installed daemon's version; null if it is not on the host's path."]
+    domains: Annotated[list[Domain], "The domains that run or are defined here."]
+
+
+class Listing(Libvirt):
     installed: bool | None  # None if the last line is missing
-    version: str | None
-    domains: list[Domain]
 
 
+_LIBVIRT = "vm.libvirt"
 _STATES_BY_END: Mapping[str | None, State] = {
     "crashed": "crashed",
     "daemon": "crashed",
@@ -62,6 +69,15 @@ _STATES_BY_END: Mapping[str | None, State] = {
 }
 # Further states in which QEMU lives and the guest does not run, as reasons of a pause.
 _PAUSES = {"crashed": "panicked", "pmsuspended": "pmsuspended", "shutdown": "shutdown"}
+
+
+@subsystem("libvirt", [_LIBVIRT], groups=["compute"])
+def build(evidence: Evidence) -> Libvirt:
+    evidence.require_command(_LIBVIRT)
+    listing = evidence.read(_LIBVIRT, parse, empty_is_known=False)
+    if listing["installed"] is False:
+        raise NotApplicable("libvirt is not installed")
+    return Libvirt(version=listing["version"], domains=listing["domains"])
 
 
 def parse(text: str) -> Parsed[Listing]:

@@ -8,14 +8,15 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
 from typing import Any, Literal, NamedTuple, TypeVar, cast
 
+from ....module_utils._host.agent.config import Config as AgentConfig
 from ....module_utils._host.agent.facts import Agent
-from ....module_utils._host.agent.facts import Config as AgentConfig
 from ....module_utils._host.api.server import Api
 from ....module_utils._host.cassandra.cassandra_yaml import Config as CassandraConfig
 from ....module_utils._host.cassandra.facts import Cassandra
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.nsdb.client import Nsdb
-from ....module_utils._host.overlay.datapath import Datapath, Port
+from ....module_utils._host.overlay.datapath import Datapath
+from ....module_utils._host.overlay.mm_dpctl import Port
 from ....module_utils._host.overlay.tunnels import Peer, Tunnels
 from ....module_utils._host.parsing.parsed import blank
 from ....module_utils._host.underlay.clock import Clock

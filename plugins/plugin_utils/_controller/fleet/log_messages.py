@@ -14,8 +14,7 @@ from typing import Annotated, Literal, NamedTuple, cast
 from msgspec.structs import replace
 
 from ....module_utils._host.services.log_summary import Log
-from ....module_utils._host.services.messages import MessageGroup
-from ....module_utils._host.services.rhythm import SHORTEST_SILENCE_S
+from ....module_utils._host.services.messages import SHORTEST_SILENCE_S, MessageGroup
 from ..model import duration
 from ..texts import t
 from .agent import metadata

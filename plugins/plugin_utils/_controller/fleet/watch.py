@@ -12,7 +12,7 @@ from itertools import pairwise
 from typing import Annotated, Any
 
 from ....module_utils._host.collector.command import is_word
-from ....module_utils._host.connectivity.facts import FIRST_BATCH, Probe
+from ....module_utils._host.connectivity.results import FIRST_BATCH, Probe
 from ....module_utils._host.underlay.watch import COMMAND, TUNNEL_COMMAND, Episode, Series
 from ..texts import t
 from .builders import fleet_fact

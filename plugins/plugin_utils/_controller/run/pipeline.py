@@ -25,7 +25,7 @@ from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ....module_utils._host.connectivity.facts import is_answered
+from ....module_utils._host.connectivity.results import is_answered
 from ....module_utils._host.facts import SUBSYSTEMS
 from .. import fleet
 from ..checks import Check

@@ -8,7 +8,7 @@ import shlex
 from collections.abc import Container, Sequence
 from typing import Literal, NamedTuple
 
-from ....module_utils._host.vm.facts import Domain, Interface, Libvirt
+from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
 from .explain import names
 from .model import Topology
 

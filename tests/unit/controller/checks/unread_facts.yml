@@ -11,6 +11,7 @@ checked through another fact that is derived from it:
   - memory.swapped
   - probes.arping.macs
   - bonds.members.distributing
+  - tunnels.peers.last_used_ms
   - datapath.delta.hits
   - datapath.ports.delta.error_ratio
   - links.rx_crc_errors

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, summary
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows, tunnel_flows
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows, tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 
 from .support import Run, available_shells, item, with_modules_loaded
@@ -38,7 +38,7 @@ def approx(number: int) -> object:
     return number if abs(number) < 2**53 else pytest.approx(number, rel=1e-12)
 
 
-def summed(awk: list[str], text: bytes, directory: Path) -> tunnel_flows.TunnelFlows:
+def summed(awk: list[str], text: bytes, directory: Path) -> tunnels.TunnelFlows:
     """The output of tunnel_flows for a dump."""
     (directory / "awk").write_text(f'#!/bin/sh\nexec {" ".join([shutil.which(awk[0]) or "", *awk[1:]])} "$@"\n')
     (directory / "awk").chmod(0o755)
@@ -46,7 +46,7 @@ def summed(awk: list[str], text: bytes, directory: Path) -> tunnel_flows.TunnelF
     environment = {**os.environ, "PATH": f"{directory}:{os.environ['PATH']}"}
     ran = subprocess.run(["sh", "-c", script], input=text, capture_output=True, check=True, env=environment)
     assert ran.stderr == b""
-    parsed = tunnel_flows.parse(ran.stdout.decode())
+    parsed = tunnels.parse_tunnel_flows(ran.stdout.decode())
     assert parsed.state == "ok"
     return parsed.data
 
@@ -131,7 +131,7 @@ def test_only_the_overlay_leads_to_peers(generation: str, name: str, tmp_path: P
     (tmp_path / "dump").write_text(dump)
     show = with_modules_loaded(item("datapath", command.commands["any"], lane="slow"))
     output = Run([show], available_shells()[0], path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)}).outputs["datapath"]
-    peers = tunnel_flows.parse(output.stdout.partition("### tunnels\n")[2]).data["peers"]
+    peers = tunnels.parse_tunnel_flows(output.stdout.partition("### tunnels\n")[2]).data["peers"]
     assert {one["direction"] for one in peers} == ({"from", "to"} if name == "overlay" else {"from"})
 
 

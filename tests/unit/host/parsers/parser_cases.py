@@ -25,10 +25,11 @@ Name = tuple[str, str]
 
 
 def _parsers_in(path: Path) -> dict[str, Parse]:
-    """The functions of a file that begin with `parse` and need nothing but a text."""
+    """The functions of a file that begin with `parse` and need nothing but a text, without their memo."""
     module = importlib.import_module(f"{PACKAGE}{path.parent.name}.{path.stem}")
     found = {}
-    for name, function in inspect.getmembers(module, inspect.isfunction):
+    for name, member in inspect.getmembers(module, lambda member: inspect.isfunction(inspect.unwrap(member))):
+        function = inspect.unwrap(member)
         required = [p.name for p in inspect.signature(function).parameters.values() if p.default is p.empty]
         if name.startswith("parse") and function.__module__ == module.__name__ and required == ["text"]:
             found[name] = function

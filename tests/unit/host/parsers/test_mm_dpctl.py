@@ -166,23 +166,19 @@ def test_show(truth: dict[str, Any], layout: str, data: st.DataObject) -> None:
     if layout == "new":
         for one in truth["ports"]:
             one["stats"] = data.draw(st.none() | st.just(one["stats"]))
-    else:
-        truth["supports_megaflows"] = None
     parsed = mm_dpctl.parse_show(SHOW[layout](truth))
     assert (parsed.state, parsed.unread) == ("ok", [])
-    assert parsed.data == truth
+    assert parsed.data == printer.as_parsed(truth)
 
 
 @given(datapath, st.sampled_from(["old", "new"]), st.integers(0, 10**6))
 def test_cut_show_keeps_every_complete_port(truth: dict[str, Any], layout: str, place: int) -> None:
-    if layout == "old":
-        truth["supports_megaflows"] = None
     text = SHOW[layout](truth)
     cut = text[: place % (len(text) + 1)]
     parsed = mm_dpctl.parse_show(cut)
     complete = sum(1 for line, whole in zip(cut.split("\n"), text.split("\n"), strict=False) if line.startswith("Port #") and line == whole)
-    assert parsed.data["ports"] == truth["ports"][:complete]
-    for name in ("name", "index", "supports_megaflows"):
+    assert parsed.data["ports"] == printer.as_parsed(truth)["ports"][:complete]
+    for name in ("name", "index"):
         assert parsed.data[name] in (truth[name], None)
 
 
@@ -218,19 +214,20 @@ Port #0 'midonet' Internal Stats{rxPackets=0, txPackets=0, rxBytes=0, txBytes=0,
 def test_the_printed_guide() -> None:
     parsed = mm_dpctl.parse_show(GUIDE)
     assert (parsed.state, parsed.unread) == ("ok", [])
-    assert parsed.data["stats"] == {"flows": 1340149, "hits": 17074, "lost": 0, "misses": 17}
-    assert [(one["no"], one["name"], one["type"]) for one in parsed.data["ports"]] == [
-        (0, "midonet", "Internal"),
-        (2, "tnvxlan-overlay", "VXLan"),
+    assert parsed.data.items() >= {"flows": 1340149, "hits": 17074, "lost": 0, "misses": 17}.items()
+    assert [(one["number"], one["name"], one["kind"]) for one in parsed.data["ports"]] == [
+        (0, "midonet", "internal"),
+        (2, "tnvxlan-overlay", "vxlan"),
     ]
-    assert parsed.data["ports"][1]["stats"] == dict(zip(STATS, range(1, 9), strict=True))
+    assert {name: parsed.data["ports"][1][field] for field, name in mm_dpctl.PORT_COUNTERS.items()} == dict(
+        zip(STATS, range(1, 9), strict=True)
+    )
 
 
 def test_the_mixture_of_the_guide_of_5() -> None:
     parsed = mm_dpctl.parse_show(MIXTURE)
     assert (parsed.state, parsed.unread) == ("ok", [])
-    assert parsed.data["supports_megaflows"] is True
-    assert parsed.data["stats"] == {"flows": 10, "hits": 20, "lost": 0, "misses": 30}
+    assert parsed.data.items() >= {"flows": 10, "hits": 20, "lost": 0, "misses": 30}.items()
     assert len(parsed.data["ports"]) == 1
 
 

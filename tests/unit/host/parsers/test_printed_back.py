@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mm_ctl, mm_trace, mn_conf
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mn_conf, tools
 from formats import mm_tools
 from formats.mm_dpctl import signed
 from hypothesis import given
@@ -45,7 +45,7 @@ def test_mm_ctl(hosts: list[dict[str, Any]], resolved: bool) -> None:
     for host in hosts:
         bindings = [(one["port"], one["interface"]) for one in host["bindings"]]
         text += mm_tools.list_hosts([{**host, "bindings": bindings}], host["local"] and host["id"])
-    parsed = mm_ctl.parse(text.replace(" /", " host.example/" if resolved else " /") + "Command succeeded\n")
+    parsed = tools.parse_mm_ctl(text.replace(" /", " host.example/" if resolved else " /") + "Command succeeded\n")
     assert (parsed.state, parsed.unread, parsed.data) == ("ok", [], hosts)
 
 
@@ -72,7 +72,7 @@ def _print_tracer(tracer: dict[str, Any]) -> str:
 
 @given(tracers)
 def test_mm_trace(made: list[dict[str, Any]]) -> None:
-    parsed = mm_trace.parse("".join(map(_print_tracer, made)))
+    parsed = tools.parse_mm_trace("".join(map(_print_tracer, made)))
     assert (parsed.state, parsed.unread, parsed.data) == ("ok" if made else "empty", [], made)
 
 

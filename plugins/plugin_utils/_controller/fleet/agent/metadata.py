@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Annotated
 from urllib.parse import urlsplit
 
-from .....module_utils._host.agent.metadata import Metadata
+from .....module_utils._host.agent.facts import Metadata
 from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
 from ..builders import fleet_fact

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.agent.facts import Throughput
+from .....module_utils._host.agent.metrics_log import Throughput
 from .....module_utils._host.overlay.datapath import Growth
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from .....module_utils._host.connectivity.facts import PROBE, START, Connectivity, Outside, is_answered
+from .....module_utils._host.connectivity.results import PROBE, START, Connectivity, Outside, is_answered
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.connectivity.facts import DATAGRAMS_PER_FLOW, PROBE, STOP, Batch, Probe, RoundTrips
+from .....module_utils._host.connectivity.results import DATAGRAMS_PER_FLOW, PROBE, STOP, Batch, Probe, RoundTrips
 from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
 from ..hosts import Host

@@ -13,7 +13,7 @@ from typing import Annotated, Any
 from msgspec import Struct
 from msgspec.structs import asdict
 
-from .....module_utils._host.connectivity.facts import PROBE, START
+from .....module_utils._host.connectivity.results import PROBE, START
 from ..builders import fleet_fact
 from ..entry import Built, about
 from .endpoints import NOT_RUN, ProbedAgent, WayOut

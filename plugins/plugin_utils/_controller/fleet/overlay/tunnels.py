@@ -16,7 +16,7 @@ from typing import Annotated, Literal, NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
-from .....module_utils._host.overlay.datapath import Port
+from .....module_utils._host.overlay.mm_dpctl import Port
 from .....module_utils._host.parsing.parsed import blank
 from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.links import Growth as LinkGrowth

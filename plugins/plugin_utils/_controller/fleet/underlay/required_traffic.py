@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from .....module_utils._host.overlay.datapath import Port
+from .....module_utils._host.overlay.mm_dpctl import Port
 from ...network.ip import host_of, is_address
 from ..agent import agents, metadata
 from ..hosts import Host

@@ -12,7 +12,7 @@ from typing import Final, Literal
 
 from .....module_utils._host.bgp.model import Router
 from .....module_utils._host.facts import HostFacts
-from .....module_utils._host.overlay.datapath import Port as DatapathPort
+from .....module_utils._host.overlay.mm_dpctl import Port as DatapathPort
 from .....module_utils._host.overlay.path_flows import Counters, PathFlow, PathFlows
 from .....module_utils._host.underlay.links import Link
 from .....module_utils._host.underlay.routes import Route

@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 import re
-from typing import TypedDict, cast
+from typing import NamedTuple, TypedDict, cast
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, NotApplicable, subsystem
-from . import connectivity
-from .connectivity import Line
+from ..parsing.lines import Scan
+from ..parsing.parsed import Parsed
 
 
 class Endpoint(TypedDict):
@@ -90,7 +90,7 @@ def build(evidence: Evidence) -> Connectivity:
     """Raises Missing unless the endpoints on both of the test's bridges were set up."""
     if not evidence.was_collected(START):
         raise NotApplicable("no connectivity test was run")
-    started = evidence.read(START, connectivity.parse, empty_is_known=False)
+    started = evidence.read(START, parse_connectivity, empty_is_known=False)
     if evidence.ended_early(START):
         raise Missing("the test endpoints were not set up in time")
     errors = {line.name: " ".join(line.words) for line in _of_kind(started, "error")}
@@ -115,7 +115,7 @@ def is_answered(test: Connectivity) -> bool:
 
 def _read_whole(evidence: Evidence, command_id: str) -> list[Line]:
     """Nothing unless all of it was understood, because a missing line would look like lost packets."""
-    lines = evidence.read_optional(command_id, connectivity.parse, empty_is_known=False) or []
+    lines = evidence.read_optional(command_id, parse_connectivity, empty_is_known=False) or []
     return [] if command_id in evidence.truncated or evidence.failed(command_id) else lines
 
 
@@ -169,3 +169,49 @@ def _outside(sent: list[Line], error: str | None) -> Outside:
     for line in _of_kind(sent, "outside"):
         return Outside(target=line.name, answer_ms=line.number("answer_ms"), error=None)
     return Outside(target=None, answer_ms=None, error=error)
+
+
+# --- the programs' output
+
+
+_LINE = re.compile(r"(endpoint|error|probe|outside|seen) (\S+)(.*)|(listened)")
+_NUMBER = re.compile(r"[0-9]{1,9}(?:\.[0-9]{1,9})?")
+
+
+class Line(NamedTuple):
+    """The first two words of a line, and the others."""
+
+    kind: str
+    name: str
+    words: list[str]
+
+    def value(self, key: str) -> str | None:
+        """What follows "KEY="."""
+        return next((word.partition("=")[2] for word in self.words if word.startswith(f"{key}=")), None)
+
+    def number(self, key: str) -> float | None:
+        text = self.value(key) or ""
+        return float(text) if _NUMBER.fullmatch(text) else None
+
+
+def parse_connectivity(text: str) -> Parsed[list[Line]]:
+    """Read what the programs of the connectivity test print (roles/connectivity/files).
+
+    endpoint a 198.18.0.10 arp_ms=3 dhcp_ms=12 mtu=1450 offered=198.18.0.10 plugged_ms=240
+    error b [Errno 1] Operation not permitted
+    probe 198.18.0.11 flows=8 ping_ms=1.2 udp_ms=31.0
+    outside 203.0.113.9:443 answer_ms=18.5
+    seen 198.18.0.11 flow.8.0.0 flow.8.1.0 forbidden
+    listened
+
+    A line that was cut off is left out, because a missing value means a lost packet.
+    """
+    scan = Scan(text)
+    lines: list[Line] = []
+    for line, stripped in scan.complete_lines(reject_truncated=False):
+        if match := _LINE.fullmatch(stripped):
+            kind, name, rest, single_word = match.groups("")
+            lines.append(Line(kind or single_word, name, rest.split()))
+        else:
+            scan.reject(line)
+    return scan.result(lines, understood=bool(lines))
