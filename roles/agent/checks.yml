@@ -400,32 +400,34 @@ checks:
     subject: {kind: host, key: host_id}
     none_reason: the run has no agent host
     fails_when: >-
-      (known(semicolons) and semicolons) or not same_zookeeper_servers or not (not known(same_root_key) or same_root_key)
-      or (known(foreign_servers) and len(foreign_servers) > 0)
-    warns_when: one_server and ensemble_size >= 3
+      (known(nsdb.semicolons) and nsdb.semicolons) or not nsdb.same_zookeeper_servers or not (not known(nsdb.same_root_key) or nsdb.same_root_key)
+      or (known(nsdb.foreign_servers) and len(nsdb.foreign_servers) > 0)
+    warns_when: nsdb.one_server and nsdb.ensemble_size >= 3
     message:
       fail:
-        - when: semicolons
+        - when: nsdb.semicolons
           text: the agent's ZooKeeper servers are separated by semicolons instead of commas
-        - when: starting and not same_zookeeper_servers
-          text: "the agent cannot finish starting: it waits for ZooKeeper at {zookeeper_servers}, but most agents use {common_zookeeper_servers}"
-        - when: not same_zookeeper_servers or not same_root_key
-          text: the agent uses ZooKeeper at {zookeeper_servers} (root {root_key}), but most agents use {common_zookeeper_servers} (root {common_root_key})
-        - when: not same_zookeeper_servers
-          text: the agent uses ZooKeeper at {zookeeper_servers}, but most agents use {common_zookeeper_servers}
-        - the agent uses ZooKeeper at {zookeeper_servers}, but the ensemble does not include {foreign_servers}
-      warn: the agent uses only one of the {ensemble_size} ZooKeeper servers ({zookeeper_servers}), and will stop if it fails
+        - when: starting and not nsdb.same_zookeeper_servers
+          text: "the agent cannot finish starting: it waits for ZooKeeper at {nsdb.zookeeper_servers}, but most agents use {nsdb.common_zookeeper_servers}"
+        - when: not nsdb.same_zookeeper_servers or not nsdb.same_root_key
+          text: >-
+            the agent uses ZooKeeper at {nsdb.zookeeper_servers} (root {nsdb.root_key}), but most agents use {nsdb.common_zookeeper_servers} (root
+            {nsdb.common_root_key})
+        - when: not nsdb.same_zookeeper_servers
+          text: the agent uses ZooKeeper at {nsdb.zookeeper_servers}, but most agents use {nsdb.common_zookeeper_servers}
+        - the agent uses ZooKeeper at {nsdb.zookeeper_servers}, but the ensemble does not include {nsdb.foreign_servers}
+      warn: the agent uses only one of the {nsdb.ensemble_size} ZooKeeper servers ({nsdb.zookeeper_servers}), and will stop if it fails
     remedy:
-      - when: semicolons
+      - when: nsdb.semicolons
         text: Use commas in zookeeper_hosts in /etc/midolman/midolman.conf on {host}. Then restart the agent, which interrupts VM traffic.
-      - when: same_zookeeper_servers and not same_root_key
-        text: Set root_key in /etc/midolman/midolman.conf on {host} to {common_root_key}. Then restart the agent, which interrupts VM traffic.
-      - when: same_zookeeper_servers
+      - when: nsdb.same_zookeeper_servers and not nsdb.same_root_key
+        text: Set root_key in /etc/midolman/midolman.conf on {host} to {nsdb.common_root_key}. Then restart the agent, which interrupts VM traffic.
+      - when: nsdb.same_zookeeper_servers
         text: >-
           List all servers of the ensemble, and no others, in zookeeper_hosts in /etc/midolman/midolman.conf on {host}. Then restart the agent, which
           interrupts VM traffic.
       - >-
-        Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {common_zookeeper_servers}. Then restart the agent, which interrupts VM
+        Set zookeeper_hosts in /etc/midolman/midolman.conf on {host} to {nsdb.common_zookeeper_servers}. Then restart the agent, which interrupts VM
         traffic.
     unknown_reason: the ZooKeeper servers are missing from the agent's configuration or from their own
     report:
@@ -436,7 +438,7 @@ checks:
         output: agent.config
         line: ^\s*(zookeeper_hosts|root_key)
     causes:
-      settings: [zookeeper_servers, root_key]
+      settings: [nsdb.zookeeper_servers, nsdb.root_key]
     explains:
       - checks: [nsdb.zookeeper.connect, nsdb.zookeeper.session, overlay.host.alive, agent.process.uptime, zookeeper.clients_present]
         join: same

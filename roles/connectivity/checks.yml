@@ -44,12 +44,12 @@ checks:
     subject: {kind: host}
     skip_when: not answers_arp
     skip_reason: &no_arp the agent does not answer the test ports
-    fails_when: offered != address or mtu == 0
+    fails_when: offered != endpoint.address or mtu == 0
     message:
       - when: offered == ''
         text: the agent on {host} answers ARP but not DHCP, so VMs there get no address
-      - when: offered != address
-        text: DHCP on {host} offered {offered} to a port whose address is {address}
+      - when: offered != endpoint.address
+        text: DHCP on {host} offered {offered} to a port whose address is {endpoint.address}
       - DHCP on {host} offers no MTU, so VMs there send packets that do not fit into a tunnel
     remedy: >-
       Search /var/log/midolman/midolman.log on {host} for DHCP and MTU, and look for a filter on UDP ports 67 and 68 of its VMs' interfaces.

@@ -35,17 +35,17 @@ checks:
     subjects: fleet.agents
     subject: {kind: host, key: host_id}
     none_reason: the run has no agent host
-    fails_when: zone_count < 1
-    warns_when: len(zone_types) > 1
+    fails_when: len(zones.names) < 1
+    warns_when: len(zones.types) > 1
     message:
       fail: "{host} is not in a tunnel zone, so no tunnels reach it"
-      warn: "{host} is in zones of different types: {zones}"
+      warn: "{host} is in zones of different types: {zones.names}"
     remedy:
       fail:
         - >-
-          Add {host} to the tunnel zone of its peers: `midonet-cli -e tunnel-zone {likely_zone} add member host {host_id} address {likely_address}`
+          Add {host} to the tunnel zone of its peers: `midonet-cli -e tunnel-zone {zones.likely_zone} add member host {host_id} address {zones.likely_address}`
           on an API host.
-        - Add {host} ({host_id}) with its tunnel address to tunnel zone {likely_zone}.
+        - Add {host} ({host_id}) with its tunnel address to tunnel zone {zones.likely_zone}.
         - Add {host} ({host_id}) with its tunnel address to the same tunnel zone as its peers.
       warn: Keep {host} only in the zone that its peers use.
     unknown_reason: the host's ID in NSDB is unknown
@@ -500,10 +500,10 @@ checks:
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
     none_reason: the run has no agent host
-    skip_when: not present or (present and not known(delta))
+    skip_when: not present or (present and not known(port.delta))
     skip_reason: needs the port and a second sample of its counters
-    fails_when: delta.rx_errors + delta.tx_errors > 0
-    message: "{name} had {delta.rx_errors} receive and {delta.tx_errors} transmit errors in {delta.seconds:.0f} s"
+    fails_when: port.delta.rx_errors + port.delta.tx_errors > 0
+    message: "{name} had {port.delta.rx_errors} receive and {port.delta.tx_errors} transmit errors in {port.delta.seconds:.0f} s"
     remedy: Fix any underlay findings on {host} and its peers first, then check its MTU, routes and kernel log.
     report:
       label: tunnel errors
@@ -524,14 +524,15 @@ checks:
     subjects: fleet.tunnel_ports
     subject: {kind: port, name: name}
     none_reason: the run has no agent host
-    skip_when: not present or (present and not known(delta))
+    skip_when: not present or (present and not known(port.delta))
     skip_reason: needs the port and a second sample of its counters
     fails_when: >-
-      (delta.rx_dropped > 0 or delta.tx_dropped > limit('overlay_tunnel_own_drops')) and delta.drop_ratio >= limit('overlay_tunnel_drop_fail_ratio')
-    warns_when: delta.rx_dropped > 0 or delta.tx_dropped > limit('overlay_tunnel_own_drops')
+      (port.delta.rx_dropped > 0 or port.delta.tx_dropped > limit('overlay_tunnel_own_drops'))
+      and port.delta.drop_ratio >= limit('overlay_tunnel_drop_fail_ratio')
+    warns_when: port.delta.rx_dropped > 0 or port.delta.tx_dropped > limit('overlay_tunnel_own_drops')
     message: >-
-      {name} dropped {delta.rx_dropped} incoming and {delta.tx_dropped} outgoing packets in {delta.seconds:.0f} s ({delta.rx_packets} packets in,
-      {delta.tx_packets} out)
+      {name} dropped {port.delta.rx_dropped} incoming and {port.delta.tx_dropped} outgoing packets in {port.delta.seconds:.0f} s
+      ({port.delta.rx_packets} packets in, {port.delta.tx_packets} out)
     remedy: Check the NIC, MTU and CPU load of {host} and its peers.
     report:
       label: tunnel drops
@@ -559,11 +560,11 @@ checks:
     none_reason: the run has no agent host
     # What gateways send may come back by another one.
     skip_when: >-
-      not has_machines or not present or (present and not known(delta))
-      or (delta.rx_packets < 1 and delta.tx_packets < limit('overlay_tunnel_traffic_least'))
+      not has_machines or not present or (present and not known(port.delta))
+      or (port.delta.rx_packets < 1 and port.delta.tx_packets < limit('overlay_tunnel_traffic_least'))
     skip_reason: needs a compute host, the port, a second sample of its counters and some traffic
-    warns_when: delta.tx_packets >= limit('overlay_tunnel_traffic_least') and delta.rx_packets < 1
-    message: "{name} sent {delta.tx_packets} packets and received none in {delta.seconds:.0f} s"
+    warns_when: port.delta.tx_packets >= limit('overlay_tunnel_traffic_least') and port.delta.rx_packets < 1
+    message: "{name} sent {port.delta.tx_packets} packets and received none in {port.delta.seconds:.0f} s"
     remedy: >-
       Watch `timeout 30 tcpdump -n -c 20 -i any udp port 6677 or proto gre` on {host} while its VMs are active. A firewall may pass pings but block
       tunnels. VMs that only send are not a fault.

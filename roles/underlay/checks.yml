@@ -534,18 +534,18 @@ checks:
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
-    skip_when: received == 0 or (filtered != 'none' and not known(full_size_error))
+    skip_when: received == 0 or (filtered != 'none' and not known(full_size.error))
     skip_reason: small packets are lost too, or a firewall drops some pings
     # What gets through once has room; that the rest is lost has another reason.
-    fails_when: full_size_received == 0 and not full_size_traced
-    warns_when: full_size_loss_ratio >= 0.5
+    fails_when: full_size.received == 0 and not full_size_traced
+    warns_when: full_size.loss_ratio >= 0.5
     message:
       fail:
         - traffic from {from_address} to {to_address} is limited to {path_mtu} bytes; tunnels need {full_size_bytes}
         - "{full_size_bytes}-byte packets from {from_address} to {to_address} are lost, while small ones get through"
       warn: >-
-        only {full_size_received} of {full_size_sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered, compared with
-        {received} of {sent} small ones
+        only {full_size.received} of {full_size.sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered, compared with
+        {received} of {ping.sent} small ones
     remedy: >-
       Find the switch, router or interface between {host} and {peer} that does not pass {full_size_bytes} bytes, and raise its MTU.
     report:
@@ -930,14 +930,14 @@ checks:
     none_reason: no host has a tunnel peer to probe
     skip_when: filtered == 'all'
     skip_reason: a firewall drops pings between the two hosts, which is not a fault
-    fails_when: loss_ratio >= 1
-    warns_when: loss_ratio >= limit('underlay_ping_loss_warn_ratio')
+    fails_when: ping.loss_ratio >= 1
+    warns_when: ping.loss_ratio >= limit('underlay_ping_loss_warn_ratio')
     message:
       - when: other_path_answered
-        text: "{received} of {sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
+        text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
       - when: answers_arp
-        text: "{received} of {sent} pings from {from_address} to {to_address} were answered, although it answers ARP"
-      - "{received} of {sent} pings from {from_address} to {to_address} were answered"
+        text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, although it answers ARP"
+      - "{received} of {ping.sent} pings from {from_address} to {to_address} were answered"
     remedy: Find out whether {host} or {peer} also fails with its other peers, then check that host's interface, routes and firewall.
     report:
       label: pings lost
@@ -987,14 +987,14 @@ checks:
     subjects: fleet.tunnel_pairs
     subject: {kind: pair, name: to_address}
     none_reason: no host has a tunnel peer to probe
-    skip_when: loss_ratio >= 1 or both_ways_sent < limit('underlay_ping_quality_least_sent')
+    skip_when: ping.loss_ratio >= 1 or both_ways_sent < limit('underlay_ping_quality_least_sent')
     skip_reason: too few pings were sent or answered to measure loss
     # A single packet may get lost anywhere.
     fails_when: both_ways_lost > 1 and both_ways_loss_ratio >= limit('underlay_ping_quality_loss_ratio')
-    warns_when: rtt_avg_ms > limit('underlay_ping_slow_times') * usual_rtt_ms and rtt_avg_ms > limit('underlay_ping_slow_ms')
+    warns_when: ping.rtt_avg_ms > limit('underlay_ping_slow_times') * usual_rtt_ms and ping.rtt_avg_ms > limit('underlay_ping_slow_ms')
     message:
       fail: "{both_ways_lost} of {both_ways_sent} packets between {from_address} and {to_address} were lost"
-      warn: the round trip between {from_address} and {to_address} takes {rtt_avg_ms:g} ms (usually {usual_rtt_ms:.1f} ms)
+      warn: the round trip between {from_address} and {to_address} takes {ping.rtt_avg_ms:g} ms (usually {usual_rtt_ms:.1f} ms)
     remedy: >-
       Look for a cable, switch port or overloaded link that the affected paths share, and check its error counters. An ICMP rate limit has the
       same symptoms.
@@ -1048,9 +1048,9 @@ checks:
     skip_when: received == 0
     skip_reason: no ping was answered
     # A switch that has just lost an address floods one packet to all members of a bond. More copies than replies mean a loop.
-    fails_when: duplicates > 2 * received
-    warns_when: duplicates > 1
-    message: "{sent} pings from {from_address} to {to_address} got {duplicates} duplicate replies"
+    fails_when: ping.duplicates > 2 * received
+    warns_when: ping.duplicates > 1
+    message: "{ping.sent} pings from {from_address} to {to_address} got {ping.duplicates} duplicate replies"
     remedy: >-
       Look for a loop between the switches, a second host with the address {to_address}, or a bond on {host} or {peer} whose mode does not match
       its switch ports.

@@ -69,8 +69,8 @@ EVENT_LOG = ".event.log"
 _MINIONS_LOG = "/minions.log"
 # Printed by the collector's log_records when none of the files exists.
 _NO_LOG = "no log:"
-_ERROR_LEVELS = ("error", "fatal")
-_PROBLEM_LEVELS = (*_ERROR_LEVELS, "warn")
+ERROR_LEVELS = ("error", "fatal")
+_PROBLEM_LEVELS = (*ERROR_LEVELS, "warn")
 _NEWEST_MESSAGES = 5
 _BUSIEST_LOGGERS = 20
 _LONGEST_STACK_LINE = 300
@@ -131,7 +131,7 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
     now = log["now_s"]
     with_minions = _relevant_records(log, skip_event_logs)
     records = _without_minions(with_minions)
-    errors = [record for record in records if record["level"] in _ERROR_LEVELS]
+    errors = [record for record in records if record["level"] in ERROR_LEVELS]
     warnings = [record for record in records if record["level"] == "warn"]
     notable = [record for record in records if _is_notable(record)]
     can_count_last_hour = now is not None and not end_is_missing
@@ -161,7 +161,7 @@ def own_records(log: logs.Log) -> list[logs.Record]:
 def minions_errors_before(log: logs.Log, last: logs.Record) -> list[Message]:
     """The errors in minions.log in the minute up to a record, followed by that record."""
     end_s = last["time_s"] or 0
-    errors = [record for record in log["records"] if _is_of_minions(record) and record["level"] in _ERROR_LEVELS]
+    errors = [record for record in log["records"] if _is_of_minions(record) and record["level"] in ERROR_LEVELS]
     recent = [error for error in errors if 0 <= end_s - (error["time_s"] or 0) <= BURST_S]
     return [_message(record, log["now_s"]) for record in (*_last_burst(recent), last)]
 
@@ -281,7 +281,7 @@ def _loggers(records: list[logs.Record]) -> list[Logger]:
             continue
         name = record["logger"] or ""
         logger = loggers.setdefault(name, Logger(logger=name, errors=0, warnings=0))
-        if record["level"] in _ERROR_LEVELS:
+        if record["level"] in ERROR_LEVELS:
             logger["errors"] += 1
         else:
             logger["warnings"] += 1

@@ -199,14 +199,15 @@ def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet) -> lis
         for value, parts in group_by(unmerged, partial(_common_value, name)).items():
             if value and value not in healthy and len(parts) > 1:
                 merged = without(merged, parts)
-                merged.append(merge(parts, "value", f"{name.replace('_', ' ')} {value}"))
+                merged.append(merge(parts, "value", f"{name.rpartition('.')[2].replace('_', ' ')} {value}"))
     return merged
 
 
 def _healthy_values(check: str, name: str, groups: Iterable[FindingGroup], fleet: Fleet) -> set[str]:
     """The values that passing hosts have, and those that the failed findings call common."""
     values = {_value_text(finding, name) for finding in fleet.of_check(check) if finding.status in PASSED}
-    values.update(_value_text(finding, f"common_{name}") for finding in findings_of(groups))
+    holder, dot, field = name.rpartition(".")
+    values.update(_value_text(finding, f"{holder}{dot}common_{field}") for finding in findings_of(groups))
     return values - {""}
 
 

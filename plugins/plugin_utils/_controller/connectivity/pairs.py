@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import combinations
 from typing import NamedTuple
 
-from ..fleet.overlay.tunnels import FULL_MESH, sample
+from ..fleet.overlay.pings import FULL_MESH, sample
 
 # So that the only host of a small rack, such as a gateway, need not serve every host of a large one.
 _MOST_PEERS_PER_RACK = 4

@@ -67,7 +67,7 @@ class FleetFacts(dict[str, Any]):
     """The facts of the fleet by name. Each is built when it is first read, and "about" then says where it came from.
 
     They do not depend on the order of the hosts. Their size and the time that they take grow linearly with the number of hosts, because
-    pairs are sampled (tunnels.offsets).
+    pairs are sampled (pings.offsets).
 
     errors  if given, a fact whose builder crashes is unknown, and the crash is noted here
     """

@@ -1,23 +1,33 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Agent hosts without an agent, agents in NSDB that are missing from the inventory, and hosts that NSDB has twice."""
+"""How well the run covers the cloud: which hosts answered and when, and where the inventory, the agents and NSDB disagree."""
 
 from __future__ import annotations
 
+import statistics
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cache
-from typing import Annotated
+from typing import Annotated, Literal
 
 from msgspec import Struct
 
 from ..network.ip import short_name
+from ..record.commands import with_labels
 from ..topology.model import Host as NsdbHost
 from ..topology.model import group_by
 from .builders import fleet_fact
 from .entry import Built, HostEntry, about
 from .hosts import Host
 from .index import Fleet, NsdbBinding
+
+
+class FleetHost(Struct, kw_only=True):
+    host: Annotated[str, "Inventory name of the host the entry is about."]
+    groups: Annotated[list[str] | None, "Inventory groups of the host."] = None
+    answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "How the host answered."] = None
+    answer_reason: Annotated[str | None, "Why it did not answer completely."] = None
+    missing: Annotated[list[str] | None, "Labels of the commands that did not finish."] = None
+    missed_by_peers: Annotated[int, "Hosts that could ping others but not this one."]
 
 
 class ExpectedAgent(HostEntry, kw_only=True):
@@ -38,10 +48,25 @@ class RegisteredHost(Struct, kw_only=True):
 class FormerIdentity(HostEntry, kw_only=True):
     host_id: Annotated[str, "The ID that the host has now."]
     former_id: Annotated[str, "The ID of the dead host in NSDB that has its name or address."]
-    vm_ports: Annotated[list[str] | None, "UUIDs of the ports that are bound to the former ID, and whose interfaces are in use here."] = (
-        None
-    )
+    vm_ports: Annotated[list[str] | None, "UUIDs of the ports that are bound to the former ID, and whose interfaces are in use."] = None
     new_bindings: Annotated[int, "Virtual ports that are bound to the new ID (count)."]
+
+
+@fleet_fact("hosts")
+def build_hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Built[Iterable[FleetHost]]:
+    """Every host of the inventory."""
+    entries = []
+    for host in fleet.hosts:
+        entry = FleetHost(
+            host=host.name,
+            groups=list(host.groups),
+            answer=host.info["answer"],
+            answer_reason=host.info["answer_reason"],
+            missing=[with_labels(command_id) for command_id in host.info["missing"] or ()],
+            missed_by_peers=missed_by_peers[host.name],
+        )
+        entries.append(entry)
+    return entries, about()
 
 
 @fleet_fact("expected_agents")
@@ -64,11 +89,8 @@ def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | Non
 @fleet_fact("former_identities")
 def build_former_identities(fleet: Fleet) -> Built[Iterable[FormerIdentity]]:
     """The dead hosts in NSDB whose name or tunnel address a host with another ID has."""
-    return _former_identities(fleet), about(evidence=["agent.host_id"], shared=fleet.shared("topology.rest"))
-
-
-def _former_identities(fleet: Fleet) -> Iterator[FormerIdentity]:
-    bindings = cache(lambda: group_by(fleet.bindings, lambda binding: binding.host_id))
+    bindings = group_by(fleet.bindings, lambda binding: binding.host_id)
+    entries = []
     for former in fleet.topology.hosts.values():
         if former.alive is not False or former.id in fleet.by_id:
             continue
@@ -77,7 +99,8 @@ def _former_identities(fleet: Fleet) -> Iterator[FormerIdentity]:
         successors = filter(None, map(fleet.named, [name, short_name(name), *in_zones]))
         host = fleet.by_name.get(next(successors, ""))
         if host and host.host_id:
-            yield _former_identity(host, former.id, bindings())
+            entries.append(_former_identity(host, former.id, bindings))
+    return entries, about(evidence=["agent.host_id"], shared=fleet.shared("topology.rest"))
 
 
 def _former_identity(host: Host, former_id: str, bindings: Mapping[str, list[NsdbBinding]]) -> FormerIdentity:
@@ -97,7 +120,7 @@ def _former_identity(host: Host, former_id: str, bindings: Mapping[str, list[Nsd
 def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
     """For each compute and gateway host: whether it has MidoNet, and how many others in its group do."""
     agents_in_group = Counter(group for host in fleet.agents for group in host.groups)
-    bound_interfaces = cache(lambda: {binding.interface for binding in fleet.bindings})
+    bound_interfaces = {binding.interface for binding in fleet.bindings}
     for host in fleet.hosts:
         answered = host.info["answer"] in ("complete", "partial")
         groups_without_agent = host.info["without_agent"] or ()
@@ -108,7 +131,7 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
                     host=host.name,
                     group=group,
                     found=has_agent if answered else None,
-                    stranded_taps=0 if has_agent else len(bound_interfaces().intersection(host.taps)),
+                    stranded_taps=0 if has_agent else len(bound_interfaces.intersection(host.taps)),
                     others=agents_in_group[group] - int(has_agent),
                     reason=host.info["answer_reason"] or None,
                 )
@@ -119,3 +142,30 @@ def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: int) -> Regist
     aliases = (name, short_name(name), *nsdb_host.addresses)
     in_inventory = nsdb_host.id in fleet.by_id or any(alias in fleet.by_address for alias in aliases)
     return RegisteredHost(id=nsdb_host.id, name=name, alive=nsdb_host.alive, in_inventory=in_inventory, bindings=bindings)
+
+
+# --- when each host was asked: comparisons between hosts need data from about the same time
+
+
+class EvidenceTime(HostEntry, kw_only=True):
+    after_others_s: Annotated[
+        float | None,
+        "Seconds from the middle of the moments when the hosts were asked, by the clock of the controller, to when this one was; "
+        "negative when it came before.",
+    ] = None
+
+
+@fleet_fact("evidence_times")
+def build_evidence_times(fleet: Fleet) -> Built[Iterable[EvidenceTime]]:
+    """When each host was asked."""
+    moments = [host.asked_at for host in fleet.hosts if host.asked_at is not None]
+    median = statistics.median_low(moments) if moments else None
+    times = [_evidence_time(host, median) for host in fleet.hosts]
+    return times, about(evidence=["underlay.clock"])
+
+
+def _evidence_time(host: Host, median: float | None) -> EvidenceTime:
+    if host.asked_at is None or median is None:
+        reason = host.why("clock") if host.facts["clock"] is None else "the host's clock was not measured"
+        return EvidenceTime(host=host.name, reason=reason)
+    return EvidenceTime(host=host.name, after_others_s=round(host.asked_at - median, 3))

@@ -11,7 +11,7 @@ from typing import Annotated, NamedTuple
 from msgspec import Struct
 
 from ....module_utils._host.agent.facts import Agent
-from ....module_utils._host.services.log_summary import BURST_S, Log, Message
+from ....module_utils._host.services.log_summary import BURST_S, ERROR_LEVELS, HOUR_S, Log, Message
 from ..texts import t
 from .builders import fleet_fact
 from .entry import Built, about
@@ -37,10 +37,8 @@ class _LoggedError(NamedTuple):
 
 
 _DAY_S = 86400
-_HOUR_S = 3600
 _START_UP_S = 600
 _MOMENT_S = 300
-_ERROR_LEVELS = ("error", "fatal")
 # Messages with which a service shuts itself down, and the noise that it logs during shutdown.
 _SHUTDOWN = re.compile(r"shutting down|so exiting")
 _SHUTDOWN_NOISE = re.compile(
@@ -72,14 +70,13 @@ def _last_errors(fleet: Fleet, host: Host) -> Iterator[LastError]:
 
 def _minions_errors(host: Host, service: Service) -> list[_LoggedError]:
     """Why the agent gave up on its second process. Its own last error is then only about shutting down."""
-    agent = host.facts["agent"] if service == "agent" else None
-    records = agent["minions_errors"] if agent else None
+    records = host.agent["minions_errors"] if service == "agent" else None
     return [_LoggedError(record["message"], record["age_s"], record["exception"]) for record in records or ()]
 
 
 def _standard_error(host: Host) -> str | None:
     """Why the agent exited before it opened its log. That output has no timestamp, and is obsolete once the agent stays up."""
-    if (host.process_age_s("agent") or 0) > _HOUR_S:
+    if (host.process_age_s("agent") or 0) > HOUR_S:
         return None
     if host.agent["ended_by"] in ("signal", "request"):
         return host.agent["jvm_error"]
@@ -153,7 +150,7 @@ def _log_of(host: Host, service: Service) -> Log | None:
 def _is_error(record: Message) -> bool:
     if _SHUTDOWN_NOISE.match(record["message"]):
         return False
-    if record["level"] in _ERROR_LEVELS:
+    if record["level"] in ERROR_LEVELS:
         return True
     meaning = meaning_of(record["signature"])
     if meaning.routine or meaning.risk:
@@ -169,7 +166,7 @@ def _may_explain_failure(age_s: float | None, uptime_s: float | None) -> bool:
     if uptime_s is None:
         return age_s <= _DAY_S
     from_start_up = uptime_s - _START_UP_S <= age_s <= uptime_s + _MOMENT_S
-    return age_s <= _HOUR_S or from_start_up
+    return age_s <= HOUR_S or from_start_up
 
 
 def _find_shutdown(log: Log, uptime_s: float | None) -> _LoggedError | None:

@@ -32,11 +32,11 @@ Weight = Literal["lost", "unexplained", "context", "none"]
 
 class LogMessage(HostEntry, kw_only=True):
     service: Annotated[str, "Whose log it is: agent, api, bgp, cassandra, zookeeper, datapath or kernel."]
-    kept: Annotated[bool | None, "Whether the service keeps a log where it is looked for."] = None
-    other_host: Annotated[str, "The other host that the message is about; empty if it names none."]
-    name: Annotated[str, "Identifies the message on all hosts."]
+    kept: Annotated[bool, "Whether the service keeps a log where it is looked for."] = True
+    other_host: Annotated[str, "The other host that the message is about; empty if it names none."] = ""
+    name: Annotated[str, "Identifies the message on all hosts."] = ""
     signature: Annotated[str | None, "The message's signature; other if it has none; empty in the entry for the rest of the log."] = None
-    message: Annotated[str, "The last occurrence."]
+    message: Annotated[str, "The last occurrence."] = ""
     exception: Annotated[str | None, "Its innermost exception."] = None
     age_s: Annotated[float | None, "Age of the last occurrence, in seconds."] = None
     weight: Annotated[
@@ -44,7 +44,7 @@ class LogMessage(HostEntry, kw_only=True):
         "What the message is taken for. While it keeps coming: lost (a function does not work) or unexplained. "
         "Otherwise context, which only matters beside a failure of the host, or none.",
     ] = None
-    account: Annotated[str, "Who logs it and how often, after what it means if that is known."]
+    account: Annotated[str, "Who logs it and how often, after what it means if that is known."] = ""
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
 
 
@@ -73,24 +73,20 @@ _NO_LOG_FILE = ".log: no log:"
 @fleet_fact("log_messages")
 def build_log_messages(fleet: Fleet) -> Built[Iterable[LogMessage]]:
     """Warnings and errors of the last hour by message; an entry for the rest of each log."""
-    return _with_failed_metadata(fleet, _all_entries(fleet)), about(evidence=_EVIDENCE)
+    entries = list(_all_entries(fleet))
+    _mark_lost_metadata(fleet, entries)
+    return entries, about(evidence=_EVIDENCE)
 
 
-def _with_failed_metadata(fleet: Fleet, entries: Iterable[LogMessage]) -> Iterator[LogMessage]:
+def _mark_lost_metadata(fleet: Fleet, entries: list[LogMessage]) -> None:
     """VMs ask for metadata only now and then, so its failures need not repeat. It is lost if every host that was asked has a fresh one."""
-    refusals = []
-    for entry in entries:
-        if _is_fresh_refusal(fleet, entry):
-            refusals.append(entry)
-        else:
-            yield entry
-    if not refusals:
-        return
+    refusals = [entry for entry in entries if _is_fresh_refusal(fleet, entry)]
     refusing = {refusal.host for refusal in refusals}
     works_elsewhere = any(metadata.new_packets(host) for host in fleet.agents if host.name not in refusing)
-    for refusal in refusals:
-        remedy = t("message.until_stale", fix=refusal.remedy, seconds=_FRESH_S)
-        yield refusal if works_elsewhere else replace(refusal, weight="lost", remedy=remedy)
+    if not works_elsewhere:
+        for refusal in refusals:
+            refusal.weight = "lost"
+            refusal.remedy = t("message.until_stale", fix=refusal.remedy, seconds=_FRESH_S)
 
 
 def _is_fresh_refusal(fleet: Fleet, entry: LogMessage) -> bool:
@@ -117,16 +113,15 @@ def _has_service(host: Host, service: str) -> bool:
 
 def _entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
     """One entry for each message in a log, and one that says that it has no others, or why that is unknown."""
-    unknown = _blank(host, service)
     groups, gap = _read(host, service)
     entries = [_entry(fleet, host, service, group) for group in groups if _is_of_running_process(host, service, group)]
     weights = {entry.weight for entry in entries}
     is_flooded = not weights.isdisjoint(("lost", "unexplained"))
     if gap and not is_flooded:
-        entries.append(replace(unknown, kept=_NO_LOG_FILE not in gap, reason=gap))
+        entries.append(LogMessage(host=host.name, service=service, kept=_NO_LOG_FILE not in gap, reason=gap))
     # A recheck needs an entry that passes, to see that a message is gone.
     if not gap and weights.isdisjoint(("none", None)):
-        entries.append(replace(unknown, signature="", age_s=0.0, weight="none"))
+        entries.append(LogMessage(host=host.name, service=service, signature="", age_s=0.0, weight="none"))
     return entries
 
 
@@ -145,24 +140,13 @@ def _read(host: Host, service: str) -> tuple[list[MessageGroup], str]:
     return subsystem["log"]["messages"], _why_incomplete(subsystem["log"])
 
 
-def _blank(host: Host, service: str) -> LogMessage:
+def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMessage:
+    if group["age_s"] is None:
+        return LogMessage(host=host.name, service=service, name=group["name"], reason="the log has no usable timestamps")
+    meaning = _meaning_on(fleet, host, service, group)
     return LogMessage(
         host=host.name,
         service=service,
-        kept=True,
-        other_host="",
-        name="",
-        message="",
-        account="",
-    )
-
-
-def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMessage:
-    if group["age_s"] is None:
-        return replace(_blank(host, service), name=group["name"], reason="the log has no usable timestamps")
-    meaning = _meaning_on(fleet, host, service, group)
-    return replace(
-        _blank(host, service),
         other_host=other_host(fleet, host, group) if group["ongoing"] else "",
         name=group["name"],
         signature=group["signature"] or "other",

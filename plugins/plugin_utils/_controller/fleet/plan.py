@@ -14,7 +14,7 @@ from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
-from .overlay import tunnels
+from .overlay import pings
 from .overlay.tunnels import Endpoint
 from .round_two import RoundTwo
 from .underlay import reachability
@@ -34,7 +34,7 @@ def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: 
     endpoints  by host, for those with a tunnel address
     sliced     the hosts are only a part of the fleet: each pings its share of the fleet-wide plan, not just hosts of this run
     """
-    peers = tunnels.plan_fleet_probes(fleet) if sliced else _peer_addresses(endpoints)
+    peers = pings.plan_fleet_probes(fleet) if sliced else _peer_addresses(endpoints)
     round_two: dict[str, RoundTwo] = {}
     for host in fleet.hosts:
         parameters = _tunnel_probes(endpoints.get(host.name), peers.get(host.name, []))
@@ -43,8 +43,8 @@ def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: 
         if parameters:
             round_two[host.name] = parameters
     api_addresses = list(_api_addresses(fleet))
-    for name, pings in reachability.plan(fleet, round_two, api_addresses).items():
-        round_two.setdefault(name, {}).update(_drop_invalid(pings))
+    for name, server_pings in reachability.plan(fleet, round_two, api_addresses).items():
+        round_two.setdefault(name, {}).update(_drop_invalid(server_pings))
     return round_two
 
 
@@ -64,7 +64,7 @@ def _drop_invalid(parameters: RoundTwo) -> RoundTwo:
 def _peer_addresses(endpoints: Mapping[str, Endpoint]) -> dict[str, list[str]]:
     """By host, the tunnel addresses that it pings."""
     addresses = {name: str(endpoint.address) for name, endpoint in endpoints.items()}
-    peers_by_host = tunnels.plan_probes(endpoints)
+    peers_by_host = pings.plan_probes(endpoints)
     return {name: [addresses[peer] for peer in peers] for name, peers in peers_by_host.items()}
 
 
@@ -73,7 +73,7 @@ def _tunnel_probes(endpoint: Endpoint | None, peers: list[str]) -> RoundTwo:
     if endpoint is None or endpoint.address_on_host is False or not peers:
         return {}
     parameters = RoundTwo(tunnel_address=str(endpoint.address), tunnel_peers=peers)
-    payload = tunnels.payload(endpoint)
+    payload = pings.payload(endpoint)
     if payload:
         parameters["tunnel_payload"] = str(payload)
     return parameters

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import values
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import tunnels
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import pings, tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
@@ -97,12 +97,12 @@ def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> Non
 @pytest.mark.parametrize("count", [1, 2, 3, 30])
 def test_a_small_fleet_is_probed_in_full(count: int) -> None:
     names = [f"h{number:04d}" for number in range(count)]
-    assert all(sorted([*peers, name]) == names for name, peers in tunnels.sample(names).items())
+    assert all(sorted([*peers, name]) == names for name, peers in pings.sample(names).items())
 
 
 @pytest.mark.parametrize("count", [31, 100, 1000])
 def test_a_large_fleet_is_sampled(count: int) -> None:
-    plan = tunnels.sample([f"h{number:04d}" for number in range(count)])
+    plan = pings.sample([f"h{number:04d}" for number in range(count)])
     each = math.ceil(math.log2(count))
     targets = Counter(peer for peers in plan.values() for peer in peers)
     assert {len(set(peers)) for peers in plan.values()} == {each}

@@ -7,20 +7,23 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Iterable, Iterator
-from typing import Annotated
+from typing import Annotated, Literal
 
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
 from ...topology.guest_state import GuestState
+from ...topology.model import Port
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
-from .bound_interfaces import Purpose, Purposes
+from ..underlay.three_valued import all_of
 from .guests import Guests, shows_all_guests
 from .transits import Transits
+
+Purpose = Literal["vm", "container", "uplink"]
 
 
 class Binding(HostEntry, kw_only=True):
@@ -29,16 +32,14 @@ class Binding(HostEntry, kw_only=True):
     purpose: Annotated[Purpose, "What the interface is for: vm (also a pod), container (of a VPN or health monitor) or uplink."]
     expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
     link_exists: Annotated[bool | None, "Whether the host has the interface."] = None
-    meant_tap: Annotated[
-        str | None, "Where it has not: the host's unbound tap with the conventional name, or with nearly the bound one."
-    ] = None
+    meant_tap: Annotated[str | None, "Where it has not: an unbound tap with the conventional name, or nearly the bound one."] = None
     admin_up: Annotated[bool | None, "Whether the interface is administratively up."] = None
     carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."] = None
     guest_explains: Annotated[
         bool | None,
         "Whether it is missing or unattached because of its guest's state (see guests); null if libvirt could not show that.",
     ] = None
-    is_veth: Annotated[bool, "Whether it is one end of a veth pair, which has a carrier while the other end is up."]
+    is_veth: Annotated[bool, "Whether it is one end of a veth pair, which has a carrier while the other end is up."] = False
     in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."] = None
     taken_by: Annotated[str | None, "The other bridge that has the interface; empty when none has."] = None
 
@@ -46,9 +47,7 @@ class Binding(HostEntry, kw_only=True):
 class BoundPort(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
-    also_on: Annotated[
-        list[str] | None, "Other hosts to which NSDB has the same virtual port bound, and that are not known to be dead."
-    ] = None
+    also_on: Annotated[list[str] | None, "Other hosts to which the port is bound, and that are not known to be dead."] = None
     also_on_dead: Annotated[list[str] | None, "Other hosts to which it is bound and that NSDB shows as dead."] = None
     more_ports: Annotated[list[str] | None, "Other virtual ports that are bound to the same interface of the same host."] = None
     is_shared_device: Annotated[bool, "Whether the interface is one that the agent's own services share."]
@@ -151,7 +150,6 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         purpose=purpose,
         expected_tap=tap_name(port_id),
         guest_explains=False,
-        is_veth=False,
         in_datapath=in_datapath,
         reason=host.why("datapath") if in_datapath is None else None,
     )
@@ -233,11 +231,15 @@ class _CloudBindings:
     def __init__(self, fleet: Fleet) -> None:
         self._fleet = fleet
         self._is_complete = fleet.is_complete(*_BINDING_COMMAND_IDS)
-        self._hosts_by_port = _ports_on_several_hosts(fleet)
-        self._ports_by_interface = _interfaces_with_several_ports(fleet)
+        self._hosts_by_port: dict[str, set[str]] = {}  # host IDs
+        self._ports_by_interface: dict[tuple[str, str], set[str]] = {}  # by host ID and interface
+        for _host, interface, port_id, host_id in fleet.bindings:
+            if _UUID.fullmatch(port_id):
+                self._hosts_by_port.setdefault(port_id, set()).add(host_id)
+                self._ports_by_interface.setdefault((host_id, interface), set()).add(port_id)
         self._host_lists = _HostLists(fleet)
-        self._active = _active_states(fleet)
-        self._api_omits_states = _api_omits_active_states(fleet)
+        self._active = {port.id: port.active for port in fleet.topology.ports.values() if port.active is not None}
+        self._api_omits_states = bool(fleet.topology.ports) and not self._active  # as some releases do
         nsdb_hosts = fleet.topology.hosts.values()
         self._nsdb_names = {host.id: host.name for host in nsdb_hosts}
         self._dead_host_ids = {host.id for host in nsdb_hosts if host.alive is False}
@@ -274,9 +276,9 @@ class _CloudBindings:
 
     def _other_ports(self, host_id: str, interface: str, port_id: str) -> list[str] | None:
         """The other ports that are bound to the same interface; None if there are none and the list was truncated."""
-        ports = self._ports_by_interface.get(f"{host_id} {interface}", ())
-        if port_id in ports:
-            return sorted(other for other in ports if other != port_id)
+        ports = self._ports_by_interface.get((host_id, interface), set())
+        if port_id in ports and len(ports) > 1:
+            return sorted(ports - {port_id})
         return [] if self._is_complete else None
 
     def _reports_active_state(self, port_id: str) -> bool | None:
@@ -305,50 +307,53 @@ class _CloudBindings:
         return None
 
 
-def _ports_on_several_hosts(fleet: Fleet) -> dict[str, set[str]]:
-    """Host IDs by port ID."""
-    repeated = _keys_with_several_values((port_id, host_id) for _host, _interface, port_id, host_id in fleet.bindings)
-    return {port_id: host_ids for port_id, host_ids in repeated.items() if _UUID.fullmatch(port_id)}
-
-
-def _interfaces_with_several_ports(fleet: Fleet) -> dict[str, set[str]]:
-    """Port IDs by "host ID interface"."""
-    return _keys_with_several_values(
-        (f"{host_id} {interface}", port_id) for _host, interface, port_id, host_id in fleet.bindings if _UUID.fullmatch(port_id)
-    )
-
-
-def _keys_with_several_values(pairs: Iterable[tuple[str, str]]) -> dict[str, set[str]]:
-    first_values: dict[str, str] = {}
-    repeated: dict[str, set[str]] = {}
-    for key, value in pairs:
-        first = first_values.setdefault(key, value)
-        if value != first:
-            repeated.setdefault(key, {first}).add(value)
-    return repeated
-
-
-def _active_states(fleet: Fleet) -> dict[str, bool]:
-    """By port ID, whether the port is active, for the ports whose state the API reported."""
-    return {port.id: port.active for port in fleet.topology.ports.values() if port.active is not None}
-
-
-def _api_omits_active_states(fleet: Fleet) -> bool:
-    """Whether this API version lists ports without their active state."""
-    ports = fleet.topology.ports
-    if not ports:
-        return False
-    return all(port.active is None for port in ports.values())
-
-
 def _is_up(host: Host, interface: str) -> bool | None:
     """Whether the interface exists, is up and has a carrier, which the agent requires to plug it in."""
     link = host.link(interface)
     if link is None:
         return False if lists_all_links(host) else None
-    states = (link["admin_up"], link["carrier"])
-    if False in states:
-        return False
-    if None in states:
-        return None
-    return True
+    return all_of((link["admin_up"], link["carrier"]))
+
+
+# --- what a bound interface is for
+
+
+# MidoNet links a service container (VPN, health monitor) to its router with a network from this range.
+_LINK_LOCAL = "169.254."
+_TRUNK_KINDS = ("bond", "team", "vlan")
+
+
+class Purposes:
+    """Classifies bindings by their virtual ports. Names say little: only Nova calls the interface of a VM "tap"."""
+
+    def __init__(self, fleet: Fleet) -> None:
+        self._fleet = fleet
+        self.router_ports = {port.id: port for port in fleet.topology.router_ports}
+        self._bgp_routers = {router.id for router in fleet.topology.routers.values() if router.asn}
+        self._bgp_ports = {peer.port_id for peer in fleet.topology.bgp_peers.known}
+
+    def of(self, binding: NsdbBinding) -> Purpose:
+        """The purpose of a binding on an inventory host. A pod counts as a VM."""
+        if binding.interface.startswith("tap"):
+            return "vm"
+        # The cluster names a container's interface after its port.
+        if binding.interface.endswith(f"-{binding.port[:8]}"):
+            return "container"
+        router_port = self.router_ports.get(binding.port)
+        if router_port is not None:
+            return "container" if self._leads_to_container(router_port) else "uplink"
+        return "uplink" if leads_off_host(self._fleet.by_name[binding.host], binding.interface) else "vm"
+
+    def _leads_to_container(self, port: Port) -> bool:
+        speaks_bgp = port.device_id in self._bgp_routers or port.id in self._bgp_ports
+        return (port.address or "").startswith(_LINK_LOCAL) and not speaks_bgp
+
+
+def leads_off_host(host: Host, interface: str) -> bool:
+    """Whether an interface leads to a physical network, for when no router port says so."""
+    if not host.is_in("compute"):
+        return True
+    link = host.link(interface)
+    if link is not None and link["kind"] in _TRUNK_KINDS:
+        return True
+    return any(card["name"] == interface for card in host.facts["link_settings"] or ())

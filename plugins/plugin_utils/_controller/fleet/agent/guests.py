@@ -24,9 +24,7 @@ class Guest(HostEntry, kw_only=True):
     server: Annotated[str | None, "The server and its project, in words."] = None
     server_id: Annotated[str | None, "The server's UUID."] = None
     domain: Annotated[str | None, "Its name in libvirt."] = None
-    condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, crashed, cut_off, link_down or refused."] = (
-        None
-    )
+    condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, crashed, cut_off or link_down."] = None
     outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."] = None
     party: Annotated[Party | None, "Whose matter it is: operator, tenant or guest; null if nobody has to act."] = None
     text: Annotated[str | None, "Its state as a clause that follows the server's name."] = None

@@ -12,8 +12,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Annotated
 from urllib.parse import urlsplit
 
-from .....module_utils._host.agent.facts import Metadata
-from .....module_utils._host.parsing.parsed import blank
 from ...network import ip
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -47,7 +45,6 @@ PORT = 9697
 _EVIDENCE = ("agent.settings", "underlay.ip_link", "underlay.ip_addr", "underlay.sockets")
 _SCHEME_PORTS = {"http": 80, "https": 443}
 _SMALL_TABLE = 64  # half of the kernel's gc_thresh1, which also counts hidden entries and those of other namespaces
-_NO_METADATA = blank(Metadata)
 
 
 @fleet_fact("metadata_proxies")
@@ -98,15 +95,10 @@ def _proxies(fleet: Fleet) -> Iterator[MetadataProxy]:
     states = enabled_states(hosts)
     enabled_hosts = states.count(True)
     disabled_hosts = states.count(False)
-    results = Counter((host.facts["metadata"] or _NO_METADATA)["nova_result"] for host in hosts)
+    results = Counter(host.facts["metadata"]["nova_result"] for host in hosts if host.facts["metadata"])
     has_single_timeout = results["timeout"] == 1 and results.keys() - {None, "timeout"} == {"open"}
     for host, enabled in zip(hosts, states, strict=True):
-        proxy = MetadataProxy(
-            host=host.name,
-            enabled=enabled,
-            enabled_hosts=enabled_hosts,
-            disabled_hosts=disabled_hosts,
-        )
+        proxy = MetadataProxy(host=host.name, enabled=enabled, enabled_hosts=enabled_hosts, disabled_hosts=disabled_hosts)
         if enabled:
             _add_interface(proxy, host)
             _add_services(proxy, host)
@@ -134,11 +126,11 @@ def _add_interface(proxy: MetadataProxy, host: Host) -> None:
 
 
 def _add_services(proxy: MetadataProxy, host: Host) -> None:
-    metadata = host.facts["metadata"] or _NO_METADATA
     proxy.agent_running = host.agent["running"]
-    proxy.address_was_set = metadata["address_was_set"]
     proxy.listens = host.is_listening(PORT)
-    proxy.nova_result = metadata["nova_result"]
+    if metadata := host.facts["metadata"]:
+        proxy.address_was_set = metadata["address_was_set"]
+        proxy.nova_result = metadata["nova_result"]
     server = nova_server(host)
     if server is None:
         return

@@ -59,12 +59,7 @@ def _processing(host: Host) -> PacketProcessing:
     if host.state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why("datapath"))
     activity, packets, seconds = _observe(host)
-    return PacketProcessing(
-        host=host.name,
-        activity=activity,
-        packets=packets,
-        seconds=seconds,
-    )
+    return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds)
 
 
 def _observe(host: Host) -> _Observation:

@@ -61,13 +61,38 @@ _VERBOSE_LEVELS = ("DEBUG", "TRACE", "ALL")
 @fleet_fact("agent_versions")
 def build_agent_versions(fleet: Fleet) -> Built[Iterable[AgentVersion]]:
     """The release of each agent host's MidoNet, beside that of the others and of the API's servers."""
-    return _agent_versions(fleet), about(evidence=["agent.packages"])
+    versions = {host.name: _package_version(host, _AGENT_PACKAGE) for host in fleet.agents}
+    common = most_common(filter(None, versions.values()))
+    api_host, api_version = _oldest_api_server(fleet)
+    entries = []
+    for host in fleet.agents:
+        version = versions[host.name]
+        entry = AgentVersion(
+            host=host.name,
+            installed=_is_agent_installed(host),
+            version=_format_version(version),
+            common_version=_format_version(common),
+            server_version=_format_version(api_version),
+            server=api_host,
+            upgrading=_is_rolling_upgrade(api_version, version, common),
+        )
+        if version is None:
+            entry.reason = _why_missing(host, "agent.packages") or "the version of the agent's package was not understood"
+        if version and common:
+            entry.same_release = version.release == common.release
+            entry.same_version = version == common
+        if version and api_version:
+            entry.newer_than_server = version.chronological_key() > api_version.chronological_key()
+        entries.append(entry)
+    return entries, about(evidence=["agent.packages"])
 
 
 @fleet_fact("log_levels")
 def build_log_levels(fleet: Fleet) -> Built[Iterable[LogLevel]]:
     """The log level of each agent and API server."""
-    return _log_levels(fleet), about(evidence=["agent.settings", "agent.config", "api.config"])
+    agents = [_log_level(host, "agent", _agent_levels(host)) for host in fleet.agents]
+    api_servers = [_log_level(host, "API server", _api_levels(host)) for host in fleet.in_group("api")]
+    return agents + api_servers, about(evidence=["agent.settings", "agent.config", "api.config"])
 
 
 @fleet_fact("traces")
@@ -84,10 +109,6 @@ def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
     if fleet.topology.ports.was_read and fleet.is_complete("topology.rest"):
         return None, about("not_applicable", "this version of MidoNet does not support traces")
     return None, about("unknown", reason, (), shared)
-
-
-def _api_hosts(fleet: Fleet) -> list[Host]:
-    return [host for host in fleet.hosts if host.is_in("api")]
 
 
 def _why_missing(host: Host, command_id: str) -> str:
@@ -138,33 +159,6 @@ def installed_release(host: Host, service: str) -> str:
     return _format_version(_package_version(host, *packages)) or ""
 
 
-def _agent_versions(fleet: Fleet) -> list[AgentVersion]:
-    versions = {host.name: _package_version(host, _AGENT_PACKAGE) for host in fleet.agents}
-    common = most_common(filter(None, versions.values()))
-    api_host, api_version = _oldest_api_server(fleet)
-    entries = []
-    for host in fleet.agents:
-        version = versions[host.name]
-        entry = AgentVersion(
-            host=host.name,
-            installed=_is_agent_installed(host),
-            version=_format_version(version),
-            common_version=_format_version(common),
-            server_version=_format_version(api_version),
-            server=api_host,
-            upgrading=_is_rolling_upgrade(api_version, version, common),
-        )
-        if version is None:
-            entry.reason = _why_missing(host, "agent.packages") or "the version of the agent's package was not understood"
-        if version and common:
-            entry.same_release = version.release == common.release
-            entry.same_version = version == common
-        if version and api_version:
-            entry.newer_than_server = version.chronological_key() > api_version.chronological_key()
-        entries.append(entry)
-    return entries
-
-
 def _is_rolling_upgrade(server: _Version | None, *agents: _Version | None) -> bool:
     if server is None:
         return False
@@ -175,7 +169,7 @@ def _is_rolling_upgrade(server: _Version | None, *agents: _Version | None) -> bo
 def _oldest_api_server(fleet: Fleet) -> tuple[str, _Version | None]:
     """The API host with the oldest version, and that version; "" and None if no version is known."""
     host_by_version = {}
-    for host in _api_hosts(fleet):
+    for host in fleet.in_group("api"):
         version = _package_version(host, *_API_PACKAGES)
         if version:
             host_by_version[version] = host.name
@@ -224,13 +218,6 @@ class _ConfiguredLevels(NamedTuple):
     uses_mn_conf: bool = True
 
 
-def _log_levels(fleet: Fleet) -> list[LogLevel]:
-    """One entry for each agent and each API server."""
-    agents = [_log_level(host, "agent", _agent_levels(host)) for host in fleet.agents]
-    api_servers = [_log_level(host, "API server", _api_levels(host)) for host in _api_hosts(fleet)]
-    return agents + api_servers
-
-
 def _agent_levels(host: Host) -> _ConfiguredLevels:
     settings = host.agent["settings"]
     return _ConfiguredLevels(
@@ -252,13 +239,7 @@ def _api_levels(host: Host) -> _ConfiguredLevels:
 
 
 def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
-    entry = LogLevel(
-        host=host.name,
-        program=program,
-        level=levels.in_file,
-        source="logback.xml",
-        told=True,
-    )
+    entry = LogLevel(host=host.name, program=program, level=levels.in_file, source="logback.xml", told=True)
     if levels.in_mn_conf:
         return replace(entry, level=levels.in_mn_conf, source="mn-conf")
     mn_conf_error = _why_missing(host, "agent.settings") if levels.uses_mn_conf else ""

@@ -31,7 +31,7 @@ class Transit(HostEntry, kw_only=True):
     server: Annotated[str, "The server, in words."]
     server_id: Annotated[str | None, "Its UUID."] = None
     transit: Annotated[Activity, "What it is doing: starting, stopping, moving (cold), waiting to migrate or migrating (live)."]
-    is_presumed: Annotated[bool, "Only its taps show a migration, and one that failed early can leave the same behind."]
+    is_presumed: Annotated[bool, "Only its taps show a migration, and one that failed early can leave the same behind."] = False
     seconds: Annotated[int | None, "For how long at least, in seconds."] = None
     is_stuck: Annotated[bool | None, "That is longer than Nova waits for a port to be plugged."] = None
 
@@ -144,7 +144,6 @@ def _transit(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) 
         server=names.port(fleet.topology, port.id).name,
         server_id=port.server,
         transit=activity,
-        is_presumed=False,
         seconds=seconds,
         is_stuck=None if seconds is None else seconds > PLUG_LIMIT_S,
         reason=f"a server is {activity}, and nothing tells since when" if seconds is None else None,

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
-from typing import Annotated, TypedDict
+from typing import Annotated
+
+from msgspec import Struct
 
 from ...network.ip import host_of, is_local
 from ..hosts import Host
@@ -14,18 +16,17 @@ from ..index import Fleet
 from ..values import most_common
 
 
-class ZookeeperSettings(TypedDict):
-    zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in the agent's configuration, sorted."]
-    starting: Annotated[bool | None, "The agent has not finished starting."]
+class ZookeeperSettings(Struct, kw_only=True):
+    zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in the agent's configuration, sorted."] = None
     semicolons: Annotated[bool, "Whether semicolons separate them instead of commas."]
-    common_zookeeper_servers: Annotated[list[str] | None, "The list that most agents have."]
-    same_zookeeper_servers: Annotated[bool | None, "Whether the agent has that list."]
-    root_key: Annotated[str | None, "Root of NSDB in the agent's configuration."]
-    common_root_key: Annotated[str | None, "The root that most agents have."]
-    same_root_key: Annotated[bool | None, "Whether the agent has that root."]
-    foreign_servers: Annotated[list[str] | None, "Configured servers that are not of the ensemble."]
-    one_server: Annotated[bool | None, "Whether the only server that it knows is one of the ensemble, and no balancer or common name."]
-    ensemble_size: Annotated[int | None, "Servers in the configurations of the ensemble."]
+    common_zookeeper_servers: Annotated[list[str] | None, "The list that most agents have."] = None
+    same_zookeeper_servers: Annotated[bool | None, "Whether the agent has that list."] = None
+    root_key: Annotated[str | None, "Root of NSDB in the agent's configuration."] = None
+    common_root_key: Annotated[str | None, "The root that most agents have."] = None
+    same_root_key: Annotated[bool | None, "Whether the agent has that root."] = None
+    foreign_servers: Annotated[list[str] | None, "Configured servers that are not of the ensemble."] = None
+    one_server: Annotated[bool | None, "Whether its only server is one of the ensemble, and no balancer or common name."] = None
+    ensemble_size: Annotated[int | None, "Servers in the configurations of the ensemble."] = None
 
 
 class FleetSettings:
@@ -41,25 +42,21 @@ class FleetSettings:
     def compare(self, host: Host) -> ZookeeperSettings:
         servers = sorted(host.servers("zookeeper"))
         root_key = host.agent_config["root_key"]
-        settings: ZookeeperSettings = {
-            "zookeeper_servers": servers or None,
-            "starting": host.agent["starting"],
-            "semicolons": ";" in "".join(servers),
-            "common_zookeeper_servers": list(self._common_servers) or None,
-            "same_zookeeper_servers": self._uses_common_servers(host, servers),
-            "root_key": root_key,
-            "common_root_key": self._common_root_key,
-            "same_root_key": None,
-            "foreign_servers": None,
-            "one_server": None,
-            "ensemble_size": len(self._ensemble) or None,
-        }
+        settings = ZookeeperSettings(
+            zookeeper_servers=servers or None,
+            semicolons=";" in "".join(servers),
+            common_zookeeper_servers=list(self._common_servers) or None,
+            same_zookeeper_servers=self._uses_common_servers(host, servers),
+            root_key=root_key,
+            common_root_key=self._common_root_key,
+            ensemble_size=len(self._ensemble) or None,
+        )
         if None not in (root_key, self._common_root_key):
-            settings["same_root_key"] = root_key == self._common_root_key
+            settings.same_root_key = root_key == self._common_root_key
         if servers and self._ensemble:
             owners = {server: self._fleet.whose(host_of(server), host.name) for server in servers}
-            settings["foreign_servers"] = self._foreign_servers(host, owners)
-            settings["one_server"] = len(servers) == 1 and self._is_member(owners[servers[0]])
+            settings.foreign_servers = self._foreign_servers(host, owners)
+            settings.one_server = len(servers) == 1 and self._is_member(owners[servers[0]])
         return settings
 
     def _most_common_servers(self) -> tuple[str, ...]:

@@ -1,29 +1,34 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the connectivity test found on each host without a tunnel, and on the way out of the cloud."""
+"""The connectivity test apart from its tunnels: each host's own ports, the way out, the times, and what earlier tests left behind."""
 
 from __future__ import annotations
 
-from typing import Annotated
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from datetime import datetime, timezone
+from itertools import chain
+from statistics import median
+from typing import Annotated, Any
 
-from .....module_utils._host.connectivity.results import PROBE, START, Connectivity, Outside, is_answered
+from msgspec import Struct
+from msgspec.structs import asdict
+
+from .....module_utils._host.connectivity.results import PROBE, START, Connectivity, Endpoint, Outside, is_answered
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-
-NOT_RUN = "needs the connectivity test, which did not run"
+from .paths import NOT_RUN, ProbedPath, why_unfinished
 
 
 class ProbedAgent(HostEntry, kw_only=True):
     plugged: Annotated[bool | None, "The agent added both test ports to the datapath."] = None
-    plugged_ms: Annotated[float | None, "How long that took for the first, in milliseconds; null if it was not seen."] = None
     answers_arp: Annotated[bool | None, "The virtual router answered ARP on both ports."] = None
-    arp_ms: Annotated[float | None, "How long that took on the first, in milliseconds."] = None
-    address: Annotated[str | None, "The address that DHCP should offer."] = None
-    offered: Annotated[str | None, "The address that it offered; empty without an offer."] = None
+    endpoint: Annotated[Endpoint | None, "The first of them. DHCP should offer it its address."] = None
+    offered: Annotated[str | None, "The address that DHCP offered; empty without an offer."] = None
     mtu: Annotated[int | None, "The MTU that it offered, in bytes; 0 for none."] = None
-    dhcp_ms: Annotated[float | None, "How long the offer took, in milliseconds."] = None
     forwards: Annotated[bool | None, "A datagram was routed from one port to the other, and back."] = None
     forward_ms: Annotated[float | None, "Its round trip, in milliseconds."] = None
 
@@ -71,21 +76,14 @@ def _probed_agent(host: Host) -> ProbedAgent:
     return ProbedAgent(
         host=host.name,
         plugged=all(endpoint["plugged_ms"] is not None or endpoint["arp_ms"] is not None for endpoint in (first, second)),
-        plugged_ms=first["plugged_ms"],
         answers_arp=is_answered(test),
-        arp_ms=first["arp_ms"],
-        address=first["address"],
+        endpoint=first,
         offered=first["offered"] or "",
         mtu=first["mtu"] or 0,
-        dhcp_ms=first["dhcp_ms"],
         forwards=forward_ms is not None if was_tried else None,
         forward_ms=forward_ms,
         reason=None if was_tried else why_unfinished(host),
     )
-
-
-def why_unfinished(host: Host) -> str:
-    return host.reason("connectivity") or "a test endpoint ended before the test did"
 
 
 def _way_out(host: Host, test: Connectivity, outside: Outside) -> WayOut:
@@ -100,3 +98,90 @@ def _way_out(host: Host, test: Connectivity, outside: Outside) -> WayOut:
         answered=outside["answer_ms"] is not None,
         answer_ms=outside["answer_ms"],
     )
+
+
+# --- how long the steps took
+
+
+_STEPS = {
+    "plugged_ms": "port",
+    "arp_ms": "ARP",
+    "dhcp_ms": "DHCP",
+    "forward_ms": "on one host",
+    "ping_ms": "ping",
+    "tcp_ms": "TCP",
+    "udp_ms": "UDP",
+    "routed_ping_ms": "routed ping",
+    "routed_tcp_ms": "routed TCP",
+    "routed_udp_ms": "routed UDP",
+    "full_size_ms": "full size",
+    "bulk_ms": "20 kB",
+    "reply_ms": "flow state",
+    "answer_ms": "outside",
+}
+
+
+class StepTimes(Struct, kw_only=True):
+    steps: Annotated[str | None, "Each step that succeeded anywhere, with its median and longest time in milliseconds: ARP 3/12, …"] = None
+    reason: Annotated[str | None, "Why no host has results; else null."] = None
+
+
+@fleet_fact("test_times")
+def build_test_times(
+    probed_agents: list[ProbedAgent] | None, probed_paths: Iterable[ProbedPath] | None, ways_out: list[WayOut] | None
+) -> Built[list[StepTimes] | None]:
+    """The times of the connectivity test: one entry. Null without a test."""
+    if not probed_agents:
+        return None, about("not_applicable", NOT_RUN)
+    source = about(evidence=[START, PROBE])
+    if probed_paths is None:
+        return [StepTimes(reason=probed_agents[0].reason)], source
+    round_trips = filter(None, (path.times for path in probed_paths))
+    endpoints = filter(None, (agent.endpoint for agent in probed_agents))
+    by_step = _times_by_step(chain(endpoints, map(asdict, probed_agents), round_trips, map(asdict, ways_out or ())))
+    steps = [f"{label} {median(by_step[key]):.0f}/{max(by_step[key]):.0f}" for key, label in _STEPS.items() if key in by_step]
+    return [StepTimes(steps=", ".join(steps))], source
+
+
+def _times_by_step(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[float]]:
+    by_step: dict[str, list[float]] = defaultdict(list)
+    for entry in entries:
+        for key in _STEPS:
+            if entry.get(key) is not None:
+                by_step[key].append(entry[key])
+    return by_step
+
+
+# --- the objects of tests that are still in MidoNet
+
+
+_CHAIN_NAME = re.compile(r"(midonet-diagnostics-[0-9a-f]{7})-until-([0-9]{8}T[0-9]{6}Z)-filter")
+
+
+class OwnNetwork(Struct, kw_only=True):
+    name: Annotated[str, "How the names of its objects begin."]
+    expired_s: Annotated[float | None, "Seconds since it should have been removed; negative while its test may be running."] = None
+
+
+@fleet_fact("test_networks")
+def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
+    """The virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
+    shared = fleet.shared("topology.rest")
+    if fleet.topology.is_part:
+        return None, about("unknown", fleet.topology.origin.reason, shared=shared)
+    if not fleet.topology.chains.was_read:
+        return None, about("not_applicable", f"{fleet.topology.origin.source_name} did not list its chains", shared=shared)
+    now_s = fleet.readers_time_s
+    names = (_CHAIN_NAME.fullmatch(chain.name or "") for chain in fleet.topology.test_chains)
+    networks = [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]
+    if fleet.test_hosts:  # the list is from before this run's test, which has dealt with the expired ones
+        networks = [network for network in networks if (network.expired_s or 0) <= 0]
+    return networks, about(shared=shared)
+
+
+def _seconds_since(timestamp: str, now_s: float | None) -> float | None:
+    try:
+        expiry = datetime.strptime(timestamp, "%Y%m%dT%H%M%SZ").replace(tzinfo=timezone.utc)
+    except ValueError:
+        return None
+    return None if now_s is None else now_s - expiry.timestamp()

@@ -16,7 +16,6 @@ from ..entry import Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
-from .endpoints import NOT_RUN, why_unfinished
 
 Loss = Literal["none", "all", "first_packets", "whole_flows", "scattered"]
 
@@ -33,9 +32,7 @@ class ProbedPath(PairEntry, kw_only=True):
     other_path_answered: Annotated[bool | None, "Some flows were lost and the others arrived, as when one of several paths is bad."] = None
     never_left: Annotated[bool | None, "The tunnel ports of host counted no packet at all during the test."] = None
     never_came: Annotated[bool | None, "Those of peer received no packet at all."] = None
-    works_both_ways: Annotated[bool | None, "Neither direction has a loss, so that an unanswered probe says something about its kind."] = (
-        None
-    )
+    works_both_ways: Annotated[bool | None, "Neither direction has a loss, so that an unanswered probe points at its kind."] = None
     unanswered: Annotated[list[str] | None, "The kinds of small probes that got no answer, such as routed TCP."] = None
     mtu: Annotated[int | None, "The size of the full-size datagram, in bytes; 0 if DHCP gave either end no MTU."] = None
     carries_full_size: Annotated[bool | None, "That datagram was answered."] = None
@@ -43,9 +40,7 @@ class ProbedPath(PairEntry, kw_only=True):
     passes_replies: Annotated[bool | None, "A reply passed the filter that refuses new connections."] = None
     filter_leaks: Annotated[bool | None, "A datagram arrived that the agent of host should have dropped."] = None
     fastest_ms: Annotated[float | None, "The shortest round trip of any probe, in milliseconds."] = None
-    established_ms: Annotated[float | None, "The shortest round trip of a last flow, which goes on while it is slow, in milliseconds."] = (
-        None
-    )
+    established_ms: Annotated[float | None, "The shortest round trip of a last flow, kept up while it is slow, in milliseconds."] = None
     times: RoundTrips | None = None
 
 
@@ -63,6 +58,7 @@ class _End(NamedTuple):
     received_nothing: bool
 
 
+NOT_RUN = "needs the connectivity test, which did not run"
 _SMALL_PROBES = {
     "udp_ms": "bridged UDP",
     "ping_ms": "bridged pings",
@@ -80,7 +76,8 @@ def build_probed_paths(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -
     if not fleet.test_hosts:
         return None, about("not_applicable", NOT_RUN)
     ends = {end.address: end for end in _ends(fleet, endpoint_by_host)}
-    return _paths(ends), about(evidence=[PROBE, STOP])
+    paths = [_path(sender, ends[address]) for sender in ends.values() for address in sender.probes if address in ends]
+    return paths, about(evidence=[PROBE, STOP])
 
 
 def _ends(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Iterator[_End]:
@@ -100,11 +97,6 @@ def _ends(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Iterator[_E
             sent_nothing=host.tunnels_are_idle("tx_packets"),
             received_nothing=host.tunnels_are_idle("rx_packets"),
         )
-
-
-def _paths(ends: Mapping[str, _End]) -> Iterator[ProbedPath]:
-    for sender in ends.values():
-        yield from (_path(sender, ends[address]) for address in sender.probes if address in ends)
 
 
 def _path(sender: _End, receiver: _End) -> ProbedPath:
@@ -164,3 +156,7 @@ def pattern_of_loss(batch: Batch) -> Loss:
     if lost == first_packets_lost and 2 * lost >= batch["flows"]:
         return "first_packets"
     return "scattered"
+
+
+def why_unfinished(host: Host) -> str:
+    return host.reason("connectivity") or "a test endpoint ended before the test did"

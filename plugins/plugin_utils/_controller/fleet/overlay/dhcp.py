@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated
 
+from ..agent.agents import setting
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -35,19 +36,12 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
     """The DHCP MTU and the tunnel capacity of each compute host."""
     shared = [*fleet.shared(_SUBNETS), *fleet.shared("topology.rest")]
     source = about(evidence=["agent.settings", "underlay.ip_link"], shared=shared)
-    return _announced_mtus(fleet, endpoints), source
-
-
-def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMtu]:
-    """One entry per compute host."""
     endpoint_by_host = {endpoint.host: endpoint for endpoint in endpoints}
     bridges_by_host = _bridges_by_host(fleet)
     mtu_by_bridge = _subnet_mtus(fleet)
     has_all_subnets = _has_all_subnets(fleet)
     entries = []
-    for host in fleet.agents:
-        if not host.is_in("compute"):
-            continue
+    for host in fleet.in_group("compute"):
         endpoint = endpoint_by_host.get(host.name) or Endpoint(host=host.name)
         offers = None
         if bridges_by_host is not None and mtu_by_bridge is not None:
@@ -56,7 +50,7 @@ def _announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> list[AnnouncedMt
             bridges = bridges_by_host.get(host.name, {""})
             offers = [mtu_by_bridge.get(bridge, default) for bridge in bridges]
         entries.append(_announced_mtu(fleet, host, endpoint, offers, has_all_subnets))
-    return entries
+    return entries, source
 
 
 def _announced_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> AnnouncedMtu:
@@ -98,20 +92,12 @@ def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_
 
 def _default_mtu(host: Host, endpoint: Endpoint) -> int | None:
     """The MTU that the agent calculates for a subnet that sets none."""
-    mtu = _configured_mtu(host)
+    mtu = setting(host, "dhcp_mtu_bytes") or host.agent_config["dhcp_mtu_bytes"]
     if mtu is None or endpoint.address_on_host is None:
         return None
     if endpoint.address_on_host:
         return mtu - _RESERVED_BYTES
     return mtu
-
-
-def _configured_mtu(host: Host) -> int | None:
-    """The agent's DHCP MTU from mn-conf, or else from its configuration file."""
-    settings = host.agent["settings"]
-    if settings and settings["of_host"] and settings["dhcp_mtu_bytes"]:
-        return settings["dhcp_mtu_bytes"]
-    return host.agent_config["dhcp_mtu_bytes"]
 
 
 def _bridges_by_host(fleet: Fleet) -> dict[str, set[str]] | None:

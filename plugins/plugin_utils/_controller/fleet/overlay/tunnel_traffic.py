@@ -17,7 +17,6 @@ from operator import attrgetter
 from typing import Annotated, NamedTuple
 
 from msgspec import Struct
-from msgspec.structs import replace
 
 from .....module_utils._host.overlay.tunnels import Growth, Peer
 from ..agent.guests import shows_all_guests, stopped_taps
@@ -27,6 +26,7 @@ from ..entry import Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..round_two import NO_SECOND_ROUND
+from ..underlay.three_valued import any_of
 from .tunnel_timing import Period, Timing, period_of
 from .tunnels import Endpoint
 
@@ -51,9 +51,7 @@ class TunnelTraffic(Struct, kw_only=True):
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
     ] = None
-    proven_ratio: Annotated[float | None, "The largest share of the bytes that can have arrived; null if the counters prove no limit."] = (
-        None
-    )
+    proven_ratio: Annotated[float | None, "The largest share of the bytes that can have arrived; null if no limit is proven."] = None
     best_ratio: Annotated[
         float | None,
         "The best delivered_ratio of the busy tunnels from host or of those to peer, whichever is lower; null if no host is lossy.",
@@ -74,7 +72,7 @@ class TunnelCoverage(Struct, kw_only=True):
 
 
 _EVIDENCE = ("overlay.datapath",)
-# Entries to keep per host in addition to its sampled peers (tunnels.plan_probes), so that findings don't grow quadratically.
+# Entries to keep per host in addition to its sampled peers (pings.plan_probes), so that findings don't grow quadratically.
 _MAX_EXTRA_PEERS = 32
 _SHOWN_HOSTS = 3
 _BUSY_PACKETS = 100  # with fewer, a few packets at the edges of the periods distort the share that arrived
@@ -98,7 +96,7 @@ class _Received(NamedTuple):
     def plus(self, flows: Peer) -> _Received:
         growth = flows["delta"] or _NO_GROWTH
         return _Received(
-            active=_either(self.active, growth["active"]),
+            active=any_of((self.active, growth["active"])),
             packets=self.packets + growth["packets"],
             largest_bytes=max(self.largest_bytes, flows["largest_mean_bytes"]),
             dropped=self.dropped + growth["dropped_packets"],
@@ -198,23 +196,18 @@ def count_tunnel_packets(
         return TunnelCounts(None, None, about("not_applicable", reason, _EVIDENCE))
     index = _index_traffic(fleet, endpoints, hosts_with_flows)
     entries = []
-    tested: dict[str, list[str]] = {}
-    _add_tested_pairs(tested, probed_paths or ())
+    tested = _tested_pairs(probed_paths or ())
     ratios = _Ratios()
     for host in hosts_with_flows:
         traffic = _traffic_from(fleet, host, index)
         ratios.add(traffic)
         entries.extend(_limit_entries(traffic, probed_peers.get(host.name, [])))
-        _add_tested_pairs(tested, traffic)
+        tested |= _tested_pairs(traffic)
+    if ratios.has_lossy_host():
+        for entry in entries:
+            entry.best_ratio = ratios.best(entry)
     source = about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
-    return TunnelCounts(_with_best_ratios(fleet, entries, ratios), [_coverage(fleet, endpoints, tested)], source)
-
-
-def _with_best_ratios(fleet: Fleet, entries: Iterable[TunnelTraffic], ratios: _Ratios) -> Iterable[TunnelTraffic]:
-    """A second pass over the entries, which only matters if all tunnels of some host lose packets."""
-    if not ratios.has_lossy_host():
-        return entries
-    return [replace(entry, best_ratio=ratios.best(entry)) for entry in entries]
+    return TunnelCounts(entries, [_coverage(fleet, endpoints, tested)], source)
 
 
 def _why_not_applicable(fleet: Fleet, hosts_with_flows: list[Host]) -> str:
@@ -284,15 +277,6 @@ def _received_by_sender(fleet: Fleet, host: Host, holders: Mapping[str, list[str
         for sender in senders:
             received[sender] = received.get(sender, _NOTHING_RECEIVED).plus(flows)
     return received
-
-
-def _either(first: bool | None, second: bool | None) -> bool | None:
-    """Logical or, where None means unknown."""
-    if first or second:
-        return True
-    if None in (first, second):
-        return None
-    return False
 
 
 def _mean_size(total_bytes: int, packets: int) -> int:
@@ -430,24 +414,19 @@ def _lost_traffic_first(entry: TunnelTraffic) -> tuple[bool, str]:
     return not is_lost, entry.peer
 
 
-def _add_tested_pairs(tested: dict[str, list[str]], traffic: Iterable[TunnelTraffic | ProbedPath]) -> None:
-    """Record each pair whose traffic is known to have arrived or not: once, under the name that sorts first."""
-    for entry in traffic:
-        if not entry.peer or entry.arrived is None:
-            continue
-        first, second = sorted((entry.host, entry.peer))
-        partners = tested.setdefault(first, [])
-        if second not in partners:
-            partners.append(second)
+def _tested_pairs(traffic: Iterable[TunnelTraffic | ProbedPath]) -> set[tuple[str, str]]:
+    """The pairs of hosts, each in sorted order, whose traffic is known to have arrived or not."""
+    decided = [(entry.host, entry.peer) for entry in traffic if entry.peer and entry.arrived is not None]
+    return {(min(ends), max(ends)) for ends in decided}
 
 
-def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: Mapping[str, list[str]]) -> TunnelCoverage:
+def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: set[tuple[str, str]]) -> TunnelCoverage:
     """The number of host pairs in a zone whose tunnel was tested by real traffic."""
     zones = _hosts_by_zone(endpoints).values()
     unread = _hosts_with_unknown_flows(fleet)
     coverage = TunnelCoverage(
         host="",
-        tested=sum(map(len, tested.values())),
+        tested=len(tested),
         has_test=bool(fleet.test_hosts),
         example=_first_untested_pair(zones, tested),
         unread=[host.name for host in unread[:_SHOWN_HOSTS]],
@@ -473,9 +452,9 @@ def _hosts_by_zone(endpoints: list[Endpoint]) -> dict[str, set[str]]:
     return zones
 
 
-def _first_untested_pair(zones: Iterable[set[str]], tested: Mapping[str, list[str]]) -> list[str]:
+def _first_untested_pair(zones: Iterable[set[str]], tested: set[tuple[str, str]]) -> list[str]:
     for members in zones:
         for first, second in combinations(sorted(members), 2):
-            if second not in tested.get(first, ()):
+            if (first, second) not in tested:
                 return [first, second]
     return []

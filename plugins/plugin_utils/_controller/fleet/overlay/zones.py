@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether hosts that must reach each other are in one tunnel zone.
+"""Tunnel zones, hardware VTEPs, and whether hosts that must reach each other are in one zone.
 
 An agent drops packets for a host that shares no zone with it. Hosts must reach each other if they have ports on the same virtual bridge,
 and gateways must reach hosts with VMs.
@@ -9,15 +9,39 @@ and gateways must reach hosts with VMs.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
-from typing import Annotated
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING, Annotated, Any, Literal
 
-from ...topology.model import ZoneMember
+from msgspec import Struct
+
+from ...topology.model import Vtep, ZoneMember, group_by
+from ...topology.model.export import as_data, data_type
 from ..builders import fleet_fact
-from ..entry import Built, HostEntry, about
+from ..entry import Built, Entry, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from .tunnels import overlay_zones, zone_label
+
+
+class Overlay(Struct, kw_only=True):
+    zones: Annotated[int | None, "Tunnel zones of any type."] = None
+    overlay_zones: Annotated[int | None, "Tunnel zones of type gre or vxlan, which carry the overlay."] = None
+    zone_names: Annotated[list[str] | None, "Names of the overlay zones."] = None
+    reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
+
+
+class OverlayZone(Struct, kw_only=True):
+    """A tunnel zone that carries tunnels between agents."""
+
+    id: str
+    name: str | None = None
+    type: Literal["gre", "vxlan"]
+
+
+class ZoneMembership(Struct, kw_only=True):
+    names: Annotated[list[str], "Names of the overlay zones that it is a member of."]
+    types: Annotated[list[str], "Types of these zones."]
+    likely_zone: Annotated[str | None, "If it is in no zone, UUID of the only one that fits."] = None
+    likely_address: Annotated[str | None, "Its only address in a network of that zone's members, unless a member has it."] = None
 
 
 class ZoneReachability(HostEntry, kw_only=True):
@@ -31,8 +55,86 @@ class ZoneReachability(HostEntry, kw_only=True):
 
 
 _Zones = frozenset[str]  # the IDs of one host's zones
+# The zone types that carry tunnels between agents. The values have the type that Endpoint declares.
+_OVERLAY_TYPES: dict[str, Literal["gre", "vxlan"]] = {"gre": "gre", "vxlan": "vxlan"}
 _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _SHOWN_HOSTS = 3
+
+
+@fleet_fact("overlay")
+def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
+    """Tunnel zones as a whole."""
+    zones = fleet.topology.zones
+    names = sorted(map(zone_label, _listed_overlay_zones(fleet)))
+    may_be_truncated = not names and not fleet.knows_zones("topology.rest")
+    if not zones.was_read or may_be_truncated:
+        return Overlay(reason=fleet.topology.origin.reason), about_zones(fleet)
+    return Overlay(zones=len(zones), overlay_zones=len(names), zone_names=names), about_zones(fleet)
+
+
+def about_zones(fleet: Fleet, *evidence: str) -> Entry:
+    state = "known" if fleet.topology.zone_members.was_read else "unknown"
+    return about(state, fleet.topology.origin.reason, evidence, fleet.shared("topology.rest"))
+
+
+def overlay_zones(fleet: Fleet) -> dict[str, OverlayZone]:
+    """Zones that carry tunnels between agents, by ID."""
+    return {zone.id: zone for zone in _listed_overlay_zones(fleet) if zone.id}
+
+
+def _listed_overlay_zones(fleet: Fleet) -> Iterator[OverlayZone]:
+    """NSDB's zones, except those of type vtep."""
+    for zone in fleet.topology.zones.values():
+        tunnel_type = _OVERLAY_TYPES.get(str(zone.type).lower())
+        if tunnel_type:
+            yield OverlayZone(id=zone.id, name=zone.name, type=tunnel_type)
+
+
+def zone_label(zone: OverlayZone) -> str:
+    return zone.name or zone.id
+
+
+def _memberships_by_id(fleet: Fleet) -> dict[str, list[ZoneMember]] | None:
+    """The memberships of overlay zones, by host ID; None if zones or members were not read."""
+    members = fleet.topology.zone_members
+    if not members.was_read or not fleet.topology.zones.was_read:
+        return None
+    overlay = overlay_zones(fleet)
+    return group_by((member for member in members.known if member.zone_id in overlay), lambda member: member.host_id)
+
+
+def zone_memberships(fleet: Fleet) -> dict[str, ZoneMembership]:
+    """By agent host, its overlay zones. A host is missing if they are unknown."""
+    by_id = _memberships_by_id(fleet)
+    if by_id is None:
+        return {}
+    overlay = overlay_zones(fleet)
+    memberships = {}
+    for host in fleet.agents:
+        host_ids = fleet.identities.get(host.name, ())
+        zones = [overlay[member.zone_id] for host_id in host_ids for member in by_id.get(host_id, ())]
+        if zones:
+            memberships[host.name] = ZoneMembership(names=sorted(map(zone_label, zones)), types=sorted({zone.type for zone in zones}))
+        elif host_ids and fleet.knows_zones(*_COMMAND_IDS):
+            zone_id, address = _likely_membership(fleet, host)
+            memberships[host.name] = ZoneMembership(names=[], types=[], likely_zone=zone_id, likely_address=address)
+    return memberships
+
+
+def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None]:
+    """The zone that a host should join, and its address there. Each is None if the record leaves a choice."""
+    overlay = overlay_zones(fleet)
+    members = [member for member in fleet.topology.zone_members.known if member.zone_id in overlay]
+    taken = {member.address for member in members}
+    beside_members = {(member.zone_id, host.address_beside(member.address or "")) for member in members}
+    choices = [(zone, address) for zone, address in beside_members if address and address not in taken]
+    if len(choices) == 1:
+        return choices[0]
+    only_zone = next(iter(overlay)) if len(overlay) == 1 else None
+    return only_zone, None
+
+
+# --- hosts that share no zone
 
 
 @fleet_fact("zone_company")
@@ -40,22 +142,21 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
     """Every agent host, with the hosts that it must reach and shares no tunnel zone with: those with ports of the same virtual bridge, for
     a gateway those with VMs. Of two separated groups, the one whose zones have fewer hosts is reported.
     """
-    shared = fleet.shared("topology.rest")
-    return _zone_reachability(fleet), about(shared=shared)
+    return _zone_reachability(fleet), about(shared=fleet.shared("topology.rest"))
 
 
 def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
     """One entry per agent host, with the required peers that share no zone with it."""
     zones_by_host = _zones_by_host(fleet)
     if zones_by_host is None:
-        return [_unknown(host, fleet.topology.origin.reason) for host in fleet.agents]
+        return [ZoneReachability(host=host.name, reason=fleet.topology.origin.reason) for host in fleet.agents]
     unreachable, is_complete = _unreachable_peers(fleet, zones_by_host)
     overlay = overlay_zones(fleet)
     entries = []
     for host in fleet.agents:
         zone_ids = zones_by_host.get(host.name)
         if zone_ids is None:
-            entries.append(_unknown(host, f"the ID of {host.name} in NSDB is unknown"))
+            entries.append(ZoneReachability(host=host.name, reason=f"the ID of {host.name} in NSDB is unknown"))
             continue
         zone_names = [zone_label(overlay[zone_id]) for zone_id in sorted(zone_ids)]
         peers = sorted(unreachable.get(host.name, ()))
@@ -74,16 +175,8 @@ def _membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None
     return next((member for member in members if fleet.member(member.host_id) == host.name), None)
 
 
-def _unknown(host: Host, reason: str) -> ZoneReachability:
-    return ZoneReachability(host=host.name, reason=reason)
-
-
 def _reachability(fleet: Fleet, host: Host, zone_names: list[str], unreachable: list[str], is_complete: bool) -> ZoneReachability:
-    entry = ZoneReachability(
-        host=host.name,
-        zone_count=len(zone_names),
-        zones=zone_names,
-    )
+    entry = ZoneReachability(host=host.name, zone_count=len(zone_names), zones=zone_names)
     if unreachable or is_complete:
         entry.apart = unreachable[:_SHOWN_HOSTS]
         entry.apart_count = len(unreachable)
@@ -94,17 +187,15 @@ def _reachability(fleet: Fleet, host: Host, zone_names: list[str], unreachable: 
 
 def _zones_by_host(fleet: Fleet) -> dict[str, _Zones] | None:
     """Each agent host's overlay zones, omitting hosts whose ID is unknown."""
-    members = fleet.topology.zone_members
-    if not members.was_read or not fleet.topology.zones.was_read:
+    by_id = _memberships_by_id(fleet)
+    if by_id is None:
         return None
-    overlay = overlay_zones(fleet)
-    zones: dict[str, set[str]] = {}
-    for member in members.known:
-        if member.zone_id in overlay:
-            name = fleet.member(member.host_id)
-            zones.setdefault(name, set()).add(member.zone_id)
-    identified = set(map(fleet.member, fleet.by_id))
-    return {host.name: frozenset(zones.get(host.name, ())) for host in fleet.agents if host.name in identified}
+    zones = {}
+    for host in fleet.agents:
+        own_ids = list(filter(fleet.member, fleet.identities.get(host.name, ())))
+        if own_ids:
+            zones[host.name] = frozenset(member.zone_id for host_id in own_ids for member in by_id.get(host_id, ()))
+    return zones
 
 
 def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[dict[str, set[str]], bool]:
@@ -153,3 +244,28 @@ def _unreachable_computes(fleet: Fleet, gateway: Host, zones_by_host: dict[str, 
     if any(zones_by_host[name] & gateway_zones for name in computes):
         return set()
     return computes
+
+
+# --- hardware VTEPs: switches that connect physical servers to virtual bridges
+
+
+if TYPE_CHECKING:
+    VtepEntry = dict[str, Any]
+else:
+    VtepEntry = data_type(Vtep)
+
+
+@fleet_fact("vteps")
+def build_vteps(fleet: Fleet) -> Built[Iterable[VtepEntry] | None]:
+    """Hardware VTEPs; null if the cloud may have some, and the API did not list them."""
+    shared = fleet.shared("topology.rest")
+    vteps = fleet.topology.vteps
+    if vteps.was_read:
+        host = fleet.topology.origin.vteps_host
+        return as_data(vteps.known), about(shared=[{"host": host, "item": "topology.rest"}] if host else shared)
+    zones = fleet.topology.zones
+    if not zones.was_read:
+        return None, about("unknown", fleet.topology.origin.reason, shared=shared)
+    if any(str(zone.type).lower() == "vtep" for zone in zones.values()):
+        return None, about("unknown", "the REST API did not list the hardware VTEPs", shared=shared)
+    return [], about(shared=shared)

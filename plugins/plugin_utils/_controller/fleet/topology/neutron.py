@@ -14,7 +14,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ...model import UUID
-from ...network.ip import is_ipv4
+from ...network.ip import is_ipv4, short_name
 from ...topology.explain import names, security_groups
 from ...topology.explain.remedies import remedy
 from ...topology.model import NeutronAnswer, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
@@ -36,9 +36,9 @@ class NeutronDifference(Struct, kw_only=True):
     objects: Annotated[list[str], "UUIDs of all objects that differ in this way: several for the rules of one group."]
     difference: Annotated[str | None, "How it differs; empty for a list without differences, null for one that was not compared."] = None
     fix: Annotated[str, "What to do about it."]
-    in_use: Annotated[bool, "A running VM is hurt by it, or is open to more than was asked for."]
-    vm_ports: Annotated[list[str], "UUIDs of the ports of those VMs, as far as the simulation shows them."]
-    vms: Annotated[str, "The first of them, as a phrase."]
+    in_use: Annotated[bool, "A running VM is hurt by it, or is open to more than was asked for."] = False
+    vm_ports: Annotated[list[str], "UUIDs of the ports of those VMs, as far as the simulation shows them."] = []
+    vms: Annotated[str, "The first of them, as a phrase."] = ""
     reason: Annotated[str | None, "Why a list was not compared."] = None
 
 
@@ -260,9 +260,7 @@ class _Comparison:
 
 
 def _entry(name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None) -> NeutronDifference:
-    return NeutronDifference(
-        host=host, name=name, key=key, objects=[key], difference=difference, fix=fix, in_use=False, vm_ports=[], vms="", reason=reason
-    )
+    return NeutronDifference(host=host, name=name, key=key, objects=[key], difference=difference, fix=fix, reason=reason)
 
 
 def _what_it_belongs_with(drift: Drift) -> str:
@@ -292,33 +290,24 @@ def _how_it_differs(drift: Drift, count: int = 1) -> str:
 
 def _hosts_by_active_link(fleet: Fleet) -> dict[str, str]:
     """By interface name, the agent host on which it has a carrier. A tap has one while a VM is attached."""
-    hosts = {}
-    for host in fleet.agents:
-        for name, link in host.all_links.items():
-            if link["carrier"]:
-                hosts[name] = host.name
-    return hosts
+    return {name: host.name for host in fleet.agents for name, link in host.all_links.items() if link["carrier"]}
 
 
 def _hosts_outside_inventory(fleet: Fleet) -> set[str]:
     """The short names of NSDB's hosts that the inventory lacks."""
-    return {_short_name(host.name) for host in fleet.topology.hosts.values() if not fleet.member(host.id)}
+    return {short_name(host.name or "") for host in fleet.topology.hosts.values() if not fleet.member(host.id)}
 
 
 def _bound_host_without_tap(fleet: Fleet, port: NeutronObject, outside_inventory: set[str]) -> str:
     """The MidoNet host that Neutron binds a port to; empty if there is none, or if it has the port's tap."""
     name: str = port.host or ""
-    host = fleet.by_name.get(fleet.named(name) or fleet.named(_short_name(name)))
+    host = fleet.by_name.get(fleet.named(name) or fleet.named(short_name(name)))
     if host is None:
-        return name if _short_name(name) in outside_inventory else ""
+        return name if short_name(name) in outside_inventory else ""
     # During a migration both hosts have the tap.
     if host.link(tap_name(port.id)):
         return ""
     return host.name
-
-
-def _short_name(name: str | None) -> str:
-    return (name or "").partition(".")[0]
 
 
 def _relevant_ids(neutron: NeutronObjects, copy: NeutronObjects, host_by_tap: Mapping[str, str]) -> set[str]:
@@ -326,7 +315,7 @@ def _relevant_ids(neutron: NeutronObjects, copy: NeutronObjects, host_by_tap: Ma
     networks = _midonet_networks(neutron, copy)
     ports = [*_vm_ports(neutron, networks, host_by_tap), *_vm_ports(copy, networks, host_by_tap)]
     # Neutron lists the groups of the projects that use any. One that MidoNet lacks matters only if a port has it.
-    groups = _security_groups_of(ports) & set(neutron.security_groups)
+    groups = {group for port in ports for group in port.security_groups or ()} & set(neutron.security_groups)
     groups_in_both = set(neutron.security_groups) & set(copy.security_groups)
     relevant = networks | {port.id for port in ports} | groups | _router_ids(neutron, copy, networks)
     for side in (neutron, copy):
@@ -361,13 +350,6 @@ def _vm_ports(side: NeutronObjects, networks: set[str], host_by_tap: Mapping[str
         belongs_to_vm = str(port.kind).startswith("compute:") or tap_name(port.id) in host_by_tap
         if is_on_midonet and belongs_to_vm:
             yield port
-
-
-def _security_groups_of(ports: Iterable[NeutronPort]) -> set[str]:
-    groups: set[str] = set()
-    for port in ports:
-        groups.update(port.security_groups or ())
-    return groups
 
 
 def _ids_referring_to(resources: Iterable[NeutronObject], field: str, targets: set[str]) -> set[str]:

@@ -40,11 +40,6 @@ class Kind(NamedTuple):
     fields: tuple[Field, ...] = ()
 
 
-def _protocol(rule: GroupRule) -> object:
-    """The copy has names where Neutron may have numbers."""
-    return security_groups.protocol_name(rule)
-
-
 def _ports(rule: GroupRule) -> object:
     return None if rule.ports == "1:65535" else rule.ports
 
@@ -92,7 +87,7 @@ RULES = Kind(
     (
         Field("direction", "direction"),
         Field("ether_type", "ethertype"),
-        Field("protocol", "protocol", True, _protocol),
+        Field("protocol", "protocol", True, security_groups.protocol_name),  # the copy has names where Neutron may have numbers
         Field("ports", "ports", True, _ports),
         Field("remote", "remote network", True, _remote),
         Field("remote_group", "remote group", True),

@@ -30,16 +30,16 @@ class TopologyProblem(Struct, kw_only=True):
         "broken: something else stops what Neutron promised; choice: a tenant's or the operator's own; "
         "leftover: addresses of deleted ports; not_computed: a whole promise could not be checked.",
     ]
-    name: Annotated[str, "The kind of object and its name."]
-    key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."]
+    name: Annotated[str, "The kind of object and its name."] = ""
+    key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."] = ""
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."] = None
-    function: Annotated[str, "The function that its VMs lose, such as outside; empty if they lose none."]
-    fix: Annotated[str, "What to do about it."]
-    cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."]
-    vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."]
-    vms: Annotated[str, "The first of them, as a phrase."]
-    nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."]
-    changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."]
+    function: Annotated[str, "The function that its VMs lose, such as outside; empty if they lose none."] = ""
+    fix: Annotated[str, "What to do about it."] = ""
+    cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."] = []
+    vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."] = []
+    vms: Annotated[str, "The first of them, as a phrase."] = ""
+    nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."] = ""
+    changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."] = ""
     reason: Annotated[str | None, "Why it is unknown."] = None
 
 
@@ -92,13 +92,7 @@ def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
         return None, _about_missing_ports(fleet)
     if not entries and not fleet.has_read_nsdb:
         return None, about("not_applicable", "the topology was not read from NSDB")
-    return entries or [
-        BrokenNode(
-            kind="",
-            key="",
-            name="",
-        )
-    ], about(shared=fleet.shared(_RULES))
+    return entries or [BrokenNode(kind="", key="", name="")], about(shared=fleet.shared(_RULES))
 
 
 def _broken_node(topology: Topology, broken: BrokenObject) -> BrokenNode:
@@ -130,7 +124,8 @@ def _entries(topology: Topology) -> list[TopologyProblem]:
     if not topology.neutron.ports and topology.ports.is_whole:
         clear -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT, audit.Kind.LEFTOVER}  # there is nothing to compare with
     reason = _why_unknown(topology)
-    return entries + [_no_problem(kind.value, reason) for kind in audit.Kind if kind in clear]
+    no_problem = None if reason else ""
+    return entries + [TopologyProblem(kind=kind.value, problem=no_problem, reason=reason) for kind in audit.Kind if kind in clear]
 
 
 def _why_unknown(topology: Topology) -> str | None:
@@ -154,24 +149,6 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
         nodes=" ".join(filter(None, problem.nodes)),
         changed=changes.last_change(topology, problem.nodes),
-    )
-
-
-def _no_problem(kind: Kind, why_unknown: str | None) -> TopologyProblem:
-    problem = None if why_unknown else ""
-    return TopologyProblem(
-        kind=kind,
-        name="",
-        key="",
-        problem=problem,
-        function="",
-        fix="",
-        cli_query=[],
-        vm_ports=[],
-        vms="",
-        nodes="",
-        changed="",
-        reason=why_unknown,
     )
 
 

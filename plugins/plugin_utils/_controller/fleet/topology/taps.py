@@ -7,18 +7,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Annotated
 
-from msgspec.structs import replace
-
 from .....module_utils._host.underlay.links import Link
 from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
-from ...topology.model import NeutronPort, Port
+from ...topology.model import NeutronPort, Port, group_by
 from ..agent.bindings import lists_all_links, tap_name
 from ..agent.transits import Transits
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
-from ..index import Fleet
+from ..index import Fleet, NsdbBinding
 
 
 class Tap(HostEntry, kw_only=True):
@@ -27,26 +25,21 @@ class Tap(HostEntry, kw_only=True):
     carrier: Annotated[bool | None, "A VM is attached to it here."] = None
     bound: Annotated[bool | None, "NSDB has the port bound to some host."] = None
     bound_here: Annotated[bool | None, "NSDB has the port bound to this host."] = None
-    bound_host: Annotated[
-        str | None, "The host that NSDB has the port bound to; its UUID when it is none of the inventory; null: to none."
-    ] = None
+    bound_host: Annotated[str | None, "The host that the port is bound to, if any; its UUID if it is not in the inventory."] = None
     works_there: Annotated[bool | None, "That host also has the tap, with a VM attached, and its agent is not dead."] = None
-    changed: Annotated[str, "When and by whom the port was last changed, as a clause; only if it is not bound here."]
+    changed: Annotated[str, "When and by whom the port was last changed, as a clause; only if it is not bound here."] = ""
 
 
 class VmPort(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the interface that the port is bound to."]
     key: Annotated[str, "UUID of the virtual port."]
     admin_up: Annotated[bool | None, "The port is administratively up. One that is down stays active."] = None
-    disabled_in_neutron: Annotated[bool, "Neutron has it down too, so that it must be enabled there; only for a port that is down."]
-    fix: Annotated[str, "How to enable it; empty unless it is down."]
+    disabled_in_neutron: Annotated[bool, "Neutron has it down too, so that it must be enabled there; only for a port that is down."] = False
+    fix: Annotated[str, "How to enable it; empty unless it is down."] = ""
     attached: Annotated[bool | None, "A VM is attached to the interface; only for a port that is down."] = None
     network: Annotated[str | None, "Name of its network, else the network's UUID."] = None
     vm: Annotated[str | None, "The VM's name or addresses, else the MAC address that its tap implies; only for a port that is down."] = None
     changed: Annotated[str, "When and by whom it was last changed, as a clause; only for a port that is down."]
-
-
-_TapBindings = list[tuple[str, str]]  # the port ID and the host ID of each binding to one tap name
 
 
 @fleet_fact("taps")
@@ -78,30 +71,20 @@ def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
 
 def _taps(fleet: Fleet) -> Iterator[Tap]:
     """One entry per tap of a known virtual port, and a null entry for each host whose interfaces are unknown."""
-    bindings = _bindings_by_tap(fleet)
+    # A tap of any other name may exist on several hosts.
+    named_after_port = (binding for binding in fleet.bindings if binding.interface == tap_name(binding.port))
+    bindings = group_by(named_after_port, lambda binding: binding.interface)
     unbound_ports = _unbound_ports_by_tap(fleet)
     for host in fleet.agents:
         taps = host.taps
         if not taps and host.links is None:
-            yield Tap(host=host.name, changed="", reason=host.why("links"))
+            yield Tap(host=host.name, reason=host.why("links"))
         for name, link in sorted(taps.items()):
             if name in bindings:
-                yield _with_last_change(fleet, _bound_tap(fleet, host, link, bindings[name]))
+                to_this_host = (binding for binding in bindings[name] if binding.host == host.name)
+                yield _tap(fleet, host, link, next(to_this_host, bindings[name][0]))
             elif name in unbound_ports:
-                yield _with_last_change(fleet, _unbound_tap(host, link, unbound_ports[name]))
-
-
-def _with_last_change(fleet: Fleet, tap: Tap) -> Tap:
-    return tap if tap.bound_here else replace(tap, changed=last_write(fleet.topology, tap.key, "port"))
-
-
-def _bindings_by_tap(fleet: Fleet) -> dict[str, _TapBindings]:
-    bindings: dict[str, _TapBindings] = {}
-    for _host, interface, port_id, host_id in fleet.bindings:
-        # A tap of any other name may exist on several hosts.
-        if interface == tap_name(port_id):
-            bindings.setdefault(interface, []).append((port_id, host_id))
-    return bindings
+                yield _tap(fleet, host, link, NsdbBinding(host="", interface=name, port=unbound_ports[name], host_id=""))
 
 
 def _unbound_ports_by_tap(fleet: Fleet) -> dict[str, str]:
@@ -121,57 +104,24 @@ def _neutron_id(port: Port) -> str:
     return port.vif or port.id
 
 
-def _unbound_tap(host: Host, link: Link, port_id: str) -> Tap:
-    return Tap(
-        host=host.name,
-        interface=link["name"],
-        key=port_id,
-        carrier=link["carrier"],
-        bound=False,
-        bound_here=False,
-        works_there=False,
-        changed="",
-    )
-
-
-def _bound_tap(fleet: Fleet, host: Host, link: Link, bindings: _TapBindings) -> Tap:
-    for port_id, host_id in bindings:
-        if fleet.member(host_id) == host.name:
-            return _tap_bound_here(host, link, port_id)
-    port_id, host_id = bindings[0]
-    return _tap_bound_elsewhere(fleet, host, link, port_id, host_id)
-
-
-def _tap_bound_here(host: Host, link: Link, port_id: str) -> Tap:
-    return Tap(
-        host=host.name,
-        interface=link["name"],
-        key=port_id,
-        carrier=link["carrier"],
-        bound=True,
-        bound_here=True,
-        bound_host=host.name,
-        works_there=True,
-        changed="",
-    )
-
-
-def _tap_bound_elsewhere(fleet: Fleet, host: Host, link: Link, port_id: str, host_id: str) -> Tap:
-    tap = _unbound_tap(host, link, port_id)
-    tap.bound = True
-    bound_host = fleet.by_name.get(fleet.member(host_id))
-    if fleet.is_dead(host_id):
-        tap.bound_host = bound_host.name if bound_host else host_id
+def _tap(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Tap:
+    tap = Tap(host=host.name, interface=link["name"], key=binding.port, carrier=link["carrier"])
+    tap.bound = bool(binding.host_id)
+    tap.bound_here = binding.host == host.name
+    tap.bound_host = binding.host or binding.host_id or None
+    if tap.bound_here:
+        tap.works_there = True
         return tap
-    if bound_host is None:
-        tap.bound_host = host_id
-        tap.works_there = None
-        tap.reason = f"the port is bound to {host_id}, which was not asked"
-        return tap
-    tap.bound_host = bound_host.name
-    tap.works_there = _has_vm_attached(bound_host, link["name"])
-    if tap.works_there is None:
-        tap.reason = bound_host.why("links")
+
+    tap.changed = last_write(fleet.topology, binding.port, "port")
+    bound_host = fleet.by_name.get(binding.host)
+    if not tap.bound or fleet.is_dead(binding.host_id):
+        tap.works_there = False
+    elif bound_host is None:
+        tap.reason = f"the port is bound to {binding.host_id}, which was not asked"
+    else:
+        tap.works_there = _has_vm_attached(bound_host, link["name"])
+        tap.reason = bound_host.why("links") if tap.works_there is None else None
     return tap
 
 
@@ -199,12 +149,9 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
             interface=interface,
             key=port.id,
             admin_up=port.admin_up,
-            disabled_in_neutron=False,
-            fix="",
             changed="" if port.admin_up else last_write(fleet.topology, port.id, "port"),
             network=port.device.name or port.device_id,
         )
-        # Reading the host's interfaces is expensive in a large fleet, and matters only for the few ports that are down.
         if port.admin_up is False:
             entry.attached = _has_vm_attached(host, interface)
             neutron_port = neutron_ports.get(_neutron_id(port)) or NeutronPort(id="")

@@ -54,29 +54,10 @@ class VirtualPort(Struct, kw_only=True):
 @fleet_fact("virtual_routers")
 def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualRouter] | None]:
     """Virtual routers; null when no topology was read."""
-    return _virtual_routers(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.rest")
-
-
-@fleet_fact("virtual_ports")
-def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
-    """Ports of virtual routers; null when no topology was read."""
-    return _virtual_ports(fleet, _by_port(router_bindings)), _about_routers(fleet, "topology.rest")
-
-
-def _by_port(bindings: list[Binding]) -> dict[str, Binding]:
-    return {binding.key: binding for binding in bindings}
-
-
-def _about_routers(fleet: Fleet, *command_ids: str) -> Entry:
-    state = "known" if fleet.topology.routers.was_read else "unknown"
-    shared = [evidence for command_id in command_ids for evidence in fleet.shared(command_id)]
-    return about(state, fleet.topology.origin.reason, shared=shared)
-
-
-def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualRouter] | None:
     routers = fleet.topology.routers
     if not routers.was_read:
-        return None
+        return None, _about_routers(fleet)
+    binding_by_port = {binding.key: binding for binding in router_bindings}
     hosts_by_router = _hosts_by_router(fleet, binding_by_port)
     learners_by_asn = default_route_learners(fleet)
     routes_offered = _api_offers_routes(fleet)
@@ -101,7 +82,37 @@ def _virtual_routers(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> li
         if entry.has_default is None:
             entry.reason = fleet.topology.origin.reason or "its routes were not listed"
         entries.append(entry)
-    return entries
+    return entries, _about_routers(fleet)
+
+
+@fleet_fact("virtual_ports")
+def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
+    """Ports of virtual routers; null when no topology was read."""
+    if not fleet.topology.ports.was_read:
+        return None, _about_routers(fleet)
+    binding_by_port = {binding.key: binding for binding in router_bindings}
+    entries = []
+    for port in fleet.topology.router_ports:
+        binding = binding_by_port.get(port.id)
+        entry = VirtualPort(
+            host=binding.host if binding else "",
+            interface=binding.interface if binding else None,
+            key=port.id,
+            router=port.device.name,
+            address=port.address,
+            admin_up=port.admin_up,
+            fix=admin_state.enable(fleet.topology, "port", port.id) if port.admin_up is False else "",
+            plugged=port.active,
+            bound=binding is not None,
+            changed=last_write(fleet.topology, port.id, "port"),
+        )
+        entries.append(entry)
+    return entries, _about_routers(fleet)
+
+
+def _about_routers(fleet: Fleet) -> Entry:
+    state = "known" if fleet.topology.routers.was_read else "unknown"
+    return about(state, fleet.topology.origin.reason, shared=fleet.shared("topology.rest"))
 
 
 def _hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> dict[str | None, set[str]]:
@@ -127,28 +138,3 @@ def _has_default_route(fleet: Fleet, router: Router) -> bool | None:
     if any(route.destination == "0.0.0.0/0" and route.type == "normal" for route in routes):
         return True
     return False if router.routes.is_whole and fleet.knows_hosts("topology.rest", "topology.rest_details") else None
-
-
-def _virtual_ports(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> list[VirtualPort] | None:
-    if not fleet.topology.ports.was_read:
-        return None
-    entries = []
-    for port in fleet.topology.router_ports:
-        entry = VirtualPort(
-            host="",
-            key=port.id,
-            router=port.device.name,
-            address=port.address,
-            admin_up=port.admin_up,
-            fix=admin_state.enable(fleet.topology, "port", port.id) if port.admin_up is False else "",
-            plugged=port.active,
-            bound=False,
-            changed=last_write(fleet.topology, port.id, "port"),
-        )
-        binding = binding_by_port.get(port.id)
-        if binding:
-            entry.host = binding.host
-            entry.interface = binding.interface
-            entry.bound = True
-        entries.append(entry)
-    return entries

@@ -26,8 +26,8 @@ from ..hosts import Host
 from ..index import Fleet
 from ..nsdb.clients import ServerConnection
 from ..overlay import tunnels
+from ..overlay.pings import TunnelPair
 from ..overlay.tunnel_traffic import TunnelTraffic
-from ..overlay.tunnels import TunnelPair
 from ..server_ports import ensemble_ports, zookeeper_port
 
 # How an attempt fails when a packet filter is to blame.

@@ -16,7 +16,7 @@ from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..overlay.tunnels import TunnelPair
+from ..overlay.pings import TunnelPair
 from ..round_two import NO_SECOND_ROUND, RoundTwo
 from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings

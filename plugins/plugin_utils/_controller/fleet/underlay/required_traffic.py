@@ -15,6 +15,7 @@ from ..hosts import Host
 from ..index import Fleet, FleetAddress
 from ..overlay import tunnels
 from ..overlay.tunnels import Endpoint
+from ..overlay.zones import overlay_zones
 from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, gossip_port, zookeeper_port
 from .observed_traffic import Traffic
 from .packet_matches import FirstPacket
@@ -95,7 +96,7 @@ def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], pe
 
 def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
     """Without a zone, the datapath port with traffic shows the protocol. If both or neither have traffic, either may be needed."""
-    zone_types = {str(zone.type).lower() for zone in tunnels.overlay_zones(fleet).values()}
+    zone_types = {str(zone.type).lower() for zone in overlay_zones(fleet).values()}
     if len(zone_types) != 1:
         ports = host.tunnel_ports
         zone_types = {zone_type for zone_type, name in tunnels.PORT_OF_TYPE.items() if _has_traffic(ports.get(name))}

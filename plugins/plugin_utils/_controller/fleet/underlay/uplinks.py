@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated
 
 from ...network.ip import TERMINAL_LINKS
-from ..agent.bound_interfaces import Purposes, leads_off_host
+from ..agent.bindings import Purposes, leads_off_host
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
