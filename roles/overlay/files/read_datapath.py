@@ -252,7 +252,7 @@ def tunnel_address(key, end):
 
 
 def totals(flows, ports, now):
-    """The lines that overlay/tunnels.py reads."""
+    """The lines that parse_tunnel_flows reads."""
     existing = {port.number for port in ports}
     by_peer = defaultdict(Counter)
     by_key = Counter()

@@ -84,8 +84,7 @@ def build_tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterabl
     all_types = set(PORT_OF_TYPE)
     ports = []
     for host in fleet.agents:
-        for tunnel_type in sorted(types_by_host.get(host.name, all_types)):
-            ports.append(_tunnel_port(host, tunnel_type))
+        ports += [_tunnel_port(host, tunnel_type) for tunnel_type in sorted(types_by_host.get(host.name, all_types))]
     return ports, about(evidence=["overlay.datapath"], shared=fleet.shared("topology.rest"))
 
 
