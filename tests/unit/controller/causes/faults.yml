@@ -170,7 +170,7 @@ edge router switched off:
   causes: [topology.router.state]
 three agents given the same retired ZooKeeper:
   fail:
-    - {select: "agent.config.zk_hosts@compute[124]", zookeeper_servers: ["10.9.9.9:2181"], common_zookeeper_servers: ["10.0.0.1:2181"]}
+    - {select: "agent.config.zk_hosts@compute[124]", nsdb.zookeeper_servers: ["10.9.9.9:2181"], nsdb.common_zookeeper_servers: ["10.0.0.1:2181"]}
     - {select: "nsdb.zookeeper.connect@compute[124]", result: timeout}
     - "overlay.host.alive@compute[124]"
   causes: [["agent.config.zk_hosts@compute[124]"]]
