@@ -92,7 +92,7 @@ def midonet_version(packages: list[Package] | None) -> str | None:
 
 @memoised
 def parse_packages(text: str) -> Parsed[list[ListedPackage]]:
-    """Packages as `dpkg-query -W -f '${ListedPackage} ${Version} ${db:Status-Abbrev}\\n'` or the like of rpm prints them.
+    """Packages as `dpkg-query -W -f '${Package} ${Version} ${db:Status-Abbrev}\\n'` or the like of rpm prints them.
 
     midolman 5.2.2 ii
     midonet-api 2015.06.1 rc           # removed, its configuration is left
