@@ -320,3 +320,8 @@ def test_roles_of_the_manifest(record: Record) -> None:
     record.update_manifest({"roles": ["underlay", "no such role", 3]})
     diagnosis = pipeline.diagnose(record)
     assert {check.split(".")[0] for check in diagnosis["counts"]["by_check"]} == {"underlay"}
+
+
+def test_the_report_describes_the_values_of_a_views_source(record: Record) -> None:
+    pipeline.render(record, pipeline.diagnose(record))
+    assert "The fraction of non-reserved space in use" in (record.path / "report.html").read_text()

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -17,22 +18,24 @@ _LONGEST = 90
 
 
 def meanings(checks: Iterable[Check]) -> dict[str, dict[str, str]]:
-    """By check and by field of its subjects, a short description. Fields without one are left out."""
-    return {check.id: _describe_fields(_subject_schema(check)) for check in checks}
+    """By check and by path within its subjects, a short description. Paths without one of their own are left out."""
+    return {check.id: _describe_paths(check) for check in checks}
 
 
-def _subject_schema(check: Check) -> Mapping[str, Any]:
-    scope, *path = check.subjects
-    schema: Mapping[str, Any] = known_schemas()[scope]
-    for name in path:
-        schema = schema.get("properties", {}).get(name, {})
-        schema = schema.get("items", schema)
-    return schema
+def _describe_paths(check: Check) -> dict[str, str]:
+    clauses = {path: _first_clause(_description([*check.subjects, *path.split(".")])) for path in check.paths}
+    # Two sources of one type, such as two pings, have the same descriptions.
+    uses = Counter(clauses.values())
+    return {path: clause for path, clause in clauses.items() if uses[clause] == 1 and " " in clause and len(clause) <= _LONGEST}
 
 
-def _describe_fields(schema: Mapping[str, Any]) -> dict[str, str]:
-    clauses = {name: _first_clause(field.get("description", "")) for name, field in schema.get("properties", {}).items()}
-    return {name: clause for name, clause in clauses.items() if " " in clause and len(clause) <= _LONGEST}
+def _description(path: list[str]) -> str:
+    """Of the fact at this path, which begins with "facts" or "fleet"; empty if it has none."""
+    schema: Mapping[str, Any] = known_schemas()[path[0]]
+    for name in path[1:]:
+        record = schema.get("items", schema)
+        schema = record.get("properties", {}).get(name, {})
+    return str(schema.get("description", ""))
 
 
 def _first_clause(description: str) -> str:
