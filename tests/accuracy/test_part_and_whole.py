@@ -11,9 +11,13 @@ from collections import Counter
 from functools import cache
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+    ResolvedEndpoint,
+    all_port_endpoints,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.inquiry import Inquiry, needs_whole
 from part_and_whole import answer, read
 from recorded_nsdb import MODELS, in_protobuf
 from simulator import generate, topology
@@ -61,17 +65,17 @@ def damaged_tree(chance: random.Random) -> nsdb.Tree:
     return tree
 
 
-def names_of(vm: trace.ResolvedEndpoint) -> list[str]:
+def names_of(vm: ResolvedEndpoint) -> list[str]:
     return list(filter(None, [vm["port"], vm["mac"], vm["interface"], *vm["names"], *vm["addresses"], *vm["floating"]]))
 
 
-def questions(whole: Topology, chance: random.Random) -> tuple[list[trace.Inquiry], list[trace.Inquiry]]:
+def questions(whole: Topology, chance: random.Random) -> tuple[list[Inquiry], list[Inquiry]]:
     """Those that get an answer, and some that are refused."""
-    ends = trace.all_port_endpoints(whole)
+    ends = all_port_endpoints(whole)
     uses = Counter(name for end in ends for name in names_of(end))
     vms = [end for end in ends if end["kind"] == "vm" and whole.ports[end["port"]].server]
 
-    def name(candidates: list[trace.ResolvedEndpoint]) -> str:
+    def name(candidates: list[ResolvedEndpoint]) -> str:
         return chance.choice([name for name in names_of(chance.choice(candidates)) if uses[name] == 1])
 
     def pair() -> tuple[str, ...]:
@@ -83,8 +87,8 @@ def questions(whole: Topology, chance: random.Random) -> tuple[list[trace.Inquir
         return chance.choice([*((name([vm]), goal) for goal in goals), ("external", name([vm])), (name([vm]),)])
 
     refused = [*chance.sample([name for name, count in uses.items() if count > 1], 8), "nobody", "172.20.255.200"]
-    answered = [trace.Inquiry(pair(), chance.choice(SERVICES)) for _number in range(QUESTIONS)]
-    return answered, [trace.Inquiry((name(vms), goal), SERVICES[0]) for goal in refused]
+    answered = [Inquiry(pair(), chance.choice(SERVICES)) for _number in range(QUESTIONS)]
+    return answered, [Inquiry((name(vms), goal), SERVICES[0]) for goal in refused]
 
 
 @pytest.mark.slow
@@ -98,7 +102,7 @@ def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int
     for inquiry in answered + refused:
         part = read(tree, inquiry.names)
         assert part.is_part
-        if trace.needs_whole(part, [inquiry]):
+        if needs_whole(part, [inquiry]):
             read_whole += 1
             continue
         # A part dates all its objects, and the whole only its newest.

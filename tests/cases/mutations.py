@@ -12,18 +12,15 @@ from typing import Any, NamedTuple
 
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
-    PING,
-    Question,
-    Reachability,
-    RoundTrip,
-    Service,
-)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability, RoundTrip
 from recorded_cloud import Listings
 
 VARIANTS = {"neutron": "healthy", "eucalyptus": "../../../cases/field-3/eucalyptus"}
@@ -136,9 +133,9 @@ class MutatedCloud:
     def _working(self) -> dict[Question, set[str]]:
         """The connections of the healthy cloud, each with the devices and chains that it meets."""
         guests = Guests(self._healthy).running
-        sources = [reachability.outside(), *(guest.endpoint() for guest in guests)]
+        sources = [outside(), *(guest.endpoint() for guest in guests)]
         destinations = [*sources, *(guest.endpoint(public) for guest in guests for public in _PUBLIC)]
-        destinations += [reachability.address(str(vip.address)) for vip in self._healthy.vips.values()]
+        destinations += [endpoint.address(str(vip.address)) for vip in self._healthy.vips.values()]
         working = {}
         for question in map(Question._make, product(sources, destinations, _SERVICES)):
             possible = _round_trips(self._healthy, question)

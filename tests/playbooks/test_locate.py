@@ -7,17 +7,24 @@ from __future__ import annotations
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Decider
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import ticket
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket import Stage, Status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.needs import simulate_needs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.guest_probes import GuestProbe
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_guest_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.faults import Faults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.network import Network
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.replies import reply_stage
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.verdict import decide
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.stage import Stage, Status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.verdict import (
+    PortEvidence,
+    answer_ticket,
+    decide,
+)
 from real_records import real_records
 from simulator import generate, simulate
 
@@ -85,7 +92,7 @@ def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, party):
     router = recorded_cloud.uuid("router:r-alpha")
     route = topology.routers[router].routes.known[0]
     topology.neutron.routers[router].routes = [route] if is_in_neutron else []
-    vm = trace.resolve_endpoint(topology, "web1")
+    vm = resolve_endpoint(topology, "web1")
     subject = {"kind": "object", "host": "", "name": "route", "key": route.id}
     finding = {"check": "topology.promises", "subject": subject, "values": {"vm_ports": [vm["port"]]}, "message": "", "remedy": ""}
     diagnosis = {"functions": [], "causes": [{"findings": [finding]}], "warnings": [], "unknown": [], "in_flux": []}
@@ -94,9 +101,9 @@ def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, party):
 
 
 def first_problem(topology, vm: str, service: str):
-    port = ticket.PortEvidence(trace.resolve_endpoint(topology, vm), None, [], None, None, [])
+    port = PortEvidence(resolve_endpoint(topology, vm), None, [], None, None, [])
     no_findings = {"functions": [], "causes": [], "warnings": [], "unknown": [], "in_flux": []}
-    [stages] = ticket.answer_ticket(topology, no_findings, [port], parse_service(service) if service else ANY).stages
+    [stages] = answer_ticket(topology, no_findings, [port], parse_service(service) if service else ANY).stages
     return next(((stage.name, stage.status, stage.party) for stage in stages if stage.party), None)
 
 
@@ -119,7 +126,7 @@ def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, move, 
             guest.guest = state
     generate.write(simulate.world(world.fleet), in_process.path / "record")
     record = Record.open(in_process.path / "record")
-    vm = trace.resolve_endpoint(topology_of(record), "t0/web1")
+    vm = resolve_endpoint(topology_of(record), "t0/web1")
     printed = f"{vm['interface']} 0.0.0.0 {vm['addresses'][0]} arp {probe.format_map(vm)}\n"
     record.add_evidence("compute01", [Output("vm.ask", 3, exit_code=0, stdout=printed)])
     ended, _stages, verdict = locate(in_process, record.path, "t0/web1")
@@ -141,11 +148,11 @@ def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, move, 
 )
 def test_what_a_guests_replies_show(to_gateway, to_outside, sought, expected):
     topology = recorded_cloud.topology()
-    vm = trace.resolve_endpoint(topology, "web1")
+    vm = resolve_endpoint(topology, "web1")
     answers = {"10.0.1.1": to_gateway, "192.0.2.200": to_outside}
-    probes = [trace.GuestProbe("tap", source, "10.0.1.11", "tcp/80", 6, 12, answer) for source, answer in answers.items()]
-    probes += [trace.GuestProbe("tap", "10.0.1.11", sought, "arp", 3, 12, None)] if sought else []
-    stage = reply_stage(Network(topology, vm, None, trace.simulate_needs(topology, vm, ANY, Decider(topology)), ANY), probes)
+    probes = [GuestProbe("tap", source, "10.0.1.11", "tcp/80", 6, 12, answer) for source, answer in answers.items()]
+    probes += [GuestProbe("tap", "10.0.1.11", sought, "arp", 3, 12, None)] if sought else []
+    stage = reply_stage(Network(topology, vm, None, simulate_needs(topology, vm, ANY, Decider(topology)), ANY), probes)
     assert (stage.status, stage.party) == expected[:2]
     assert expected[2] in stage.text
 
@@ -165,13 +172,13 @@ def test_what_is_limited_or_unconfirmed_is_not_healthy(status):
 @pytest.mark.parametrize("active", [True, False])
 def test_an_inactive_port_is_not_probed(active):
     topology = recorded_cloud.topology()
-    ports = trace.find_attachments(topology, {}, {**trace.resolve_endpoint(topology, "web1"), "active": active}, "compute1")
-    assert any(trace.plan_guest_probes(topology, ports, ANY)) == active
+    ports = find_attachments(topology, {}, {**resolve_endpoint(topology, "web1"), "active": active}, "compute1")
+    assert any(plan_guest_probes(topology, ports, ANY)) == active
 
 
 def test_a_guest_without_an_egress_rule_still_has_its_replies_judged(in_process):
     record = Record.open(real_records()["cloud-healthy"].unpack(in_process.path / "record"))
-    vm = trace.resolve_endpoint(topology_of(record), "db2")
+    vm = resolve_endpoint(topology_of(record), "db2")
     answers = [("0.0.0.0", "arp", vm["mac"]), ("192.0.2.200", "icmp", "accepted")]
     lines = [f"{vm['interface']} {source} {vm['addresses'][0]} {kind} sent 1 taken 1 answer {answer}\n" for source, kind, answer in answers]
     record.add_evidence(vm["host"], [Output("vm.ask", 3, exit_code=0, stdout="".join(lines))])

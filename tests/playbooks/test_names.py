@@ -8,11 +8,14 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+    ResolvedEndpoint,
+    resolve_endpoint,
+)
 from nova_stand_in import PASSWORD, TOKEN, openstack
 from recorded_nsdb import served
 from simulator import generate, topology
@@ -29,7 +32,7 @@ class Cloud:
 
     shop: Shop
     record: Record
-    vm: trace.ResolvedEndpoint
+    vm: ResolvedEndpoint
     zookeeper: str
 
     def run(self, *command: str, **environment: str) -> str:
@@ -58,7 +61,7 @@ def cloud(shop, generated) -> Cloud:
     inventory = f"[zookeeper]\nzk1\n[compute]\ncompute0[1:3] midonet_replay={source}\n[all:vars]\nansible_connection=local\n"
     (shop.path / "hosts.ini").write_text(inventory)
     record = Record.open(source)
-    return Cloud(shop, record, trace.resolve_endpoint(topology_of(record), "t0/web1"), zookeeper)
+    return Cloud(shop, record, resolve_endpoint(topology_of(record), "t0/web1"), zookeeper)
 
 
 def text_of(directory: Path) -> str:
@@ -84,7 +87,7 @@ def test_a_server_on_a_dead_host_is_found_by_its_uuid_only(cloud):
 
 @pytest.mark.parametrize(("runs_elsewhere", "status"), [(False, "info"), (True, "fail")])
 def test_a_server_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsewhere, status):
-    vm = trace.resolve_endpoint(topology_of(cloud.record), "t1/web1")
+    vm = resolve_endpoint(topology_of(cloud.record), "t1/web1")
     if runs_elsewhere:
         guests = cloud.record.path / "hosts/compute01/vm.evidence"
         guests.write_text(guests.read_text().replace(cloud.vm["server"], vm["server"]))
@@ -112,4 +115,4 @@ def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud):
     copy, aliases = merge.anonymised(record, cloud.shop.path / "anonymised")
     shared = text_of(copy.path).lower()
     assert [word for word in ("zenobia", "quokka", vm["server"], vm["project"]) if word in shared] == []
-    assert trace.resolve_endpoint(topology_of(copy), aliases.rewrite("zenobia/quokka-1"))["port"] == aliases.rewrite(vm["port"])
+    assert resolve_endpoint(topology_of(copy), aliases.rewrite("zenobia/quokka-1"))["port"] == aliases.rewrite(vm["port"])

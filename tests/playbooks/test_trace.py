@@ -17,6 +17,7 @@ import pytest
 import recorded_api
 import recorded_cloud
 from ansible.parsing.splitter import parse_kv
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
@@ -178,11 +179,11 @@ def test_a_printed_command_traces_its_question(in_process: InProcess) -> None:
     web1, web2 = (reachability.vm(topology, uuid(f"port:{name}")) for name in ("web1", "web2"))
     for source, destination, service in (
         (web2, replace(web1, dialled="10.0.1.11"), Service(6, 80, client_port=7)),  # another tenant has this address too
-        (web2, reachability.address("10.0.1.11"), Service(1, icmp=(3, 4))),
+        (web2, address("10.0.1.11"), Service(1, icmp=(3, 4))),
         (web2, replace(web1, dialled="10.0.1.50"), Service(6, 80)),  # a VIP
         (web1, replace(web1, dialled="203.0.113.21"), Service(6, 80)),
-        (reachability.outside("10.0.2.11"), replace(web1, dialled="203.0.113.21"), Service(132, 9)),
-        (web1, reachability.outside(), Service(17, fragment="later")),
+        (outside("10.0.2.11"), replace(web1, dialled="203.0.113.21"), Service(132, 9)),
+        (web1, outside(), Service(17, fragment="later")),
     ):
         asked = reachability.Question(source, destination, service)
         _program, playbook, *options = shlex.split(reachability.trace_command(asked))

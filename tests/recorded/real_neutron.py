@@ -20,11 +20,11 @@ from urllib.parse import parse_qs, urlsplit
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from recorded_cloud import Listings
 
@@ -49,7 +49,7 @@ def cloud(case: str = "healthy") -> Cloud:
 def ask(topology: Topology, source: str, destination: str, service: str) -> reachability.Answer:
     """A question as a user writes it."""
     traffic = Traffic(parse_service(service))
-    ends = (trace.resolve_endpoint(topology, name) for name in (source, destination))
+    ends = (resolve_endpoint(topology, name) for name in (source, destination))
     return reachability.ask(topology, build_question(topology, *ends, traffic))
 
 

@@ -15,8 +15,8 @@ from unittest import mock
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.nsdb import nsdb_nodes
 from real_records import real_records
@@ -44,7 +44,7 @@ def emptied(value: Any, path: FieldPath) -> Any:
 
 
 def is_green(hosts: list[Any], topology: Topology) -> bool:
-    all_checks = pipeline.collection_checks()
+    all_checks = collection_checks()
     needed = {check.id for check in all_checks if check.definition.report.needed_for}
     findings = checks.evaluate(all_checks, hosts, fleet.build(hosts, topology))
     assert [finding.reason for finding in findings if finding.status == "error"] == []

@@ -16,13 +16,16 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import on_host, script, stream
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.vm import libvirt
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guest_state import GuestPort, guest_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import render_result
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from simulator import generate, simulate, write
 from simulator.model import Counters
 from simulator.printers import flows
@@ -299,10 +302,10 @@ def test_a_trace_names_the_guest_at_either_end(guest, kind, words, fleet, tmp_pa
     put(hosts[0].vms[0], guest, exists=False)
     record = record_of(fleet, tmp_path)
     topology = LoadedFacts(record).indexed().topology
-    ends = [(trace.resolve_endpoint(topology, host.vms[0].port), host.name) for host in hosts]
+    ends = [(resolve_endpoint(topology, host.vms[0].port), host.name) for host in hosts]
     asked = {host.name: facts_of(record, host.name) for host in hosts}
     for pair in (ends, ends[::-1]):
-        result = trace.render_result(trace.diagnose_trace(topology, asked, *pair))
+        result = render_result(diagnose.diagnose_trace(topology, asked, *pair))
         assert (result["kind"], result["hosts"]) == (kind, [hosts[0].name])
         assert words in result["answer"]
         assert ("was not checked" in result["answer"]) == (guest == "stopped")

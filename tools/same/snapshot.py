@@ -22,13 +22,16 @@ from typing import Any
 from unittest import mock
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import path as path_action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import render_result
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import all_port_endpoints
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 import real_records
@@ -60,7 +63,7 @@ class TraceRecorder:
         self._variants = variants
         self._name = name
         self._calls = 0
-        self._diagnose = trace.diagnose_trace
+        self._diagnose = diagnose.diagnose_trace
 
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
         self._name, self._calls = item.name, 0
@@ -79,12 +82,12 @@ class TraceRecorder:
 
     def _worded(self, *arguments: Any) -> Any:
         try:
-            return trace.render_result(self._diagnose(*arguments))
+            return render_result(self._diagnose(*arguments))
         except Exception as error:  # a variant can be one that no host produces
             return type(error).__name__
 
     def installed(self) -> Any:
-        return mock.patch.object(trace, "diagnose_trace", self)
+        return mock.patch.object(diagnose, "diagnose_trace", self)
 
 
 def _varied_facts(facts: Mapping[str, Any], chance: random.Random) -> dict[str, Any]:
@@ -188,7 +191,7 @@ def _traces_in(record: Path, name: str) -> dict[str, Any]:
         with recorder.installed():
             result = OfflineTrace().result(record, options)
         return {f"{name} trace": result, **recorder.results}
-    endpoints = trace.all_port_endpoints(topology_of(Record.open(record)))
+    endpoints = all_port_endpoints(topology_of(Record.open(record)))
     ports = sorted(endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm")[:_TRACED_VMS]
     pairs = permutations([*ports, "external"], 2)
     with mock.patch.object(pipeline, "diagnose", return_value=pipeline.diagnose(Record.open(record))):

@@ -27,6 +27,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
     reports,
     rules,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import roles
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "testbed"))
@@ -100,7 +101,7 @@ def test_the_topology_is_built_once_until_its_evidence_changes(with_several_api_
 
 
 def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> None:
-    for role in pipeline.roles():  # as a live run does: one role at a time, each with a record of its own
+    for role in roles():  # as a live run does: one role at a time, each with a record of its own
         pipeline.evaluate(Record.open(record.path), role)
     pipeline.diagnose(Record.open(record.path))
     live = (record.path / "diagnosis.json").read_bytes()
@@ -124,7 +125,7 @@ def test_counting_gives_the_diagnosis_of_every_finding(tmp_path: Path, hosts: in
     counted = pipeline.diagnose(record)
     pipeline.render(record, counted)
     cases = (record.path / "junit.xml").read_text()
-    short = [pipeline.evaluate(record, role) for role in pipeline.roles()]
+    short = [pipeline.evaluate(record, role) for role in roles()]
     every = pipeline.every_finding(record).values()
     assert pipeline.diagnose(record) == counted
     pipeline.render(record, counted)
@@ -221,7 +222,7 @@ def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> Non
         "manifest": ["manifest.json"],
         "host": ["hosts/zk1/host.json"],
         "evidence": ["hosts/compute1/underlay.evidence"],
-        "everything derived": ["hosts.json", *(f"findings/{role}.json" for role in pipeline.roles())],
+        "everything derived": ["hosts.json", *(f"findings/{role}.json" for role in roles())],
     }
     for name in files.get(damage, []):
         path = record.path / name

@@ -8,6 +8,7 @@ import json
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
@@ -92,9 +93,9 @@ def test_the_simulation_agrees_with_what_the_lab_enforces(
     questions = [
         Question(sender, receiver, Service(6, 22)),
         Question(sender, receiver),
-        Question(reachability.outside(), receiver, Service(6, 22)),
-        Question(sender, reachability.outside()),
-        Question(sender, reachability.DHCP),
+        Question(outside(), receiver, Service(6, 22)),
+        Question(sender, outside()),
+        Question(sender, DHCP),
     ]
     expected = [Reachability.REACHES if passes else Reachability.BLOCKED for passes in (ssh, ping, from_outside, True, True)]
     assert [reachability.ask(topology, question).verdict for question in questions] == expected

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import roles
 from simulator import generate, layout, tenants
 from simulator.model import Fleet
 from simulator.write import write
@@ -45,7 +46,7 @@ def test_a_large_cloud_has_the_assumed_shape() -> None:
 
 def test_the_cloud_is_healthy(tmp_path: Path) -> None:
     record = write(generate.fleet(12, "v5", 1, ports=120)[0], tmp_path / "record")
-    for role in pipeline.roles():
+    for role in roles():
         pipeline.evaluate(record, role)
     pipeline.render(record, pipeline.diagnose(record))
     assert json.loads(record.read_text("diagnosis.json"))["causes"] == []

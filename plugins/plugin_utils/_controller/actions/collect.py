@@ -26,7 +26,6 @@ from ....module_utils._host.collector.stream import Answer
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
-from .. import trace
 from ..record.commands import select
 from ..record.names import safe_name
 from ..record.playbooks import Playbook
@@ -37,6 +36,7 @@ from ..run.garbage import freeze_before_forking
 from ..run.host_facts import topology_of
 from ..run.server_names import LIBVIRT_COMMAND, directory_of_lookup
 from ..texts import t
+from ..trace.inquiry import Inquiry, needs_whole
 from . import common, display, lookup, neutron, nsdb_call, nsdb_part, readers, watch
 from . import options as public
 from .base import BaseAction, HostAction
@@ -238,10 +238,10 @@ class ActionModule(HostAction):
         playbook = current_run().playbook
         if playbook.question:
             options = public.read(public.Options, host.variables, self.template)
-            inquiry = trace.Inquiry(options.question(playbook), options.service)
+            inquiry = Inquiry(options.question(playbook), options.service)
             inquiries = [inquiry.with_servers(directory_of_lookup(self._record.run.lookup))]
             outputs = self._add_to_round_1(host, [nsdb_part.narrowed(command, inquiries, with_copies) for command in whole])
-            if not nsdb_part.has_part(outputs) or not trace.needs_whole(topology_of(Record.open(self._record.path)), inquiries):
+            if not nsdb_part.has_part(outputs) or not needs_whole(topology_of(Record.open(self._record.path)), inquiries):
                 return outputs
         return self._add_to_round_1(host, whole)
 

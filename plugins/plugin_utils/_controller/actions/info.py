@@ -29,7 +29,7 @@ from ..run.garbage import without_garbage_collection
 from ..topology import sources
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.export import as_data
-from ..trace import Inquiry
+from ..trace.inquiry import Inquiry
 from . import collect, common, neutron, nsdb_part, readers
 from . import options as public
 from .base import BaseAction, InfoAction

@@ -16,7 +16,7 @@ from ..record.record import Record
 from ..report import plain
 from ..report.screen import screen
 from ..run import pipeline
-from ..run.rules import Rules
+from ..run.rules import Rules, collection_checks, collection_edges
 from ..schema import FileError
 from ..texts import count, t
 from . import common, display, layers
@@ -27,7 +27,7 @@ from .inventory import Inventory
 
 # Compile once in the parent process. Errors surface when the record is opened.
 with contextlib.suppress(FileError):
-    pipeline.collection_edges()
+    collection_edges()
 
 _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 
@@ -83,7 +83,7 @@ class ActionModule(FleetAction):
 
     def _note_checks_of_other_roles(self, checks: Iterable[Check], role: str) -> None:
         """An operator's check is never left out silently."""
-        ours = {check.id for check in pipeline.collection_checks()}
+        ours = {check.id for check in collection_checks()}
         for check in checks:
             if check.id not in ours and check.role != role:
                 self.note(t("guard.other_check", check=check.id, role=check.role))

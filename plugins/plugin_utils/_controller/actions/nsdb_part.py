@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Make the reader of NSDB start from the ends of a question. trace.needs_whole() then says whether that was enough."""
+"""Make the reader of NSDB start from the ends of a question. needs_whole() then says whether that was enough."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
-from ..trace import Inquiry
+from ..trace.inquiry import Inquiry
 from .readers import NSDB_COMMAND
 
 # The names must fit into a command line. The part for more would be much of the cloud anyway.

@@ -13,7 +13,6 @@ from typing import Any
 from msgspec import structs
 
 from ....module_utils._host.collector.command import is_word
-from .. import trace
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..model import UUID
 from ..record.playbooks import playbook_named
@@ -29,7 +28,28 @@ from ..run.host_facts import facts_of, topology_of
 from ..run.tickets import port_evidence
 from ..texts import t
 from ..topology.model import Topology
-from ..trace.ticket import NEUTRON_SYNC_CHECK, answer_ticket
+from ..trace import diagnose
+from ..trace.conclude.causes import match_causes, unless_in_flux
+from ..trace.conclude.conclusion import downgrade_silence_without_probes
+from ..trace.conclude.firewall import add_firewall_rule
+from ..trace.conclude.rendering import render_result
+from ..trace.endpoints.pairs import choose_pair
+from ..trace.endpoints.resolve import (
+    EndpointNotFound,
+    PortlessServer,
+    ResolvedEndpoint,
+    find_inventory_name,
+    has_attachment,
+    labels_by_id,
+    resolve_server,
+    with_missing_ports,
+)
+from ..trace.observe.attachment import Attachment, find_attachments
+from ..trace.observe.probes import can_probe
+from ..trace.observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
+from ..trace.observe.tool_results import ToolResults, read_tool_results
+from ..trace.ticket.faults import NEUTRON_SYNC_CHECK
+from ..trace.ticket.verdict import answer_ticket
 from . import common, display, lookup, readers
 from . import options as public
 from .base import FleetAction
@@ -40,7 +60,7 @@ _TOPOLOGY_FILE = evidence_file_of(readers.NSDB_COMMAND)
 _FIREWALL_CHECK = "underlay.firewall.ports"
 _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}
 
-_Ports = Sequence[trace.ResolvedEndpoint]
+_Ports = Sequence[ResolvedEndpoint]
 
 
 class ActionModule(FleetAction):
@@ -65,10 +85,10 @@ class ActionModule(FleetAction):
             elif options.vm and (searched := lookup.seek_unplugged(record, endpoints)):
                 return _pass_on(record, searched=searched)
             # Traffic is only followed between taps and uplinks.
-            followed = list(filter(trace.has_attachment, endpoints))
+            followed = list(filter(has_attachment, endpoints))
             attachments = [_attachments_in_inventory(topology, endpoint, addresses) for endpoint in followed]
             return _pass_on(record, **self._plan(record, followed, attachments, options))
-        hosts = [trace.find_inventory_name(endpoint, topology, addresses) for endpoint in endpoints]
+        hosts = [find_inventory_name(endpoint, topology, addresses) for endpoint in endpoints]
         for choice in choices:
             self.note(plain(choice))
         if options.vm:
@@ -78,8 +98,8 @@ class ActionModule(FleetAction):
     def _plan(
         self,
         record: Record,
-        endpoints: Sequence[trace.ResolvedEndpoint],
-        attachments: Sequence[Sequence[trace.Attachment]],
+        endpoints: Sequence[ResolvedEndpoint],
+        attachments: Sequence[Sequence[Attachment]],
         options: Options,
     ) -> dict[str, Any]:
         """Choose the hosts to query next and the opt-in tools to run on them. `attachments` has a list for each endpoint."""
@@ -88,9 +108,9 @@ class ActionModule(FleetAction):
             # The far end of a server is the outside. Its host and the gateways ping each other, as in troubleshoot.
             hosts = _narrow_run(record, [endpoints, []], everywhere, with_gateways=True)
             record.update_manifest({"probe": True})
-            steps = trace.plan_tools([everywhere], options.service, structs.asdict(options))
+            steps = plan_tools([everywhere], options.service, structs.asdict(options))
             if options.probe:
-                steps += trace.plan_guest_probes(topology_of(record), everywhere, options.service)
+                steps += plan_guest_probes(topology_of(record), everywhere, options.service)
             return {"hosts": hosts, "tools": self._announce_tools(steps)}
 
         with_gateways = any(endpoint["outside"] for endpoint in endpoints)
@@ -99,12 +119,12 @@ class ActionModule(FleetAction):
             self._announce(", ".join(hosts), t("tool.ping"))
             record.update_manifest({"probe": not self._task.check_mode})
         try:
-            steps = trace.plan_tools(attachments, options.service, structs.asdict(options))
+            steps = plan_tools(attachments, options.service, structs.asdict(options))
         except ValueError as error:
             raise UserError(str(error)) from None
         return {"hosts": hosts, "tools": self._announce_tools(steps)}
 
-    def _announce_tools(self, steps: Iterable[trace.ToolTask]) -> dict[str, Any]:
+    def _announce_tools(self, steps: Iterable[ToolTask]) -> dict[str, Any]:
         """Announce the opt-in tools. Returns their commands and parameters by host; none in check mode."""
         by_host: dict[str, Any] = {}
         for step in steps:
@@ -121,7 +141,7 @@ class ActionModule(FleetAction):
         self,
         record: Record,
         topology: Topology,
-        ports_with_hosts: Sequence[tuple[trace.ResolvedEndpoint, str | None]],
+        ports_with_hosts: Sequence[tuple[ResolvedEndpoint, str | None]],
         options: Options,
     ) -> dict[str, Any]:
         """Show where a server is, whether it works, and whose move it is."""
@@ -131,7 +151,7 @@ class ActionModule(FleetAction):
         ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, ticket.stages, strict=True)]
         verdict = ticket.verdict.as_dict()
 
-        tool_results = {port.host: trace.read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
+        tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
         notes = _notes(tool_results, diagnosis)
         self.say("\n" + server_screen(ports, verdict, notes, display.width(), display.coloured(options.color)))
         self._write_report(record, "locate.html", server_page(topology, ports, verdict, str(record.run.started)))
@@ -150,7 +170,7 @@ class ActionModule(FleetAction):
         self,
         record: Record,
         topology: Topology,
-        endpoints_with_hosts: Sequence[tuple[trace.ResolvedEndpoint, str | None]],
+        endpoints_with_hosts: Sequence[tuple[ResolvedEndpoint, str | None]],
         options: Options,
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
@@ -159,21 +179,21 @@ class ActionModule(FleetAction):
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
         source, destination = endpoints
         service = options.service
-        names = trace.labels_by_id(topology)
-        tool_results = {host: trace.read_tool_results(record.outputs(host), endpoints, names) for host in facts}
+        names = labels_by_id(topology)
+        tool_results = {host: read_tool_results(record.outputs(host), endpoints, names) for host in facts}
 
-        verdict = trace.diagnose_trace(topology, facts, start, goal, service, tool_results, link_rule)
-        if record.run.probe and not trace.can_probe(source, destination, service):
-            verdict = trace.downgrade_silence_without_probes(verdict)
+        verdict = diagnose.diagnose_trace(topology, facts, start, goal, service, tool_results, link_rule)
+        if record.run.probe and not can_probe(source, destination, service):
+            verdict = downgrade_silence_without_probes(verdict)
         diagnosis, underlay = pipeline.diagnose_for_trace(record)
-        verdict = trace.unless_in_flux(verdict, endpoints, diagnosis["in_flux"])
-        verdict, causes = trace.match_causes(verdict, endpoints, diagnosis["causes"])
+        verdict = unless_in_flux(verdict, endpoints, diagnosis["in_flux"])
+        verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
         firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
         if not firewall_is_a_cause:
-            attachments = [trace.find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
+            attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
             firewall_findings = underlay.not_quiet(_FIREWALL_CHECK)
-            verdict = trace.add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
-        path = trace.render_result(verdict)
+            verdict = add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
+        path = render_result(verdict)
         notes = _notes(tool_results, diagnosis)
 
         self.say("\n" + path_screen(endpoints, path, causes, notes, display.width(), display.coloured(options.color)))
@@ -186,28 +206,28 @@ def _servers_meant(topology: Topology, names: Sequence[str]) -> Iterator[str | N
     """Their UUIDs. A server without a port, such as one in ERROR, is known only to Nova."""
     for name in names:
         try:
-            yield trace.resolve_server(topology, name)[0]["server"]
-        except trace.EndpointNotFound:
+            yield resolve_server(topology, name)[0]["server"]
+        except EndpointNotFound:
             text = name.strip().lower()
             yield from [text] if UUID.fullmatch(text) else topology.directory.servers_named(text)
 
 
-def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[trace.ResolvedEndpoint], list[str]]:
+def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[ResolvedEndpoint], list[str]]:
     """All ports of one VM, or the two ends of a trace with notes on how they were chosen.
 
     Raises UserError if a VM is unknown, or if both ends are the same.
     """
     try:
-        servers = [trace.resolve_server(topology, name) for name in names]
-    except trace.EndpointNotFound as error:
-        if isinstance(error, trace.PortlessServer) and len(names) == 1:
+        servers = [resolve_server(topology, name) for name in names]
+    except EndpointNotFound as error:
+        if isinstance(error, PortlessServer) and len(names) == 1:
             return [error.endpoint], []
         raise UserError(str(error)) from None
     if servers[0][0]["kind"] in ("dhcp", "metadata"):
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
     if len(servers) == 1:
-        return trace.with_missing_ports(topology, servers[0]), []
-    source, destination, choices = trace.choose_pair(topology, *servers)
+        return with_missing_ports(topology, servers[0]), []
+    source, destination, choices = choose_pair(topology, *servers)
     if source["kind"] == "address":
         raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")
     if source["outside"] and destination["kind"] in ("dhcp", "metadata"):
@@ -219,14 +239,10 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[t
     return [source, destination], choices
 
 
-def _attachments_in_inventory(
-    topology: Topology, endpoint: trace.ResolvedEndpoint, addresses: Mapping[str, str | None]
-) -> list[trace.Attachment]:
+def _attachments_in_inventory(topology: Topology, endpoint: ResolvedEndpoint, addresses: Mapping[str, str | None]) -> list[Attachment]:
     """The attachments of an endpoint, each with its host's name in the inventory."""
-    attachments = trace.find_attachments(topology, {}, endpoint, None)
-    return [
-        replace(attachment, host=trace.find_inventory_name(attachment.endpoint, topology, addresses) or "") for attachment in attachments
-    ]
+    attachments = find_attachments(topology, {}, endpoint, None)
+    return [replace(attachment, host=find_inventory_name(attachment.endpoint, topology, addresses) or "") for attachment in attachments]
 
 
 def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
@@ -234,7 +250,7 @@ def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
     return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), "searched": [], **facts}}}
 
 
-def _notes(tool_results: Mapping[str, trace.ToolResults], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
+def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
     """What the opt-in tools saw, and why Neutron was not compared with MidoNet if it was not."""
     notes = []
     for host, results in tool_results.items():
@@ -262,7 +278,7 @@ def _topology(record: Record) -> Topology:
     raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
 
 
-def _narrow_run(record: Record, ends: Sequence[_Ports], attachments: Sequence[trace.Attachment], with_gateways: bool) -> list[str]:
+def _narrow_run(record: Record, ends: Sequence[_Ports], attachments: Sequence[Attachment], with_gateways: bool) -> list[str]:
     """Choose the hosts to query next, and save them and their flow search terms in the manifest."""
     hosts_to_ask = {attachment.host for attachment in attachments if attachment.host} | lookup.hosts_with_servers(record)
     if with_gateways:
@@ -274,7 +290,7 @@ def _narrow_run(record: Record, ends: Sequence[_Ports], attachments: Sequence[tr
     return sorted(hosts_to_ask)
 
 
-def _flow_search_params(ends: Sequence[_Ports], attachments: Sequence[trace.Attachment]) -> dict[str, list[str]]:
+def _flow_search_params(ends: Sequence[_Ports], attachments: Sequence[Attachment]) -> dict[str, list[str]]:
     """The addresses that hosts search their flows for. There are none if an end cannot be followed."""
     if len(ends) != 2:
         return {}

@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 
 from ansible.utils.display import Display
 
-from .. import trace
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
 from ..report.plain import plain
@@ -22,7 +21,10 @@ from ..topology.explain import names
 from ..topology.model import Directory, Topology
 from ..topology.reachability import Decider, Question, Reachability
 from ..topology.symbolic import NotComputed
+from ..trace.endpoints.pairs import choose_pair
+from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_server
 from ..trace.expected import Traffic, build_question
+from ..trace.inquiry import Inquiry, needs_whole
 from . import lookup
 from . import options as public
 from .base import BaseAction, InfoAction
@@ -86,11 +88,11 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
 def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> QueryFacts | str:
     """As host_facts_of(), with only the questions' part of the topology if that is enough."""
     questions = arguments["questions"] or ()
-    inquiries = tuple(trace.Inquiry((given["from"], given["to"]), public.service(given["service"])) for given in questions)
+    inquiries = tuple(Inquiry((given["from"], given["to"]), public.service(given["service"])) for given in questions)
     is_about_all = not questions or any(given["from"] == _ALL for given in questions)
     directory = _server_names(action, task_vars, None if is_about_all else inquiries)
 
-    def read(only_for: Sequence[trace.Inquiry]) -> QueryFacts | str:
+    def read(only_for: Sequence[Inquiry]) -> QueryFacts | str:
         query = InfoQuery(("topology",), leaves_out=_UNNEEDED, inquiries=tuple(inquiry.with_servers(directory) for inquiry in only_for))
         facts = host_facts_of(action, task_vars, query, arguments)
         if not isinstance(facts, str) and facts["topology"]:
@@ -98,12 +100,12 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
         return facts
 
     facts = read(() if is_about_all else inquiries)
-    if isinstance(facts, str) or facts["topology"] is None or not trace.needs_whole(facts["topology"], inquiries):
+    if isinstance(facts, str) or facts["topology"] is None or not needs_whole(facts["topology"], inquiries):
         return facts
     return read(())
 
 
-def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: Sequence[trace.Inquiry] | None) -> Directory:
+def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: Sequence[Inquiry] | None) -> Directory:
     """Of the servers in these questions, or with None of all servers. Raises UserError."""
     replay, record = (public.read_one(name, task_vars, action.template) for name in ("midonet_replay", "midonet_record"))
     asked = None if inquiries is None else [name for inquiry in inquiries for name in inquiry.names]
@@ -136,19 +138,19 @@ def _questions(topology: Topology, given: Mapping[str, str]) -> list[Question]:
     destinations = _find(topology, given["to"])
     if given["from"] == _ALL:
         running = {port.id for port in Cloud(topology).running} - {end["port"] for end in destinations}
-        senders = [[end] for end in trace.all_port_endpoints(topology) if end["port"] in running]
+        senders = [[end] for end in all_port_endpoints(topology) if end["port"] in running]
     else:
         senders = [_find(topology, given["from"])]
-    pairs = [trace.choose_pair(topology, sources, destinations) for sources in senders]
+    pairs = [choose_pair(topology, sources, destinations) for sources in senders]
     for note in dict.fromkeys(note for pair in pairs for note in pair.notes):
         Display().warning(plain(note))
     return [build_question(topology, pair.source, pair.destination, traffic) for pair in pairs]
 
 
-def _find(topology: Topology, name: str) -> list[trace.ResolvedEndpoint]:
+def _find(topology: Topology, name: str) -> list[ResolvedEndpoint]:
     try:
-        return trace.resolve_server(topology, name)
-    except trace.EndpointNotFound as error:
+        return resolve_server(topology, name)
+    except EndpointNotFound as error:
         raise UserError(str(error)) from None
 
 

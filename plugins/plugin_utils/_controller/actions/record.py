@@ -45,6 +45,7 @@ from ..record.untrusted import as_dict
 from ..report import plain, recheck
 from ..run import pipeline
 from ..run.host_facts import facts_of
+from ..run.rules import collection_edges
 from ..schema import FileError
 from ..texts import count, t
 from . import common, current_run, display, lookup, readers, second_look, slices, waiting, watch
@@ -59,7 +60,7 @@ from .settings import Settings, command_line_options, is_in_worker
 
 # In the parent process, so that no worker repeats it. Errors surface when the record is opened.
 with contextlib.suppress(FileError):
-    pipeline.collection_edges()
+    collection_edges()
 
 _FOR_EVER_S = 1e9
 _MAX_FLOWS = 200_000  # that a host is asked to print for a trace

@@ -23,8 +23,8 @@ from ..record.manifest import (
 from ..record.playbooks import PLAYBOOKS, Playbook
 from ..record.record import Record
 from ..report.confirm import ANSIBLE_OPTIONS
-from ..run import pipeline
 from ..run.connections import WAIVABLE
+from ..run.rules import with_own_checks
 from ..texts import count
 from . import common, display, layers
 from . import options as public
@@ -120,7 +120,7 @@ class Settings:
 
     def _validate_waivers(self, path: Path) -> None:
         """Raise UserError if the file is invalid, or if a waiver matches no check."""
-        checks, _edges = pipeline.with_own_checks(self._custom_check_files())
+        checks, _edges = with_own_checks(self._custom_check_files())
         check_ids = [check.id for check in checks] + list(WAIVABLE.values())
         waivers = load_waivers(path)
         for number, waiver in enumerate(waivers, 1):
@@ -136,7 +136,7 @@ class Settings:
     def checks(self) -> list[dict[str, Any]]:
         """The custom checks as written, validated before the run."""
         files = self._custom_check_files()
-        pipeline.with_own_checks(files)
+        with_own_checks(files)
         documents: list[dict[str, Any]] = []
         for file in files:
             document = yaml.safe_load(file.read_text("utf-8"))

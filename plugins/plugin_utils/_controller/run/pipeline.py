@@ -45,31 +45,8 @@ from .host_facts import facts_of
 from .material import gather_material
 from .reports import write_reports
 from .results import begin_review, certain_causes, consider_looks, keep_results, results_by_role, results_for_trace
-from .rules import Rules, collection_checks, collection_edges, limits_of, roles, roles_of, with_own_checks
+from .rules import Rules, limits_of, roles_of
 from .second_look.review import Questions
-
-__all__ = [
-    "Plan",
-    "absent_agents",
-    "checks_for",
-    "collection_checks",
-    "collection_edges",
-    "compare",
-    "diagnose",
-    "diagnose_for_trace",
-    "evaluate",
-    "every_finding",
-    "has_working_endpoints",
-    "outages_so_far",
-    "plan",
-    "plan_connectivity",
-    "plan_look",
-    "render",
-    "roles",
-    "seconds_watched",
-    "unvouched_members",
-    "with_own_checks",
-]
 
 _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size

@@ -6,15 +6,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .. import trace
 from ..fleet.agent.guests import Guests
 from ..record.record import Record
-from ..trace.ticket import PortEvidence
+from ..trace.endpoints.resolve import ResolvedEndpoint
+from ..trace.observe.tool_results import read_tool_results
+from ..trace.ticket.verdict import PortEvidence
 from .facts import LoadedFacts
 from .host_facts import facts_of
 
 
-def port_evidence(record: Record, ports: Sequence[tuple[trace.ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
+def port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
     """ports: each with the inventory name of its host, if that is known."""
     fleet = LoadedFacts(record).indexed()
     guests = Guests(fleet)
@@ -26,7 +27,7 @@ def port_evidence(record: Record, ports: Sequence[tuple[trace.ResolvedEndpoint, 
             evidence.append(PortEvidence(vm, host, gateways, None, None, ()))
             continue
         state = guests.of(bindings[vm["port"]]) if vm["port"] in bindings else None
-        results = trace.read_tool_results(record.outputs(host), [vm], {})
+        results = read_tool_results(record.outputs(host), [vm], {})
         probes = [probe for probe in results.guest_probes if probe.tap == vm["interface"]]
         evidence.append(PortEvidence(vm, host, gateways, facts_of(record, host), state, probes))
     return evidence

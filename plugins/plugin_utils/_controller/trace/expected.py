@@ -8,12 +8,14 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import NamedTuple
 
+from ..network.endpoint import DHCP, METADATA, Endpoint, address, outside
 from ..network.ip import is_ipv4
 from ..network.packet import ICMP, TCP, UDP
 from ..network.service import Service
 from ..topology import reachability
+from ..topology.explain.drops import Decision
 from ..topology.model import Topology
-from ..topology.reachability import Answer, Decider, Decision, Endpoint, Narration, Question, Reachability
+from ..topology.reachability import Answer, Decider, Narration, Question, Reachability
 from .endpoints.pairs import routers_of
 from .endpoints.resolve import ResolvedEndpoint, has_further_address
 
@@ -124,27 +126,27 @@ def _address_unknown_to_neutron(topology: Topology, source: ResolvedEndpoint, vm
     return next(iter(vm["addresses"] if is_near else vm["floating"] + vm["addresses"]), None)
 
 
-def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, outside: str, dialled: str) -> Endpoint:
+def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, any_outside: str, dialled: str) -> Endpoint:
     """The part of a resolved endpoint that the simulation needs.
 
-    outside  the address to use for "any outside"
-    dialled  the endpoint's address that packets were seen to go to
+    any_outside  the address to use for an outside that has none
+    dialled      the endpoint's address that packets were seen to go to
     """
     if endpoint["kind"] == "dhcp":
-        return reachability.DHCP
+        return DHCP
     if endpoint["kind"] == "metadata":
-        return reachability.METADATA
+        return METADATA
     if endpoint["kind"] == "outside":
-        return reachability.outside(next(iter(endpoint["addresses"]), outside))
+        return outside(next(iter(endpoint["addresses"]), any_outside))
     own = [*endpoint["addresses"], *endpoint["floating"]]
-    named = next((address for address in (dialled, endpoint["asked"]) if address in own), None)
+    named = next((candidate for candidate in (dialled, endpoint["asked"]) if candidate in own), None)
     if endpoint["kind"] == "vm":
         return _to_vm(topology, endpoint, named)
     port = topology.ports.get(endpoint["port"])
     should_lead_to_vm = port is not None and not port.peer_id
     if should_lead_to_vm:
         return reachability.vm(topology, endpoint["port"], named, endpoint["mac"])
-    return reachability.address(named or next(iter(own), endpoint["asked"]))
+    return address(named or next(iter(own), endpoint["asked"]))
 
 
 def _to_vm(topology: Topology, endpoint: ResolvedEndpoint, named: str | None) -> Endpoint:

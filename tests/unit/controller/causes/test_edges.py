@@ -15,7 +15,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.joins import JOINS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.partitions import probing_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Join, Traits
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import (
+    collection_checks,
+    collection_edges,
+    with_own_checks,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError
 
 OWN_CHECK = """\
@@ -32,7 +36,7 @@ checks:
 def load(tmp_path: Path, *lines: str) -> Edges:
     path = tmp_path / "site.yml"
     path.write_text(OWN_CHECK + "".join(f"    {line}\n" for line in lines))
-    _checks, edges = pipeline.with_own_checks([path])
+    _checks, edges = with_own_checks([path])
     return edges
 
 
@@ -45,12 +49,12 @@ def when(condition: str) -> str:
 
 
 def test_the_roles_declare_each_edge_at_its_cause_with_a_whole_sentence() -> None:
-    assert [check.id for check in pipeline.collection_checks() if check.definition.explained_by] == []
-    assert [edge.because for edge in pipeline.collection_edges() if not re.fullmatch(r"[A-Z].*\.", edge.because)] == []
+    assert [check.id for check in collection_checks() if check.definition.explained_by] == []
+    assert [edge.because for edge in collection_edges() if not re.fullmatch(r"[A-Z].*\.", edge.because)] == []
 
 
 def test_mechanisms_are_valid_and_shared() -> None:
-    entries = [entry for check in pipeline.collection_checks() for entry in check.definition.explains]
+    entries = [entry for check in collection_checks() for entry in check.definition.explains]
     for name in mechanisms():
         assert sum(name in entry.through for entry in entries) > 1, name
 
@@ -73,7 +77,7 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
     assert own == [("site.mtu", "underlay.mtu.path", 1, False), ("underlay.link.bond", "site.mtu", 0, True)]
     assert edges.traits["site.mtu"].ruled_out_by == ["underlay.mtu.path"]
     assert probing_checks(Fleet([], edges.traits))[:2] == ["underlay.ping.peer", "site.mtu"]
-    assert "site.mtu" not in pipeline.collection_edges().traits.having("ruled_out_by")
+    assert "site.mtu" not in collection_edges().traits.having("ruled_out_by")
 
 
 @pytest.mark.parametrize(
@@ -125,5 +129,5 @@ def test_a_cycle_through_the_collection_s_edges_is_refused(tmp_path: Path) -> No
 def test_the_layer_follows_from_the_role_unless_it_is_given(line: str, layer: str, tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(f"{OWN_CHECK}    {line}\n")
-    checks, _edges = pipeline.with_own_checks([path])
+    checks, _edges = with_own_checks([path])
     assert checks[-1].layer == layer

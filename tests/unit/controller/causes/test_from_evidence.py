@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.pipeline import collection_edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_edges
 from answers import Answered, fleet_facts
 from simulator import healthy, nsdb_edits
 

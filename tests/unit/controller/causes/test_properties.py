@@ -10,7 +10,7 @@ from dataclasses import replace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.root_causes import RootCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Waiver
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.pipeline import collection_edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_edges
 from broken_fleet import finding
 from hypothesis import given
 from hypothesis import strategies as st

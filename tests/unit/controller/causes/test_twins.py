@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_edges
 from broken_fleet import finding
 from simulator import generate, inject, write
 
@@ -102,6 +103,6 @@ def test_a_name_from_a_host_is_one_word_of_a_command() -> None:
 
 
 def test_factors_and_checks_name_the_same_modes() -> None:
-    of_checks = {mode for failure in pipeline.collection_edges().traits.having("failure").values() for mode in failure.modes}
+    of_checks = {mode for failure in collection_edges().traits.having("failure").values() for mode in failure.modes}
     assert {mode for factor in all_factors() for mode in factor.causes} == of_checks
     assert {source for factor in all_factors() for source in factor.sources} <= {*READERS, link_states.SOURCE}

@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
 
 CONTROLLER = Path(pipeline.__file__).parents[1]
 READING_PACKAGES = ("run", "causes", "fleet", "report", "topology", "trace")
@@ -46,7 +47,7 @@ def unread_facts(shape: Shape, path: str, keys: set[str]) -> Iterator[str]:
 def test_every_fact_has_a_reader_or_a_reason() -> None:
     code = "".join(file.read_text("utf-8") for package in READING_PACKAGES for file in (CONTROLLER / package).rglob("*.py"))
     keys = set(re.findall(r'"(\w+)"', code))
-    for check in pipeline.collection_checks():
+    for check in collection_checks():
         keys.update(check.subjects, *(path.split(".") for path in check.paths))
     unread = unread_facts(Shape(known_schemas()["facts"]), "", keys)
     unexcused = [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXCUSED)]

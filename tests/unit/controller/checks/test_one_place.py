@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
     Traits,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import known_messages
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks, collection_edges
 
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
@@ -27,7 +27,7 @@ OF_TRACES = ("trace/", "actions/path.py", "trace/ticket/faults.py")
 
 def test_python_names_only_the_checks_of_the_run_itself() -> None:
     commands = set(re.findall(r"- id: (\S+)", "".join(path.read_text() for path in ROOT.glob("roles/*/commands.yml"))))
-    ids = [check.id for check in pipeline.collection_checks() if check.role != "report"]
+    ids = [check.id for check in collection_checks() if check.role != "report"]
 
     def names_checks(text: str) -> bool:
         """Whether it is an ID or the start of some. Commands and facts have names of the same form."""
@@ -61,7 +61,7 @@ def test_every_known_message_can_be_recognised() -> None:
 
 
 def test_edges_and_traits_name_only_known_messages() -> None:
-    edges = pipeline.collection_edges()
+    edges = collection_edges()
     tests = [test for edge in edges for test in (*edge.on_cause, *edge.on_effect) if getattr(test, "name", "") == "signature"]
     named = {signature for test in tests for signature in test.operand}
     named.update(*(sign.values.get("signature", ()) for sign in edges.traits.having("shows_partition").values()))

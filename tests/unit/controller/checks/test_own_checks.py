@@ -16,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import with_own_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 
 DEMO = Path(__file__).parents[4] / "inventories" / "demo-record"
@@ -103,7 +104,7 @@ def test_a_wrong_proof_is_refused(old: str, new: str, expected: str, tmp_path: P
     path = tmp_path / "site.yml"
     path.write_text(SITE.replace(old, new))
     with pytest.raises(CheckError) as caught:
-        pipeline.with_own_checks([path])
+        with_own_checks([path])
     assert expected in str(caught.value)
 
 

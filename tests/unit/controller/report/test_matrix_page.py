@@ -14,12 +14,12 @@ from typing import Any
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access import listing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Owner, Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from chromium import CHROMIUM, DRIVER, Browser
 from compare_cases import has_address, has_service
@@ -151,7 +151,7 @@ def test_the_page_has_each_real_connection_and_no_other(name, has_transits, brow
 def verdict_of(topology: Topology, command: str) -> str:
     """As trace reads the options and simulates."""
     options = dict(re.findall(r"-e midonet_(\w+)=(\S+)", command))
-    ends = [trace.resolve_endpoint(topology, options[end]) for end in ("from", "to")]
+    ends = [resolve_endpoint(topology, options[end]) for end in ("from", "to")]
     question = build_question(topology, *ends, Traffic(parse_service(options["service"])))
     return reachability.verdict_of(reachability.round_trips(topology, question, reachability.Undecided(topology))).value
 

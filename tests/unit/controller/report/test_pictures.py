@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     tree,
     tunnels,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
 from report_cases import broken_fleet, finding
 
 RACKS = {f"compute{number}": {"rack": f"rack{number % 10}", "role": "compute"} for number in range(300)}
@@ -171,7 +171,7 @@ def test_a_binding_is_proved_by_the_lists_of_the_hosts(check: str) -> None:
 )
 def test_a_proof_can_use_a_field_that_no_message_reads(query: list[str], ending: str) -> None:
     problem = {"kind": "not_made", "name": "n", "key": "k", "problem": "p", "fix": "f", "vm_ports": ["v"], "vms": "v", "cli_query": query}
-    checks = [check for check in pipeline.collection_checks() if check.id == "topology.translation"]
+    checks = [check for check in collection_checks() if check.id == "topology.translation"]
     found = evaluate(checks, [], {"topology_problems": [problem], "about": {}})
     (command,) = proofs(entries(*found), {"api": "api1"}, {})
     assert command.endswith(ending)

@@ -7,7 +7,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import finding_dict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.quotes import quotes_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
 from report_cases import finding
 
 LOST = "2 packets transmitted, 0 received, 100% packet loss"
@@ -43,7 +43,7 @@ def test_marked_lines(check: str, more: dict, marked: list[str]) -> None:
 
 def test_proofs_name_commands_and_modules_that_exist() -> None:
     commands = "".join(path.read_text() for path in COLLECTION.glob("roles/*/commands.yml"))
-    for check in pipeline.collection_checks():
+    for check in collection_checks():
         proof = CheckDetails()[check.id].proof
         assert not proof.output or f"id: {proof.output}\n" in commands, check.id
         assert (COLLECTION / "plugins" / "modules" / f"{proof.module.split()[0]}.py").exists(), check.id

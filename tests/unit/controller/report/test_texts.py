@@ -11,13 +11,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
 
 SCOPE = Scope({"name": Shape({"type": ["string", "null"]})}, {})
 
 
 def test_every_check_has_a_label_of_its_own() -> None:
-    labels = {check.id: CheckDetails().label(check.id) for check in pipeline.collection_checks()}
+    labels = {check.id: CheckDetails().label(check.id) for check in collection_checks()}
     assert [check_id for check_id, label in labels.items() if label == check_id] == []
     assert len({*labels.values()}) == len(labels)
 

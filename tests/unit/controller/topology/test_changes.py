@@ -10,7 +10,6 @@ import time
 import pytest
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import html
@@ -19,6 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import changes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from formats import nsdb
 from real_records import real_records
@@ -45,7 +45,7 @@ def edit(tree: dict, path: str, old: str, new: str) -> None:
 
 def ping(tree: dict, source: str, destination: str) -> reachability.Answer:
     topology = recorded_nsdb.topology_of(tree)
-    ends = (trace.resolve_endpoint(topology, name) for name in (source, destination))
+    ends = (resolve_endpoint(topology, name) for name in (source, destination))
     return reachability.ask(topology, build_question(topology, *ends, Traffic(PING)))
 
 

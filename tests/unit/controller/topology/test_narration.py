@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 
 from .simulation.support import DB, MAC, WEB, Cloud
@@ -17,7 +18,7 @@ def narrate(destination: str) -> reachability.Narration:
     cloud.other_lists["hosts"] = [{"id": "id-1", "name": "compute1"}, {"id": "id-2", "name": "compute2"}, {"id": "gw1", "name": "gateway1"}]
     topology = cloud.topology()
     web = reachability.vm(topology, "web", mac=MAC["web"], fixed=WEB)
-    goal = reachability.outside() if destination == "outside" else reachability.vm(topology, "db", mac=MAC["db"], fixed=DB)
+    goal = outside() if destination == "outside" else reachability.vm(topology, "db", mac=MAC["db"], fixed=DB)
     return reachability.narrate(topology, reachability.ask(topology, reachability.Question(web, goal)).round_trip)
 
 

@@ -8,18 +8,23 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.connections import connection_changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronAnswer
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+    EndpointNotFound,
+    all_port_endpoints,
+    resolve_endpoint,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.inquiry import Inquiry, needs_whole
 from part_and_whole import answer, read
 from recorded_nsdb import MODELS, recording
 from simulator.printers import nsdb
 
 PING = Service(1)
-OUTWARDS = trace.Inquiry(("10.0.0.11", "external"), PING)
+OUTWARDS = Inquiry(("10.0.0.11", "external"), PING)
 
 
 @pytest.fixture
@@ -32,33 +37,33 @@ def test_a_part_gives_the_answer_of_the_whole(name):
     recorded = recording(name)
     tree = recorded.get("tree", recorded)
     whole = read(tree)
-    vms = [end for end in trace.all_port_endpoints(whole) if end["kind"] == "vm" and end["floating"]]
+    vms = [end for end in all_port_endpoints(whole) if end["kind"] == "vm" and end["floating"]]
     first, last = vms[0], vms[-1]
     goals = ["external", "8.8.8.8", "dhcp", "nobody", last["mac"], last["interface"], *last["addresses"], *last["floating"]]
     for names in [(first["port"],), *((first["port"], goal) for goal in goals if goal)]:
-        inquiry = trace.Inquiry(names, PING)
+        inquiry = Inquiry(names, PING)
         assert answer(read(tree, names), inquiry) == answer(whole, inquiry), names
 
 
 def test_a_fault_on_the_path_needs_the_whole(tree):
     part = read(tree, OUTWARDS.names)
-    assert part.is_part and not trace.needs_whole(part, [OUTWARDS])
-    port = part.ports[trace.resolve_endpoint(part, "10.0.0.11")["port"]]
+    assert part.is_part and not needs_whole(part, [OUTWARDS])
+    port = part.ports[resolve_endpoint(part, "10.0.0.11")["port"]]
     del tree[f"{MODELS}/Chain/{port.in_filter}"]
-    assert trace.needs_whole(read(tree, OUTWARDS.names), [OUTWARDS])
+    assert needs_whole(read(tree, OUTWARDS.names), [OUTWARDS])
 
 
 def test_a_namesake_that_only_neutron_knows_needs_the_whole(tree):
     part = read(tree, OUTWARDS.names)
     own = read(tree).neutron
-    own.ports["other"] = replace(own.ports[trace.resolve_endpoint(part, "10.0.0.11")["port"]], id="other")
+    own.ports["other"] = replace(own.ports[resolve_endpoint(part, "10.0.0.11")["port"]], id="other")
     part.neutron_answers.append(NeutronAnswer("api1", own, part.neutron))
-    assert trace.needs_whole(part, [OUTWARDS])
+    assert needs_whole(part, [OUTWARDS])
 
 
 def test_a_part_refuses_other_names(tree):
-    with pytest.raises(trace.EndpointNotFound, match="only the part of the topology"):
-        trace.resolve_endpoint(read(tree, OUTWARDS.names), "192.168.7.7")
+    with pytest.raises(EndpointNotFound, match="only the part of the topology"):
+        resolve_endpoint(read(tree, OUTWARDS.names), "192.168.7.7")
 
 
 def test_a_record_of_a_part_passes_no_check_of_the_whole_cloud(tree, tmp_path):
@@ -73,14 +78,14 @@ def test_a_record_of_a_part_passes_no_check_of_the_whole_cloud(tree, tmp_path):
 
 def test_a_part_is_enough_for_addresses_with_their_places(tree):
     whole = read(tree)
-    source, goal = (f"{address}@{trace.resolve_endpoint(whole, address)['port']}" for address in ("10.0.0.11", "10.0.0.12"))
+    source, goal = (f"{address}@{resolve_endpoint(whole, address)['port']}" for address in ("10.0.0.11", "10.0.0.12"))
     for destination in (goal, "10.0.0.12@any", "8.8.8.8@external"):
-        inquiry = trace.Inquiry((source, destination), PING)
+        inquiry = Inquiry((source, destination), PING)
         part = read(tree, inquiry.names)
-        assert not trace.needs_whole(part, [inquiry])
+        assert not needs_whole(part, [inquiry])
         assert answer(part, inquiry) == answer(whole, inquiry)
 
 
 def test_an_address_that_no_port_has_may_be_shared_and_needs_the_whole(tree):
-    inquiries = [trace.Inquiry((name,), PING) for name in ("10.0.0.250", "nobody")]
-    assert [trace.needs_whole(read(tree, inquiry.names), [inquiry]) for inquiry in inquiries] == [True, False]
+    inquiries = [Inquiry((name,), PING) for name in ("10.0.0.250", "nobody")]
+    assert [needs_whole(read(tree, inquiry.names), [inquiry]) for inquiry in inquiries] == [True, False]

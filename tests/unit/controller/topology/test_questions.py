@@ -6,6 +6,14 @@ from __future__ import annotations
 
 import pytest
 import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import (
+    DHCP,
+    METADATA,
+    Endpoint,
+    address,
+    outside,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -15,13 +23,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from recorded_cloud import rules, uuid
 
 HTTP, SSH, POSTGRES, HTTPS, SMTP = (Service(6, port) for port in (80, 22, 5432, 443, 25))
-PING = reachability.PING
-SPECIAL = {"outside": reachability.outside(), "dhcp": reachability.DHCP, "metadata": reachability.METADATA}
+PING = service.PING
+SPECIAL = {"outside": outside(), "dhcp": DHCP, "metadata": METADATA}
 
 
-def end(topology: Topology, name: str) -> reachability.Endpoint:
+def end(topology: Topology, name: str) -> Endpoint:
     if name[0].isdigit():
-        return reachability.address(name)
+        return address(name)
     return SPECIAL.get(name) or reachability.vm(topology, uuid(f"port:{name}"))
 
 

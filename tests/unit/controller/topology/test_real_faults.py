@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
@@ -29,7 +30,7 @@ def vm_names(topology: Topology, problem: audit.Problem) -> list[str]:
 
 def ask(topology: Topology, source: str, destination: str, port: int) -> reachability.Answer:
     ends = {listed.name: reachability.vm(topology, listed.id) for listed in topology.neutron.ports.values()}
-    ends["outside"] = reachability.outside()
+    ends["outside"] = outside()
     return reachability.ask(topology, Question(ends[source], ends[destination], Service(6, port)))
 
 

@@ -8,10 +8,10 @@ import json
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from recorded_nsdb import recording
 
@@ -31,7 +31,7 @@ def problems(listings: recorded_cloud.Listings) -> list[str]:
 
 def ping(version: str, source: str, destination: str) -> reachability.Answer:
     topology = recorded_cloud.topology_of(recording(f"{version}-agents")["api"])
-    ends = (trace.resolve_endpoint(topology, name) for name in (source, destination))
+    ends = (resolve_endpoint(topology, name) for name in (source, destination))
     return reachability.ask(topology, build_question(topology, *ends, Traffic(PING)))
 
 

@@ -12,12 +12,15 @@ from functools import cache
 import pytest
 import recorded_cloud
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, loading, model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import Malformed, decode
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+    EndpointNotFound,
+    resolve_endpoint,
+)
 from recorded_cloud import uuid
 
 TREES = ["5.6.0-every-kind", "2015.06-every-kind"]
@@ -177,8 +180,8 @@ def test_a_value_that_agents_cannot_use_is_malformed(kind, key, value):
 def test_a_vm_with_a_malformed_port_is_not_said_to_have_none(name):
     bodies = recorded_cloud.listings()
     del next(port for port in bodies["/ports"] if port["id"] == uuid("port:web1"))["deviceId"]
-    with pytest.raises(trace.EndpointNotFound, match="cut or malformed"):
-        trace.resolve_endpoint(recorded_cloud.topology_of(bodies), name)
+    with pytest.raises(EndpointNotFound, match="cut or malformed"):
+        resolve_endpoint(recorded_cloud.topology_of(bodies), name)
 
 
 def test_a_redacted_part_still_knows_what_it_has_in_full():

@@ -14,10 +14,10 @@ from typing import Any, NamedTuple
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, TCP, UDP, Packet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.drops import Decision
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import Named
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
     Answer,
-    Decision,
     Narration,
     Reachability,
     RoundTrip,

@@ -7,7 +7,13 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import RenderedResult, render_result
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import labels_by_id, resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import (
+    ToolResults,
+    read_tool_results,
+)
 from topology_sketch import Sketch, built
 
 # Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
@@ -108,16 +114,16 @@ def count(facts: Any, host: str, **counters: int) -> None:
 
 
 def both(told: Sketch) -> list[Any]:
-    return [(trace.resolve_endpoint(built(told), address), host) for address, host in MACHINES.items()]
+    return [(resolve_endpoint(built(told), address), host) for address, host in MACHINES.items()]
 
 
-def follow(told: Any, *arguments: Any, **options: Any) -> trace.RenderedResult:
-    return trace.render_result(trace.diagnose_trace(built(told), *arguments, **options))
+def follow(told: Any, *arguments: Any, **options: Any) -> RenderedResult:
+    return render_result(diagnose.diagnose_trace(built(told), *arguments, **options))
 
 
-def results(tool: str, text: str) -> trace.ToolResults:
+def results(tool: str, text: str) -> ToolResults:
     outputs = {(f"vm.{tool}", 3): Output(f"vm.{tool}"), ("vm.undo", 4): Output("vm.undo", stdout=f"### {tool}\n{text}### left\n### end\n")}
-    return trace.read_tool_results(outputs, [end for end, _host in both(topology())], trace.labels_by_id(built(topology())))
+    return read_tool_results(outputs, [end for end, _host in both(topology())], labels_by_id(built(topology())))
 
 
 def under_security_groups() -> tuple[Any, dict[str, Any]]:

@@ -8,7 +8,8 @@ from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import RenderedResult
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from topology_sketch import built
 
 from .support import count, flows_of, follow, results, under_security_groups
@@ -56,7 +57,7 @@ def transfer(size: int, reach: int = 4) -> list[Sent]:
 
 def traced(
     sent: Iterable[Sent], change: Any = None, extra: str = "", without: tuple[str, str] | None = None, sender: str = A
-) -> trace.RenderedResult:
+) -> RenderedResult:
     told, facts = under_security_groups()
     for host in facts:
         flows_of(facts, host).clear()
@@ -72,8 +73,8 @@ def traced(
     if change:
         change(told, facts)
     ends = (
-        (trace.resolve_endpoint(built(told), sender), "c1"),
-        ({**trace.resolve_endpoint(built(told), B), "floating": [B] if sender != A else []}, "c2"),
+        (resolve_endpoint(built(told), sender), "c1"),
+        ({**resolve_endpoint(built(told), B), "floating": [B] if sender != A else []}, "c2"),
     )
     return follow(told, facts, *ends, tools={host: results("capture", text[host] + extra) for host in facts})
 

@@ -11,10 +11,18 @@ from typing import Any
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.causes import match_causes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import RenderedResult, render_result
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+    EndpointNotFound,
+    ResolvedEndpoint,
+    resolve_endpoint,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from recorded_cloud import uuid
 
 from .support import count, flows_of, follow, healthy, results
@@ -22,11 +30,11 @@ from .support import count, flows_of, follow, healthy, results
 POSTGRES, SSH, ANY = Service(6, 5432), Service(6, 22), Service()
 
 
-def connection(topology: Topology, ends: list[trace.ResolvedEndpoint], port: int) -> dict[str, Any]:
+def connection(topology: Topology, ends: list[ResolvedEndpoint], port: int) -> dict[str, Any]:
     """The facts of the ends' hosts, c1 and c2, while a TCP connection runs between them. The outside is behind the first uplink."""
     text = json.dumps(healthy())
     for number, end in enumerate(ends, start=1):
-        attachment = trace.find_attachments(topology, {}, end, None)[0]
+        attachment = find_attachments(topology, {}, end, None)[0]
         address = next(iter(end["addresses"]), "192.0.2.77")
         real = {
             "tap-c": attachment.interface,
@@ -53,9 +61,9 @@ def traced(
     names: tuple[str, str] = ("web1", "db1"),
     port: int = 0,
     **tools: Any,
-) -> trace.RenderedResult:
+) -> RenderedResult:
     topology = recorded_cloud.topology(variant)
-    start, goal = (trace.resolve_endpoint(topology, name) for name in names)
+    start, goal = (resolve_endpoint(topology, name) for name in names)
     facts = connection(topology, [start, goal], port or service.port or 0)
     change(facts)
     return follow(topology, facts, (start, "c1"), (goal, "c2"), service, tools)
@@ -112,7 +120,7 @@ def test_the_agent_drops_what_the_topology_delivers() -> None:
 def test_a_host_without_a_tunnel_zone_is_no_disagreement() -> None:
     bodies = recorded_cloud.listings()
     whole = recorded_cloud.topology()
-    start, goal = (trace.resolve_endpoint(whole, name) for name in ("web1", "db1"))
+    start, goal = (resolve_endpoint(whole, name) for name in ("web1", "db1"))
     facts = connection(whole, [start, goal], 5432)
     drop_flow(facts)
     members = next(body for path, body in bodies.items() if re.fullmatch("/tunnel_zones/.*/hosts", path))
@@ -150,7 +158,7 @@ def test_probes_do_not_hide_a_refusing_group() -> None:
 
 def test_probes_prove_nothing_about_groups_that_were_not_read() -> None:
     topology = recorded_cloud.topology_of({path: body for path, body in recorded_cloud.listings().items() if "/rules" not in path})
-    start, goal = (trace.resolve_endpoint(topology, name) for name in ("web1", "db1"))
+    start, goal = (resolve_endpoint(topology, name) for name in ("web1", "db1"))
     path = follow(topology, connection(topology, [start, goal], 22), (start, "c1"), (goal, "c2"), SSH, {"c1": results("probe", "")})
     assert (path["outcome"], "was not simulated" in path["answer"]) == ("unknown", True)
 
@@ -199,7 +207,7 @@ def with_port_of_db1(**fields: Any) -> Topology:
 
 def test_an_unbound_port_is_one_fault() -> None:
     topology = with_port_of_db1(hostId=None, interfaceName=None, active=False)
-    path = follow(topology, {}, *((trace.resolve_endpoint(topology, name), None) for name in ("web1", "db1")), POSTGRES)
+    path = follow(topology, {}, *((resolve_endpoint(topology, name), None) for name in ("web1", "db1")), POSTGRES)
     assert path["answer"] == "The port of db1 is not bound to any host."
     assert path["simulation"]["decided_by"]["id"] == uuid("port:db1")
 
@@ -207,13 +215,13 @@ def test_an_unbound_port_is_one_fault() -> None:
 @pytest.mark.parametrize("change", [drop_flow, no_traffic])
 def test_the_host_is_asked_why_a_port_is_not_active(change: Callable[[Any], None]) -> None:
     topology = with_port_of_db1(active=False)
-    ends = [trace.resolve_endpoint(topology, name) for name in ("web1", "db1")]
+    ends = [resolve_endpoint(topology, name) for name in ("web1", "db1")]
     facts = connection(topology, ends, 5432)
     change(facts)
     subject = {"kind": "host", "host": "c2", "peer": "", "name": "", "key": ""}
     cause = {"findings": [{"check": "agent.process.midolman", "subject": subject}]}
-    verdict, causes = trace.match_causes(trace.diagnose_trace(topology, facts, (ends[0], "c1"), (ends[1], "c2"), POSTGRES), ends, [cause])
-    assert "port db1 is not active" in trace.render_result(verdict)["answer"]
+    verdict, causes = match_causes(diagnose.diagnose_trace(topology, facts, (ends[0], "c1"), (ends[1], "c2"), POSTGRES), ends, [cause])
+    assert "port db1 is not active" in render_result(verdict)["answer"]
     assert causes == [cause]
 
 
@@ -232,11 +240,11 @@ def test_the_gateways_are_asked_why_their_router_has_no_route() -> None:
     routes = bodies[f"/routers/{uuid('router:edge')}/routes"]
     routes[:] = [route for route in routes if not route["learned"]]
     topology = recorded_cloud.topology_of(bodies)
-    ends = [trace.resolve_endpoint(topology, name) for name in ("web1", "external")]
+    ends = [resolve_endpoint(topology, name) for name in ("web1", "external")]
     subject = {"kind": "host", "host": "gw2", "peer": "", "name": "", "key": ""}
     cause = {"findings": [{"check": "bgp.session.state", "subject": subject}]}
-    verdict, causes = trace.match_causes(trace.diagnose_trace(topology, {}, (ends[0], None), (ends[1], None)), ends, [cause])
-    assert "router edge has no route" in trace.render_result(verdict)["answer"]
+    verdict, causes = match_causes(diagnose.diagnose_trace(topology, {}, (ends[0], None), (ends[1], None)), ends, [cause])
+    assert "router edge has no route" in render_result(verdict)["answer"]
     assert causes == [cause]
 
 
@@ -251,10 +259,10 @@ def test_the_gateways_are_asked_why_their_router_has_no_route() -> None:
 )
 def test_far_ends_without_a_tap(goal: str, carrier: bool, outcome: str, kind: str) -> None:
     topology = recorded_cloud.topology()
-    start = trace.resolve_endpoint(topology, "web1")
+    start = resolve_endpoint(topology, "web1")
     facts = connection(topology, [start], 80)
     facts["c1"]["links"][0]["carrier"] = carrier
-    path = follow(topology, facts, (start, "c1"), (trace.resolve_endpoint(topology, goal), None), Service(6, 80))
+    path = follow(topology, facts, (start, "c1"), (resolve_endpoint(topology, goal), None), Service(6, 80))
     assert (path["outcome"], path["kind"], path["simulation"]["verdict"]) == (outcome, kind, "reaches")
 
 
@@ -263,25 +271,23 @@ def test_no_port_of_the_healthy_cloud_is_said_to_be_missing() -> None:
     for port in recorded_cloud.listings()["/neutron/ports"]:
         for name in (port["id"], port["fixed_ips"][0]["ip_address"]):
             try:
-                trace.resolve_endpoint(topology, name)
-            except trace.EndpointNotFound as error:
+                resolve_endpoint(topology, name)
+            except EndpointNotFound as error:
                 assert "no such port" not in str(error)
 
 
 def test_a_load_balancer_is_no_router_and_no_uplink() -> None:
     topology = recorded_cloud.topology()
-    assert trace.resolve_endpoint(topology, "web1")["routers"] == ["r-alpha"]
-    balancer = trace.resolve_endpoint(topology, "10.0.1.50")
+    assert resolve_endpoint(topology, "web1")["routers"] == ["r-alpha"]
+    balancer = resolve_endpoint(topology, "10.0.1.50")
     assert (balancer["role"].startswith("an address of load balancer"), balancer["troubles"]) == (True, [])
-    assert {
-        attachment.host_label for attachment in trace.find_attachments(topology, {}, trace.resolve_endpoint(topology, "external"), None)
-    } == {
+    assert {attachment.host_label for attachment in find_attachments(topology, {}, resolve_endpoint(topology, "external"), None)} == {
         "gw1",
         "gw2",
     }
 
 
 def test_the_drawing_has_the_virtual_devices_above_the_hosts() -> None:
-    page = path_html([trace.resolve_endpoint(recorded_cloud.topology(), name) for name in ("web1", "db1")], traced(lost_in_tunnel), [], [])
+    page = path_html([resolve_endpoint(recorded_cloud.topology(), name) for name in ("web1", "db1")], traced(lost_in_tunnel), [], [])
     boxes = re.findall("<h4>(.*?)</h4>", page)
     assert boxes[:5] == ["network alpha-web", "router r-alpha", "network alpha-db", "c1", "c2"]

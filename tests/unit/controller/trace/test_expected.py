@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP, METADATA, Endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import (
     PathSimulator,
     Traffic,
@@ -52,7 +52,7 @@ def test_a_block_is_of_the_request_or_of_the_reply():
 
 
 def test_the_address_that_was_seen_is_preferred_to_the_one_that_was_asked_for():
-    assert (receiver(kind="dhcp"), receiver(kind="metadata")) == (reachability.DHCP, reachability.METADATA)
+    assert (receiver(kind="dhcp"), receiver(kind="metadata")) == (DHCP, METADATA)
     assert [receiver(Traffic(ANY, outside=REMOTE), kind="outside", addresses=named).address for named in ([], [C3])] == [REMOTE, C3]
     for kind, field in (("vm", "dialled"), ("address", "address")):
         found = [receiver(Traffic(ANY, dialled=seen), kind=kind, asked=FLOATING, floating=[FLOATING]) for seen in (B, REMOTE)]
@@ -61,7 +61,7 @@ def test_the_address_that_was_seen_is_preferred_to_the_one_that_was_asked_for():
 
 
 def test_a_vm_is_known_by_neutron_or_else_by_the_trace():
-    assert receiver(addresses=["2001:db8::1", B]) == reachability.Endpoint("vm", "b", B, "port-b", MAC_B)
+    assert receiver(addresses=["2001:db8::1", B]) == Endpoint("vm", "b", B, "port-b", MAC_B)
     cloud = Cloud()
     cloud.add_neutron_port("port-b", B)
     question = build_question(cloud.topology(), end(), end(), Traffic(Service(TCP), dialled=B))

@@ -9,7 +9,10 @@ import json
 import edge_cloud
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+    EndpointNotFound,
+    resolve_endpoint,
+)
 from real_neutron import ask
 
 # The listings have neither the disabled objects, nor pub1's own route, nor that box2 does not hold the dead next hop.
@@ -21,7 +24,7 @@ def topology_during(title):
     if "held by ha1" not in title:
         return edge_cloud.topology("ARP reply" in title or "held by ha2" in title)
     listings = edge_cloud.listings(announced=True)
-    ha1 = trace.resolve_endpoint(edge_cloud.topology(True), "ha1")
+    ha1 = resolve_endpoint(edge_cloud.topology(True), "ha1")
     virtual = next(entry for entry in listings[f"/bridges/{ha1['network']}/mac_table"] if entry["macAddr"].startswith("00:00:5e"))
     virtual["portId"] = ha1["port"]
     return recorded_cloud.topology_of(listings)
@@ -54,7 +57,7 @@ def test_the_answer_is_what_the_real_agent_did(case):
     ],
 )
 def test_a_shared_address_is_where_the_tables_lead_it(name, before, after):
-    ends = [trace.resolve_endpoint(edge_cloud.topology(announced), name) for announced in (False, True)]
+    ends = [resolve_endpoint(edge_cloud.topology(announced), name) for announced in (False, True)]
     assert [end["names"][0] for end in ends] == [before, after]
     assert ends[1]["troubles"] == []
 
@@ -75,8 +78,8 @@ def test_snat_picks_the_port_that_is_named():
 
 
 def test_a_router_is_no_place():
-    with pytest.raises(trace.EndpointNotFound, match="ADDRESS@VM"):
-        trace.resolve_endpoint(edge_cloud.topology(False), "10.0.0.1@10.20.1.1")
+    with pytest.raises(EndpointNotFound, match="ADDRESS@VM"):
+        resolve_endpoint(edge_cloud.topology(False), "10.0.0.1@10.20.1.1")
 
 
 @pytest.mark.parametrize("address", ["10.20.1.210", "10.20.1.226", "10.20.1.212"])
@@ -92,7 +95,7 @@ def eucalyptus():
 @pytest.mark.parametrize("name", ["203.0.113.21", "i-11aa22bb"])
 def test_an_elastic_address_is_its_vms(name):
     topology = recorded_cloud.topology_of(eucalyptus())
-    assert trace.resolve_endpoint(topology, name)["floating"] == ["203.0.113.21"]
+    assert resolve_endpoint(topology, name)["floating"] == ["203.0.113.21"]
     answer = ask(topology, "external", name, "tcp/22")
     assert (answer.verdict.value, answer.round_trip.request.steps[0].packet.destination) == ("reaches", "203.0.113.21"), answer.summary
 

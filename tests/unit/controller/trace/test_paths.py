@@ -12,33 +12,50 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import texts, trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import host_rule, link_rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Subject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import path_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.causes import match_causes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.conclusion import (
+    downgrade_silence_without_probes,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.firewall import add_firewall_rule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import RenderedResult, render_result
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import TraceResult
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+    EndpointNotFound,
+    ResolvedEndpoint,
+    find_inventory_name,
+    resolve_endpoint,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import LossReason
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_tools
 from topology_sketch import built
 
 from .support import MACHINES, TAP, TUNNEL, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
 
 
-def verdict(facts: dict[str, Any]) -> trace.TraceResult:
+def verdict(facts: dict[str, Any]) -> TraceResult:
     told = topology()
     a, b = both(told)
-    return trace.diagnose_trace(built(told), facts, a, b, link_rule=link_rule)
+    return diagnose.diagnose_trace(built(told), facts, a, b, link_rule=link_rule)
 
 
-def traced(facts: dict[str, Any]) -> trace.RenderedResult:
-    return trace.render_result(verdict(facts))
+def traced(facts: dict[str, Any]) -> RenderedResult:
+    return render_result(verdict(facts))
 
 
-def explained(facts: dict[str, Any], ends: list[trace.ResolvedEndpoint], causes: list[Any]) -> tuple[trace.RenderedResult, list[Any]]:
-    amended, fitting = trace.match_causes(verdict(facts), ends, causes)
-    return trace.render_result(amended), fitting
+def explained(facts: dict[str, Any], ends: list[ResolvedEndpoint], causes: list[Any]) -> tuple[RenderedResult, list[Any]]:
+    amended, fitting = match_causes(verdict(facts), ends, causes)
+    return render_result(amended), fitting
 
 
 def with_tunnel_rule(facts: dict[str, Any], sites: Any, finding: Finding) -> str:
-    return trace.render_result(trace.add_firewall_rule(verdict(facts), sites, [finding], host_rule))["answer"]
+    return render_result(add_firewall_rule(verdict(facts), sites, [finding], host_rule))["answer"]
 
 
 def test_what_works_is_followed_there_and_back() -> None:
@@ -156,9 +173,9 @@ def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: in
     facts = healthy()
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     count(facts, "c2", received=received)
-    machine = trace.resolve_endpoint(built(told), "10.0.0.1")
+    machine = resolve_endpoint(built(told), "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (machine, "c1"), (trace.resolve_endpoint(built(told), "external"), None))
+    path = follow(told, facts, (machine, "c1"), (resolve_endpoint(built(told), "external"), None))
     assert path["kind"] == kind
     assert "upstream router" in path["fix"]
 
@@ -260,7 +277,7 @@ def test_flows_suffice_when_the_rounds_were_too_close_for_counters() -> None:
 
 
 def test_every_place_has_an_answer_and_a_fix() -> None:
-    faults = {place.key for place in trace.LossReason} - {"blocked", "detour", "impaired"}
+    faults = {place.key for place in LossReason} - {"blocked", "detour", "impaired"}
     assert faults <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
 
 
@@ -269,16 +286,14 @@ def test_without_an_agent_nobody_decides() -> None:
     assert told["hosts"] is not None
     told["hosts"][0]["alive"] = False
     flows_of(facts, "c1").clear()
-    path = follow(told, facts, *((trace.resolve_endpoint(built(told), address), host) for address, host in MACHINES.items()))
+    path = follow(told, facts, *((resolve_endpoint(built(told), address), host) for address, host in MACHINES.items()))
     assert path["kind"] == "no_agent"
 
 
 def test_a_host_that_is_not_in_the_inventory() -> None:
     told, facts = topology(), healthy()
     del facts["c2"]
-    path = follow(
-        told, facts, (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"), (trace.resolve_endpoint(built(told), "10.0.0.2"), None)
-    )
+    path = follow(told, facts, (resolve_endpoint(built(told), "10.0.0.1"), "c1"), (resolve_endpoint(built(told), "10.0.0.2"), None))
     assert path["outcome"] == "unknown"
     assert "c2.example.org is not among the hosts" in path["answer"]
 
@@ -288,7 +303,7 @@ def test_one_service_of_many() -> None:
     for host, port in (("c1", TAP), ("c2", TUNNEL)):
         flows_of(facts, host).append({**flows_of(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
     told = topology()
-    one, other = ((trace.resolve_endpoint(built(told), address), host) for address, host in MACHINES.items())
+    one, other = ((resolve_endpoint(built(told), address), host) for address, host in MACHINES.items())
     assert follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
     assert follow(told, facts, one, other, Service(1))["outcome"] == "works"
     assert follow(told, facts, one, other, Service(6, 22))["kind"] == "no_answer_seen"
@@ -322,9 +337,9 @@ def test_what_was_not_seen_names_no_wrong_place(host: str, lost: str) -> None:
 @pytest.mark.parametrize("asked", ["10.0.0.2", port_of("10.0.0.2"), "FA:16:3E:00:00:02", "tap-c2", "vm-c2"])
 def test_a_machine_is_found_by_all_its_names(asked: str) -> None:
     told = topology()
-    end = trace.resolve_endpoint(built(told), asked)
+    end = resolve_endpoint(built(told), asked)
     assert (end["port"], end["host"], end["network_name"]) == (port_of("10.0.0.2"), "c2.example.org", "blue")
-    assert trace.find_inventory_name(end, built(told), {"c1": None, "c2": "192.0.2.7"}) == "c2"
+    assert find_inventory_name(end, built(told), {"c1": None, "c2": "192.0.2.7"}) == "c2"
 
 
 def test_causes_that_explain_a_path() -> None:
@@ -373,7 +388,7 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
         for number in (2, 3)
     ]
     told["subnets"][0]["network"] = "10.0.0.0/31"
-    machine, outside = trace.resolve_endpoint(built(told), "10.0.0.1"), trace.resolve_endpoint(built(told), "external")
+    machine, outside = resolve_endpoint(built(told), "10.0.0.1"), resolve_endpoint(built(told), "external")
     assert follow(told, facts, (machine, "c1"), (outside, None))["outcome"] == "works"
     # Without a floating address a VM goes out with that of a router, which nobody looks for.
     flows_of(facts, "c2").pop()
@@ -401,9 +416,9 @@ def test_a_floating_address_must_be_announced(state: str, sent: int | None, filt
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
     peer = {"address": "203.0.113.2", "state": state, "prefixes_sent": sent}
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
-    machine = trace.resolve_endpoint(built(told), "10.0.0.1")
+    machine = resolve_endpoint(built(told), "10.0.0.1")
     machine["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (trace.resolve_endpoint(built(told), "external"), None), (machine, "c1"), Service(6, 22))
+    path = follow(told, facts, (resolve_endpoint(built(told), "external"), None), (machine, "c1"), Service(6, 22))
     assert path["kind"] == kind
     assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
     assert ("filters its announcements" in path["answer"]) == filters
@@ -424,22 +439,22 @@ def test_what_neutron_says_otherwise() -> None:
     told["neutron"] = {
         "ports": [port, {**port, "id": "lost", "name": "gone", "mac": None, "addresses": ["10.0.0.9"]}],
     }
-    assert trace.resolve_endpoint(built(told), "db")["troubles"] == []
+    assert resolve_endpoint(built(told), "db")["troubles"] == []
     port.update(mac="fa:16:3e:00:00:99", addresses=["10.0.0.3"], status="down")
-    assert [text.split()[0:4] for text in trace.resolve_endpoint(built(told), "tap-c2")["troubles"]] == [
+    assert [text.split()[0:4] for text in resolve_endpoint(built(told), "tap-c2")["troubles"]] == [
         ["Its", "MAC", "address", "is"],
         ["Its", "address", "is", "10.0.0.3"],
     ]
-    with pytest.raises(trace.EndpointNotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
-        trace.resolve_endpoint(built(told), "10.0.0.9")
+    with pytest.raises(EndpointNotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
+        resolve_endpoint(built(told), "10.0.0.9")
 
 
 def test_why_a_machine_has_no_network() -> None:
     told: Any = topology()
     told["hosts"][1]["alive"] = False
-    assert trace.resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
+    assert resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
     told["ports"][1].update(host_id=None, vif="v", admin_up=False)
-    assert trace.resolve_endpoint(built(told), "10.0.0.2")["troubles"] == [
+    assert resolve_endpoint(built(told), "10.0.0.2")["troubles"] == [
         "The port is administratively down",
         "The port is not bound to any host in MidoNet",
     ]
@@ -447,15 +462,15 @@ def test_why_a_machine_has_no_network() -> None:
 
 def test_what_is_not_found() -> None:
     told = topology()
-    with pytest.raises(trace.EndpointNotFound, match=r"no VM has the address 10\.0\.0\.9 in 10\.0\.0\.0/24"):
-        trace.resolve_endpoint(built(told), "10.0.0.9")
-    with pytest.raises(trace.EndpointNotFound, match="no virtual port has vm-9"):
-        trace.resolve_endpoint(built(told), "vm-9")
-    assert trace.resolve_endpoint(built(told), "198.51.100.7")["port"] == ""
+    with pytest.raises(EndpointNotFound, match=r"no VM has the address 10\.0\.0\.9 in 10\.0\.0\.0/24"):
+        resolve_endpoint(built(told), "10.0.0.9")
+    with pytest.raises(EndpointNotFound, match="no virtual port has vm-9"):
+        resolve_endpoint(built(told), "vm-9")
+    assert resolve_endpoint(built(told), "198.51.100.7")["port"] == ""
     assert told["leases"] is not None
     told["leases"][0]["address"] = "10.0.0.2"
-    with pytest.raises(trace.EndpointNotFound, match="matches 2 VMs"):
-        trace.resolve_endpoint(built(told), "10.0.0.2")
+    with pytest.raises(EndpointNotFound, match="matches 2 VMs"):
+        resolve_endpoint(built(told), "10.0.0.2")
 
 
 def agent_log(case: str) -> str:
@@ -556,7 +571,7 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     text = f"table inet x {{\nchain c {{\ntype filter hook input priority filter; policy accept;\nudp dport 6677 {match} drop\n}}\n}}\n"
     facts["c2"]["firewall"] = {"nftables": nft.parse(text).data}
     finding = Finding("underlay.firewall.ports", Subject("service", "c2", "tunnel", "", "udp/6677"), "info", "underlay", "")
-    sites = [trace.find_attachments(built(topology()), facts, *end) for end in both(topology())]
+    sites = [find_attachments(built(topology()), facts, *end) for end in both(topology())]
     answer = with_tunnel_rule(facts, sites, finding)
     assert words in answer and (match in answer) == bool(words) and "second fault" not in answer
     lossy = healthy()
@@ -639,8 +654,8 @@ def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(dropped: int, 
         follow(
             told,
             facts,
-            (trace.resolve_endpoint(built(told), "external"), None),
-            (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"),
+            (resolve_endpoint(built(told), "external"), None),
+            (resolve_endpoint(built(told), "10.0.0.1"), "c1"),
             Service(17),
         )["kind"]
         == kind
@@ -688,10 +703,10 @@ def test_a_shared_flow_counts_only_for_its_own_port() -> None:
 def test_tools_run_only_on_request_and_probe_only_taps() -> None:
     told: Any = topology()
     told["ports"][1]["interface"] = "tnvxlan-overlay"
-    ends = [trace.find_attachments(built(told), {}, *end) for end in both(told)]
+    ends = [find_attachments(built(told), {}, *end) for end in both(told)]
     off = dict.fromkeys(("probe", "capture", "mm_trace", "debug_minutes"))
-    assert trace.plan_tools(ends, Service(), off) == []
-    assert [step.params["probe_packets"][0] for step in trace.plan_tools(ends, Service(), {**off, "probe": True})] == ["tap-c1"]
+    assert plan_tools(ends, Service(), off) == []
+    assert [step.params["probe_packets"][0] for step in plan_tools(ends, Service(), {**off, "probe": True})] == ["tap-c1"]
 
 
 def test_the_drawing_marks_where_packets_end() -> None:
@@ -729,7 +744,7 @@ def test_only_the_receiver_has_to_reply_to_probes(host: str, outcome: str) -> No
 def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
     facts = healthy()
     flows_of(facts, "c1").clear()
-    assert trace.downgrade_silence_without_probes(verdict(facts)).outcome == "unknown"
+    assert downgrade_silence_without_probes(verdict(facts)).outcome == "unknown"
 
 
 def test_the_api_stands_in_for_a_silent_host() -> None:
@@ -764,9 +779,7 @@ def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, drop
     told, facts = behind_a_gateway(received)
     count(facts, "c2", sent=0, dropped_out=dropped)
     assert (
-        follow(
-            told, facts, (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"), (trace.resolve_endpoint(built(told), "external"), None)
-        )["kind"]
+        follow(told, facts, (resolve_endpoint(built(told), "10.0.0.1"), "c1"), (resolve_endpoint(built(told), "external"), None))["kind"]
         == kind
     )
 
@@ -795,9 +808,9 @@ def test_only_replies_to_source_nat_need_its_state_on_the_other_gateway(floating
     facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     flows_of(facts, "c3")[:] = [flow("10.0.0.2", "10.0.0.1", TAP, [])]
-    machine = trace.resolve_endpoint(built(told), "10.0.0.1")
+    machine = resolve_endpoint(built(told), "10.0.0.1")
     machine["floating"] = floating
-    path = follow(told, facts, (machine, "c1"), (trace.resolve_endpoint(built(told), "external"), None))
+    path = follow(told, facts, (machine, "c1"), (resolve_endpoint(built(told), "external"), None))
     assert (path["kind"], path["hosts"]) == ("dropped", ["c3"])
     assert ("c3 may lack the NAT state" in path["answer"]) == (not floating)
 
@@ -821,8 +834,8 @@ def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: boo
     path = follow(
         told,
         facts,
-        (trace.resolve_endpoint(built(told), "external"), None),
-        (trace.resolve_endpoint(built(told), "10.0.0.1"), "c1"),
+        (resolve_endpoint(built(told), "external"), None),
+        (resolve_endpoint(built(told), "10.0.0.1"), "c1"),
         Service(6, 22),
     )
     assert words in path["answer"]
@@ -853,7 +866,7 @@ def silent_vms() -> Any:
 def test_silent_vms_are_found_by_the_mac_addresses_of_their_taps() -> None:
     told = silent_vms()
     told["interfaces"] = [{"host": "id-c1", "name": f"tap-c{number}", "mac": f"fe:16:3e:00:00:0{number}"} for number in (1, 2)]
-    assert [trace.resolve_endpoint(built(told), address)["port"] for address in MACHINES] == [port_of(address) for address in MACHINES]
+    assert [resolve_endpoint(built(told), address)["port"] for address in MACHINES] == [port_of(address) for address in MACHINES]
 
 
 def test_a_silent_vm_is_found_on_its_unbound_port() -> None:
@@ -861,12 +874,12 @@ def test_a_silent_vm_is_found_on_its_unbound_port() -> None:
     told["ports"][1].update(host_id=None, interface=None)
     told["interfaces"] = [{"host": "id-c1", "name": "tap00000002-00", "mac": "fe:16:3e:00:00:02"}]
     told["hosts"][0]["addresses"] = []
-    assert trace.resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
+    assert resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
 
 
 def test_the_port_of_a_silent_vm_is_never_guessed() -> None:
-    with pytest.raises(trace.EndpointNotFound, match="has a DHCP entry"):
-        trace.resolve_endpoint(built(silent_vms()), "10.0.0.2")
+    with pytest.raises(EndpointNotFound, match="has a DHCP entry"):
+        resolve_endpoint(built(silent_vms()), "10.0.0.2")
 
 
 @pytest.mark.parametrize(

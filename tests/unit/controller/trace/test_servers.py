@@ -6,9 +6,15 @@ from __future__ import annotations
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronPort, Owner
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.pairs import choose_pair
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
+    EndpointNotFound,
+    resolve_endpoint,
+    resolve_server,
+    with_missing_ports,
+)
 
 ONE, TWO = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
 SHOP = Owner(ONE, "Shop-1", "p1", "acme")
@@ -17,13 +23,13 @@ SHOP = Owner(ONE, "Shop-1", "p1", "acme")
 def cloud(**owners_by_port: Owner):
     topology = recorded_cloud.topology_of(recorded_cloud.listings("healthy"))
     for name, owner in owners_by_port.items():
-        topology.ports[trace.resolve_endpoint(topology, name)["port"]].server = owner.server
+        topology.ports[resolve_endpoint(topology, name)["port"]].server = owner.server
     topology.directory.add(owners_by_port.values())
     return topology
 
 
 def ports(topology, asked: str) -> list[str]:
-    return [end["names"][0] for end in trace.resolve_server(topology, asked)]
+    return [end["names"][0] for end in resolve_server(topology, asked)]
 
 
 @pytest.mark.parametrize("asked", [ONE, "shop-1", "ACME/shop-1", "p1/shop-1"])
@@ -36,48 +42,48 @@ def test_a_server_stands_for_all_its_ports(asked):
 def test_a_port_that_only_neutron_has_is_not_passed_over():
     topology = cloud(web1=SHOP)
     topology.neutron.ports[TWO] = NeutronPort(id=TWO, device_id=ONE)
-    [port] = trace.with_missing_ports(topology, trace.resolve_server(topology, "shop-1"))
+    [port] = with_missing_ports(topology, resolve_server(topology, "shop-1"))
     assert TWO in port["troubles"][-1]
 
 
 def test_an_ambiguous_name_lists_projects_and_uuids():
     topology = cloud(web1=SHOP, app1=Owner(TWO, "shop-1", "p2", "rival"))
-    with pytest.raises(trace.EndpointNotFound, match=f'matches 2 VMs.*"acme" is {ONE}.*"rival" is {TWO}'):
+    with pytest.raises(EndpointNotFound, match=f'matches 2 VMs.*"acme" is {ONE}.*"rival" is {TWO}'):
         ports(topology, "shop-1")
 
 
 @pytest.mark.parametrize("name", [ONE, "10.0.2.11", "203.0.113.21", "acme/shop-1", "8.8.8.8", "external"])
 def test_no_name_takes_the_place_of_an_identifier(name):
     topology = cloud(web1=SHOP, app1=Owner(TWO, name, "p2", "rival"))
-    posing = trace.resolve_endpoint(topology, f"rival/{name}")
+    posing = resolve_endpoint(topology, f"rival/{name}")
     topology.neutron.ports[posing["port"]].name = name
-    assert posing["server"] == TWO != trace.resolve_endpoint(topology, name)["server"]
+    assert posing["server"] == TWO != resolve_endpoint(topology, name)["server"]
 
 
 def test_a_server_without_a_port_is_told_from_an_unknown_one():
     topology = cloud()
     topology.directory.add([SHOP])
     for asked, reason in (("shop-1", "has no port in MidoNet"), ("shop-2", "give the server's UUID")):
-        with pytest.raises(trace.EndpointNotFound, match=reason):
+        with pytest.raises(EndpointNotFound, match=reason):
             ports(topology, asked)
 
 
 @pytest.mark.parametrize(("other", "chosen"), [("app2", "app1"), ("web2", "db1"), ("external", "app1")])
 def test_a_trace_takes_the_nearest_port_and_names_the_other(other, chosen):
     topology = cloud(db1=SHOP, app1=SHOP)
-    both = trace.resolve_server(topology, ONE)
-    _source, destination, [note] = trace.choose_pair(topology, trace.resolve_server(topology, other), both)
+    both = resolve_server(topology, ONE)
+    _source, destination, [note] = choose_pair(topology, resolve_server(topology, other), both)
     assert destination["names"][0] == chosen
     assert all(end["port"] in note for end in both)
 
 
 def test_a_hostile_name_stays_in_its_quotes_and_out_of_subjects():
     topology = cloud(web1=SHOP._replace(server_name='a" `id`\n\x1b\u202e' + "x" * 200))
-    port = names.port(topology, trace.resolve_endpoint(topology, ONE)["port"])
+    port = names.port(topology, resolve_endpoint(topology, ONE)["port"])
     assert port.name == r'"acme/a\" \x60id\x60\n\x1b\u202e' + "x" * 53 + '…" (10.0.1.11)'
     assert names.lasting(topology, port).name == "web1"
 
 
 def test_a_waiver_may_use_any_name_of_a_vm():
     topology = cloud(web1=SHOP)
-    assert {"web1", ONE, "acme/Shop-1"} <= set(names.spellings(topology, trace.resolve_endpoint(topology, ONE)["port"]))
+    assert {"web1", ONE, "acme/Shop-1"} <= set(names.spellings(topology, resolve_endpoint(topology, ONE)["port"]))

@@ -7,9 +7,10 @@ from __future__ import annotations
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
 from ..explain import drops, wrong_nat
+from ..explain.drops import Decision
 from ..links import device_of, has_static_uplinks, is_default_route, subnet_of
 from ..model import Port, Route, Topology
-from ..reachability import Decision, Question, RoundTrip
+from ..reachability import Question, RoundTrip
 from ..reachability.next_hop import next_hop
 from ..simulation import DropReason, StepKind
 from .dead_ends import is_at_member

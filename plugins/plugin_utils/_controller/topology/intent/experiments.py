@@ -15,10 +15,11 @@ from typing import NamedTuple
 
 from ...network.ip import contains
 from ..explain import drops, names
+from ..explain.drops import Decision
 from ..explain.remedies import delete_rules, midonet_cli, remedy, routes_query, rules_query
 from ..links import nat_rules, translated_prefixes
 from ..model import Condition, Route, Rule, Topology
-from ..reachability import Decision, Reachability, Undecided, round_trips, verdict_of
+from ..reachability import Reachability, Undecided, round_trips, verdict_of
 from ..simulation import Step, World
 from ..simulation.conditions import set_fields
 from .exemptions import Loss

@@ -7,43 +7,32 @@
     answer = ask(topology, question)        # verdict, summary, the deciding object and its fix
     narrate(topology, answer.round_trip)    # the steps of the request and of its reply, as sentences
 
-question   who asks whom: vm(), address(), outside(), DHCP, METADATA
+question   who sends what to whom, and the command line that traces it
 round_trip does what the two endpoints would do (ARP, request, reply); each outcome is a RoundTrip
 next_hop   the routes that a VM is presumed to have
 decision   names the deciding object
 narration  the steps as sentences
-command    the command line that traces a question
 """
 
 from __future__ import annotations
 
-from ...network.endpoint import DHCP, METADATA, Endpoint, address, outside
-from ...network.service import PING, Service
 from .command import trace_command
-from .decision import Decider, Decision, Undecided
+from .decision import Decider, Undecided
 from .narration import Line, Narration, narrate
 from .question import Question, vm
 from .round_trip import Answer, Reachability, RoundTrip, ask, round_trips, verdict_of, worst
 
 __all__ = [
-    "DHCP",
-    "METADATA",
-    "PING",
     "Answer",
     "Decider",
-    "Decision",
-    "Endpoint",
     "Line",
     "Narration",
     "Question",
     "Reachability",
     "RoundTrip",
-    "Service",
     "Undecided",
-    "address",
     "ask",
     "narrate",
-    "outside",
     "round_trips",
     "trace_command",
     "verdict_of",

@@ -21,8 +21,6 @@ from ..links import device_of, external_network, floating_ips, neighbours, subne
 from ..model import GroupRule, Rule, Topology
 from ..simulation import DropReason, Ending, Outcome, Step, StepKind
 
-__all__ = ["Decider", "Decision", "Undecided"]
-
 # These are often the effect of a missing route, NAT rule or table entry.
 _INDIRECT = (
     DropReason.NO_ROUTE,

@@ -15,6 +15,7 @@ from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC
 from ...network.service import Service
 from ..audit.networks import after_subnet_update, restore_leases
 from ..explain import changes, names
+from ..explain.drops import Decision
 from ..explain.names import Named
 from ..explain.remedies import remedy
 from ..links import device_of, nearest_uplinks, subnet_of
@@ -22,7 +23,7 @@ from ..model import NotSimulated, Port, Topology
 from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
 from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
-from .decision import Decider, Decision
+from .decision import Decider
 from .next_hop import next_hop
 from .question import Question, destination_address
 

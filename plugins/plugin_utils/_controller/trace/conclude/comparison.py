@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...topology.reachability import Decision
+from ...topology.explain.drops import Decision
 from ..expected import Expectation
 from ..localize import agent_drops, taps
 from ..localize.localization import lost

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ...topology.reachability import Decision
+from ...topology.explain.drops import Decision
 from ..localize.loss_reason import AGENT_CHECKS, ROUTING_CHECKS
 from ..observe.measurements import Measurements
 

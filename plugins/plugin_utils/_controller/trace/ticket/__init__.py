@@ -10,11 +10,3 @@ liveness    whether the guest has its address; replies: whether it answers reque
 network     the stages in the virtual topology; parties: whose matter a drop there is
 verdict     all stages, and the one that decides
 """
-
-from __future__ import annotations
-
-from .faults import NEUTRON_SYNC_CHECK
-from .stage import Stage, Status
-from .verdict import PortEvidence, Ticket, Verdict, answer_ticket
-
-__all__ = ["NEUTRON_SYNC_CHECK", "PortEvidence", "Stage", "Status", "Ticket", "Verdict", "answer_ticket"]

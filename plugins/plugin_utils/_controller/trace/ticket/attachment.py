@@ -14,7 +14,7 @@ from ...topology.explain import drops
 from ...topology.explain.remedies import remedy
 from ...topology.guest_state import GuestState, unasked_hosts
 from ...topology.model import Topology
-from .. import ResolvedEndpoint
+from ..endpoints.resolve import ResolvedEndpoint
 from .faults import Faults
 from .parties import party_of
 from .server import server_stage

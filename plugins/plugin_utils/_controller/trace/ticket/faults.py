@@ -14,7 +14,7 @@ from ...report.entries import symptoms_of
 from ...texts import t
 from ...topology.guest_state import Party
 from ...topology.model import Topology
-from .. import ResolvedEndpoint
+from ..endpoints.resolve import ResolvedEndpoint
 from .parties import is_extra_route, owner_of
 from .stage import Stage, Status
 

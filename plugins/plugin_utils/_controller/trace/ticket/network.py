@@ -12,12 +12,14 @@ from ...network.ip import is_ipv4
 from ...network.service import ANY, Service
 from ...texts import t
 from ...topology.explain import drops, names, security_groups
+from ...topology.explain.drops import Decision
 from ...topology.explain.remedies import remedy
 from ...topology.guest_state import Party
 from ...topology.links import external_network, subnet_of
 from ...topology.model import NeutronSubnet, Topology
-from ...topology.reachability import Answer, Decision, Reachability
-from .. import Needs, ResolvedEndpoint, group_rules
+from ...topology.reachability import Answer, Reachability
+from ..endpoints.resolve import ResolvedEndpoint
+from ..needs import Needs, group_rules
 from .faults import Faults
 from .parties import is_disabled, party_of
 from .stage import Stage, Status

@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
+from ...topology.explain.drops import Decision
 from ...topology.explain.names import Named
 from ...topology.guest_state import Party
 from ...topology.model import Topology
-from ...topology.reachability import Decision
-from .. import ResolvedEndpoint
+from ..endpoints.resolve import ResolvedEndpoint
 
 _TENANTS_FILTERS = ("security group", "firewall")
 

@@ -10,7 +10,7 @@ from ...model import duration
 from ...texts import t
 from ...topology.explain.remedies import remedy
 from ...topology.model import Topology
-from .. import ResolvedEndpoint
+from ..endpoints.resolve import ResolvedEndpoint
 from .stage import Stage, Status
 
 # The statuses in which its tenant has put a server to rest, each with the command that ends it.

@@ -14,7 +14,9 @@ from ...texts import t
 from ...topology.guest_state import GuestState, Party
 from ...topology.model import Topology
 from ...topology.reachability import Decider
-from .. import GuestProbe, ResolvedEndpoint, simulate_needs
+from ..endpoints.resolve import ResolvedEndpoint
+from ..needs import simulate_needs
+from ..observe.guest_probes import GuestProbe
 from .attachment import Attachment
 from .faults import Faults
 from .liveness import address_stages, with_late_binding

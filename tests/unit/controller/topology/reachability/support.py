@@ -6,17 +6,19 @@ from __future__ import annotations
 
 from unittest import mock
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import Named
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question
 
 from ..simulation.support import DB, FRONT_GATEWAY, MAC, WEB, WEB2, Cloud, rule
 
 FLOATING = "203.0.113.21"
 HTTP = Service(TCP, 80)
-OUTSIDE = reachability.outside("198.51.100.7")
+OUTSIDE = outside("198.51.100.7")
 UUID = "00000000-0000-0000-0000-000000000001"
 
 

@@ -19,6 +19,7 @@ import pytest
 import real_neutron
 import recorded_cloud
 import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
@@ -29,8 +30,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Question,
     Reachability,
     Undecided,
-    address,
-    outside,
     round_trips,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
