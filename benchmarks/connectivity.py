@@ -15,7 +15,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.connectivity.pairs import Member, choose_peers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.connectivity.plan import Member, choose_peers
 from whole import LAB_INVENTORY, ROOT
 
 RACKS = 5

@@ -52,7 +52,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology  # noqa: E402
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import data_type  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import data_type  # noqa: E402
 
 HEAD = """# Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)

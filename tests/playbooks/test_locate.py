@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.needs import simulate_needs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.guest_probes import GuestProbe
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import GuestProbe
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_guest_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.faults import Faults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.network import Network

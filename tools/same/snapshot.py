@@ -30,7 +30,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import render_result
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import all_port_endpoints
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))

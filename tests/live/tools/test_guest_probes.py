@@ -9,11 +9,11 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.guest_probes import parse_guest_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import (
     PROBE_ID,
     build_arp_probe,
     build_probe_frame,
+    parse_guest_probes,
 )
 
 PROGRAM = Path(__file__).resolve().parents[3] / "roles/vm/files/ask_guest.py"

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from fact_support import with_topology
 from simulator import generate, write
 

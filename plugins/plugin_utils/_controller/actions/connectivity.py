@@ -23,8 +23,7 @@ from ansible.plugins.loader import inventory_loader
 from ....module_utils._host.collector.command import Output
 from ....module_utils._host.collector.script import TooLong
 from ....module_utils._host.connectivity.results import PROBE, START, STOP
-from ..connectivity.pairs import Member, choose_peers
-from ..connectivity.plan import NONE, CannotTest, Plan
+from ..connectivity.plan import NONE, CannotTest, Member, Plan, choose_peers
 from ..inventory.client import ApiError
 from ..inventory.login import read_as_administrator
 from ..record.record import Record

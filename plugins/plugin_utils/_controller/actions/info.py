@@ -28,7 +28,7 @@ from ..record.record import ANSWERED
 from ..run.garbage import without_garbage_collection
 from ..topology import sources
 from ..topology.model import Host, Topology, ZoneMember
-from ..topology.model.export import as_data
+from ..topology.model.fields import as_data
 from ..trace.inquiry import Inquiry
 from . import collect, common, neutron, nsdb_part, readers
 from . import options as public

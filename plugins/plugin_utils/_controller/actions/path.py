@@ -13,6 +13,7 @@ from typing import Any
 from msgspec import structs
 
 from ....module_utils._host.collector.command import is_word
+from ..fleet.agent.guests import Guests
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..model import UUID
 from ..record.playbooks import playbook_named
@@ -23,16 +24,16 @@ from ..report.plain import plain
 from ..report.server_page import server_page
 from ..report.verdict import exceeded
 from ..run import pipeline
+from ..run.facts import LoadedFacts
 from ..run.garbage import without_garbage_collection
 from ..run.host_facts import facts_of, topology_of
-from ..run.tickets import port_evidence
 from ..texts import t
 from ..topology.model import Topology
 from ..trace import diagnose
 from ..trace.conclude.causes import match_causes, unless_in_flux
 from ..trace.conclude.conclusion import downgrade_silence_without_probes
 from ..trace.conclude.firewall import add_firewall_rule
-from ..trace.conclude.rendering import render_result
+from ..trace.conclude.result import render_result
 from ..trace.endpoints.pairs import choose_pair
 from ..trace.endpoints.resolve import (
     EndpointNotFound,
@@ -49,7 +50,7 @@ from ..trace.observe.probes import can_probe
 from ..trace.observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
 from ..trace.observe.tool_results import ToolResults, read_tool_results
 from ..trace.ticket.faults import NEUTRON_SYNC_CHECK
-from ..trace.ticket.verdict import answer_ticket
+from ..trace.ticket.verdict import PortEvidence, answer_ticket
 from . import common, display, lookup, readers
 from . import options as public
 from .base import FleetAction
@@ -146,7 +147,7 @@ class ActionModule(FleetAction):
     ) -> dict[str, Any]:
         """Show where a server is, whether it works, and whose move it is."""
         diagnosis = pipeline.diagnose(record)
-        evidence = port_evidence(record, ports_with_hosts)
+        evidence = _port_evidence(record, ports_with_hosts)
         ticket = answer_ticket(topology, diagnosis, evidence, options.service)
         ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, ticket.stages, strict=True)]
         verdict = ticket.verdict.as_dict()
@@ -200,6 +201,24 @@ class ActionModule(FleetAction):
         self._write_report(record, "trace.html", path_html(endpoints, path, causes, notes))
         summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
         return _result(record, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary, options, path=path)
+
+
+def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
+    """The evidence about each port of one server. ports: each with the inventory name of its host, if that is known."""
+    fleet = LoadedFacts(record).indexed()
+    guests = Guests(fleet)
+    bindings = {binding.port: binding for binding in fleet.bindings if binding.host in fleet.by_name}
+    gateways = record.hosts_in("gateway")
+    evidence = []
+    for vm, host in ports:
+        if host is None or host not in fleet.by_name or fleet.by_name[host].links is None:
+            evidence.append(PortEvidence(vm, host, gateways, None, None, ()))
+            continue
+        state = guests.of(bindings[vm["port"]]) if vm["port"] in bindings else None
+        results = read_tool_results(record.outputs(host), [vm], {})
+        probes = [probe for probe in results.guest_probes if probe.tap == vm["interface"]]
+        evidence.append(PortEvidence(vm, host, gateways, fleet.by_name[host].facts, state, probes))
+    return evidence
 
 
 def _servers_meant(topology: Topology, names: Sequence[str]) -> Iterator[str | None]:

@@ -4,11 +4,15 @@
 
 from __future__ import annotations
 
+import re
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import lru_cache
 from itertools import chain
 from typing import Any
 
+from ..checks.check import Check
+from ..checks.load import known_schemas
 from ..model import Finding, Vm, crash_text
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
@@ -23,9 +27,12 @@ from ..report.quotes import Quote
 from ..report.screen import screen
 from .facts import HostOverview
 from .host_facts import topology_of
-from .meanings import meanings
 from .results import results_by_role
 from .rules import Rules, roles_of
+
+# A description goes on with special values after its first clause.
+_FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
+_LONGEST_DESCRIPTION = 90
 
 
 def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> list[str]:
@@ -94,3 +101,29 @@ def _quotes_from(record: Record) -> Quote:
         return path, outputs_of(host).get(command_id, "")
 
     return quote
+
+
+def meanings(checks: Iterable[Check]) -> dict[str, dict[str, str]]:
+    """By check and by path within its subjects, a short description. Paths without one of their own are left out."""
+    return {check.id: _describe_paths(check) for check in checks}
+
+
+def _describe_paths(check: Check) -> dict[str, str]:
+    clauses = {path: _first_clause(_description([*check.subjects, *path.split(".")])) for path in check.paths}
+    # Two sources of one type, such as two pings, have the same descriptions.
+    uses = Counter(clauses.values())
+    return {path: clause for path, clause in clauses.items() if uses[clause] == 1 and " " in clause and len(clause) <= _LONGEST_DESCRIPTION}
+
+
+def _description(path: list[str]) -> str:
+    """Of the fact at this path, which begins with "facts" or "fleet"; empty if it has none."""
+    schema: Mapping[str, Any] = known_schemas()[path[0]]
+    for name in path[1:]:
+        record = schema.get("items", schema)
+        schema = record.get("properties", {}).get(name, {})
+    return str(schema.get("description", ""))
+
+
+def _first_clause(description: str) -> str:
+    match = _FIRST_CLAUSE.match(description)
+    return match[1] if match else ""

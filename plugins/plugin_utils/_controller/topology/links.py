@@ -7,10 +7,24 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterable
 from contextlib import suppress
+from typing import NamedTuple
 
 from ..network.endpoint import Endpoint
 from ..network.ip import MalformedAddress, contains, parse_network
 from .model import FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Rule, Topology
+
+
+class CloudSubnet(NamedTuple):
+    bridge: str | None
+    network: str | None
+    gateway: str | None
+
+
+def subnets_of(topology: Topology) -> list[CloudSubnet]:
+    """The cloud's subnets, from DHCP and from Neutron. The subnet of an uplink has no bridge, and counts as the outside."""
+    subnets = [CloudSubnet(subnet.bridge_id, subnet.network, subnet.gateway) for subnet in topology.subnets.known]
+    of_neutron = [CloudSubnet(subnet.network_id, subnet.prefix, subnet.gateway) for subnet in topology.neutron.subnets.values()]
+    return subnets + [subnet for subnet in of_neutron if subnet.bridge in topology.bridges]
 
 
 def floating_ips(topology: Topology, port_id: str | None) -> list[FloatingAddress]:

@@ -13,12 +13,12 @@ from ..topology.model import Topology
 from .conclude.comparison import compare_with_topology, diagnose_by_topology
 from .conclude.conclusion import conclude
 from .conclude.result import TraceResult, unknown_result
-from .direction import Direction
 from .endpoints.resolve import ResolvedEndpoint, has_attachment
 from .expected import PathSimulator
 from .localize.combine import localize_loss
 from .observe.attachment import find_attachments, inventory_names_by_host_id
 from .observe.measurements import LinkRule, Measurements, TraceContext
+from .observe.observation import Direction
 from .observe.tool_results import ToolResults
 from .phrases import phrase
 

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import data_type
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import data_type
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 from topology_sketch import built
 

@@ -14,7 +14,7 @@ import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, loading, model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject, NotRead, Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import Malformed, decode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (

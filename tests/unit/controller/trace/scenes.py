@@ -23,12 +23,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     RoundTrip,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Disposition, Ending, Outcome, State
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.direction import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Expectation, Traffic
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import Attachment
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import Capture, CapturedPacket
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.measurements import Measurements, TraceContext
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import FLOWS, Observation
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import FLOWS, Direction, Observation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import ToolResults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import Phrase
 from topology_sketch import built

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import RenderedResult, render_result
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import RenderedResult, render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import labels_by_id, resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import (
     ToolResults,

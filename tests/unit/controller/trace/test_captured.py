@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import RenderedResult
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import RenderedResult
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from topology_sketch import built
 

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.causes import match_causes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import RenderedResult, render_result
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import RenderedResult, render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
     ResolvedEndpoint,

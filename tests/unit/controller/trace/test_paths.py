@@ -23,8 +23,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     downgrade_silence_without_probes,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.firewall import add_firewall_rule
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import RenderedResult, render_result
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import TraceResult
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import (
+    RenderedResult,
+    TraceResult,
+    render_result,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
     ResolvedEndpoint,

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api import rest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Chain, Port
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import decode
 from support import Run, available_shells, item
 

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from fact_support import FIXTURES, built, fixture, printed
 
 CLOCK = "1795353042 2026-11-22 22:10:42 +0900\n"

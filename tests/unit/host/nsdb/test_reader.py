@@ -15,7 +15,7 @@ import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import BrokenObject
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.export import as_data
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from recorded_nsdb import MODELS, in_protobuf, read, recording, served
 
 AUTHENTICATION_REQUIRED = -124

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 from msgspec import Struct
 
 from ...topology.model import Vtep, ZoneMember, group_by
-from ...topology.model.export import as_data, data_type
+from ...topology.model.fields import as_data, data_type
 from ..builders import fleet_fact
 from ..entry import Built, Entry, HostEntry, about
 from ..hosts import Host

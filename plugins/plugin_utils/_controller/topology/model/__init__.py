@@ -3,11 +3,11 @@
 """The virtual topology as typed, linked objects. Sources fill it; all other code only reads it. docs/topology.md is the guide.
 
 listing   lists that know how much of them was read
-fields    how a field is declared, with its name in each source
+fields    how a field is declared, with its name in each source, and how it becomes plain data
 devices   bridges, routers and their ports; chains: rules and groups; hosts: agents and tunnel zones; services: balancers and containers
 neutron   what Neutron asked for; owners: the names of servers and projects
 origin    who read the topology, and what was wrong with it
-topology  all of these together; gaps: what was not read of it; export: the same as plain data
+topology  all of these together; gaps: what was not read of it
 """
 
 from __future__ import annotations

@@ -4,19 +4,22 @@
 
     mac: Annotated[str | None, "MAC address.", Keys("port_mac", "hwAddr", "portMac", lower)] = None
 
-A field without a default is required. sources/decoding.py reads these declarations, and export.py documents them.
-The functions here normalise a value, and raise ValueError or TypeError if it is malformed.
+A field without a default is required. sources/decoding.py reads these declarations, and data_type() documents them.
+The functions that normalise a value raise ValueError or TypeError if it is malformed.
 """
 
 from __future__ import annotations
 
 import re
 import socket
-from collections.abc import Callable
-from dataclasses import dataclass
-from typing import Any, Literal
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass, is_dataclass
+from functools import cache
+from types import NoneType, UnionType
+from typing import Annotated, Any, Literal, TypedDict, Union, get_args, get_origin, get_type_hints
 
 from ...network.ip import parse_address, parse_network
+from .listing import Catalog, Listing, OwnerCatalog
 
 Dialect = Literal["v5", "legacy", "api"]
 
@@ -87,3 +90,53 @@ def ip_prefix(text: str) -> str:
 def shortest_address(text: str) -> str:
     """As Neutron writes it. MidoNet's copy has IPv6 addresses in full."""
     return str(parse_address(text)) if ":" in text else ip_address(text)
+
+
+# The model as plain data, for modules and checks. It has the fields with a description, so links and caches are left out.
+
+
+@cache
+def declared_fields(model_class: Any) -> dict[str, tuple[Any, ...]]:
+    """By name, the arguments of each Annotated field: its type, its description, and its Keys if it has any."""
+    hints = get_type_hints(model_class, include_extras=True)
+    return {name: get_args(hint) for name, hint in hints.items() if get_origin(hint) is Annotated}
+
+
+def as_data(value: Any) -> Any:
+    """Any part of the model as dicts and lists. A list that was not read in full becomes None, lest it look shorter than it is."""
+    if isinstance(value, Listing):
+        return as_data(value.known) if value.is_whole else None
+    if isinstance(value, Catalog):
+        return as_data(list(value.values())) if value.is_whole else None
+    if isinstance(value, frozenset):
+        return sorted(value)
+    if isinstance(value, (list, tuple)):
+        return list(map(as_data, value))
+    if is_dataclass(value):
+        return {name: as_data(getattr(value, name)) for name in declared_fields(value.__class__)}
+    return value
+
+
+def data_type(hint: Any) -> Any:
+    """The type of what as_data() makes of a value of this type, in the form that schema_of() takes."""
+    origin = get_origin(hint)
+    list_of: Any = list
+    if origin in (Listing, Catalog, OwnerCatalog):
+        return list_of[data_type(inner_type(hint))] | None
+    if origin in (list, Sequence, Collection):
+        return list_of[data_type(inner_type(hint))]
+    if origin in (Union, UnionType):
+        return data_type(inner_type(hint)) | None
+    return _typed_dict_of(hint) if is_dataclass(hint) else hint
+
+
+def inner_type(hint: Any) -> Any:
+    """The X of list[X], or of X | None."""
+    return next(argument for argument in get_args(hint) if argument is not NoneType)
+
+
+def _typed_dict_of(model_class: Any) -> Any:
+    fields = {name: Annotated[data_type(hint), description] for name, (hint, description, *_keys) in declared_fields(model_class).items()}
+    typed_dict = TypedDict(model_class.__name__, fields)  # type: ignore[misc]
+    typed_dict.__doc__ = model_class.__doc__
+    return typed_dict

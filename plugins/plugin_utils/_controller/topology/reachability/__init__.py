@@ -16,10 +16,9 @@ narration  the steps as sentences
 
 from __future__ import annotations
 
-from .command import trace_command
 from .decision import Decider, Undecided
 from .narration import Line, Narration, narrate
-from .question import Question, vm
+from .question import Question, trace_command, vm
 from .round_trip import Answer, Reachability, RoundTrip, ask, round_trips, verdict_of, worst
 
 __all__ = [

@@ -11,8 +11,7 @@ from types import UnionType
 from typing import Any, NamedTuple, TypeVar, Union, get_origin
 
 from .....module_utils._host.connectivity.own_objects import has_test_id
-from ..model.export import declared_fields, inner_type
-from ..model.fields import Dialect, Keys
+from ..model.fields import Dialect, Keys, declared_fields, inner_type
 
 T = TypeVar("T")
 Raw = dict[str, Any]  # an object as its source has it

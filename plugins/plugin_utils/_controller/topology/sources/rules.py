@@ -8,8 +8,7 @@ from typing import Any
 
 from ..model import Condition, Rule
 from ..model.chains import INVERTS_ALL, MAC_MASKS
-from ..model.export import declared_fields
-from ..model.fields import Dialect, InvertedBy
+from ..model.fields import Dialect, InvertedBy, declared_fields
 from .decoding import Malformed, Raw, checked, decode, readers_by_key
 
 _WHOLE_MAC = 2**48 - 1

@@ -16,8 +16,8 @@ from ..observe.measurements import Measurements
 from ..observe.observation import API, all_checked, all_seen, ends_on_forward_path, seen_observations
 from ..phrases import Text, phrase
 from .conclusion import conclude
+from .loss import Suspects, find_suspects
 from .result import TraceResult, unknown_result
-from .suspects import Suspects, find_suspects
 
 # Faults of a host that show in the topology too.
 _REFLECTED_IN_TOPOLOGY = (

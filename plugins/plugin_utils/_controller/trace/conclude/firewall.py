@@ -12,9 +12,9 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ...model import Finding
-from ..direction import Direction
 from ..localize.loss_reason import SENDER_SILENT, LossReason
 from ..observe.attachment import Attachment
+from ..observe.observation import Direction
 from ..phrases import Text, phrase
 from .result import TraceResult
 

@@ -5,17 +5,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
-from ..direction import Direction
+from ...topology.explain.drops import Decision
 from ..localize.localization import Lost
-from ..localize.loss_reason import MTU_CHECKS, SENDER_SILENT, LossReason
+from ..localize.loss_reason import AGENT_CHECKS, MTU_CHECKS, ROUTING_CHECKS, SENDER_SILENT, LossReason
 from ..observe.attachment import Attachment
 from ..observe.flows import SMALL_BYTES, forwarding_flows, largest_frame_size
-from ..observe.observation import BGP, FLOWS, all_seen, in_direction, seen_observations, unchecked_observations
+from ..observe.measurements import Measurements
+from ..observe.observation import BGP, FLOWS, Direction, all_seen, in_direction, seen_observations, unchecked_observations
 from ..observe.probes import can_probe
 from ..phrases import Text, phrase
 from .result import TraceResult
-from .suspects import Suspects, find_suspects
 
 # Losses on the return path that do not prove it broken, or whose own sentence says that the forward path works.
 _NOT_ONLY_RETURN_PATH = (
@@ -26,6 +27,25 @@ _NOT_ONLY_RETURN_PATH = (
     LossReason.REPLIES_IGNORED,
     LossReason.PROBES_UNANSWERED,
 )
+
+
+class Suspects(NamedTuple):
+    """Hosts, and the prefixes of the checks whose failures there can explain a loss."""
+
+    hosts: tuple[str, ...]
+    checks: tuple[str, ...]
+
+
+def find_suspects(measured: Measurements, decision: Decision | None) -> Suspects | None:
+    """The hosts behind what stops traffic in the topology: that of an inactive port, or the gateways of a router that learns routes."""
+    if decision is None:
+        return None
+    for attachment in (measured.sender, measured.receiver):
+        if attachment.is_unplugged and attachment.endpoint["port"] == decision.subject.id:
+            return Suspects((attachment.host_label,), AGENT_CHECKS)
+    gateways = measured.context.gateways_of(decision.subject.id)
+    involves_outside = measured.sender.outside or measured.receiver.outside
+    return Suspects(gateways, ROUTING_CHECKS) if gateways and involves_outside else None
 
 
 def describe_loss(lost: Lost) -> TraceResult:

@@ -7,9 +7,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...topology.explain.remedies import Command
-from ..direction import Direction
 from ..observe.attachment import Attachment
 from ..observe.measurements import Measurements
+from ..observe.observation import Direction
 from ..phrases import Text, phrase
 from .loss_reason import Loss, LossReason
 

@@ -9,7 +9,7 @@ from itertools import chain
 
 from .....module_utils._host.overlay.path_flows import PathFlow
 from ...network.service import Service
-from ..direction import Direction
+from .observation import Direction
 
 # Two hosts do not sample at the same instant, so a smaller difference between their counts proves no loss.
 MIN_LOSS_SHARE = 0.2

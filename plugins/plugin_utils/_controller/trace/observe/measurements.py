@@ -14,9 +14,8 @@ from .....module_utils._host.overlay.path_flows import PathFlow
 from ...network.ip import Networks, is_in_network, is_ipv4
 from ...network.packet import ICMP
 from ...network.service import ANY, Service
+from ...topology.links import CloudSubnet, subnets_of
 from ...topology.model import Port, Topology
-from ..direction import Direction
-from ..endpoints.subnets import CloudSubnet, subnets_of
 from ..expected import Expectation, PathSimulator, Traffic
 from .attachment import FROM_VM, TO_VM, Attachment
 from .capture import UNKNOWN_MAC, CapturedPacket
@@ -34,6 +33,7 @@ from .flows import (
     narrow_service,
     protocols_in,
 )
+from .observation import Direction
 from .tool_results import ToolResults
 
 # (firewall, hook, packet) → the rule of an interface that may stop the packet, and whether it certainly does.

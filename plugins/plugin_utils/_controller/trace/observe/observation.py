@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from enum import Enum
 from typing import NamedTuple
 
-from ..direction import Direction
 from ..phrases import Text
 
 # The commands whose output is the evidence of an observation.
@@ -18,6 +18,13 @@ LINKS = "underlay.ip_link"
 TOOL_OUTPUT = "vm.undo"  # it stops the opt-in tools, and prints what tcpdump and mm-trace saw
 API = "topology.rest"
 BGP = "bgp.routes"
+
+
+class Direction(Enum):
+    """The two directions of a trace. The values are those in results and reports."""
+
+    FORWARD = "there"  # from the source of the trace to its destination
+    RETURN = "back"
 
 
 class Observation(NamedTuple):

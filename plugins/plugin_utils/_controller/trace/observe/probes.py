@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The frames of probes.
+"""The frames that trace (vm.probe) and locate (vm.ask) write into taps, and a guest's answers.
 
 A host cannot send as one of its VMs. It can, however, hand a VM a request that seems to come from the other VM, and the reply then
 travels the real path.
@@ -8,13 +8,24 @@ travels the real path.
 
 from __future__ import annotations
 
+import re
 import struct
+from typing import NamedTuple
 
 from netaddr import IPAddress
 
+from ...network.endpoint import outside
+from ...network.ip import is_ipv4
 from ...network.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, IPV4, TCP
-from ...network.service import Service
+from ...network.service import PING, Service
 from ..endpoints.resolve import ResolvedEndpoint
+from ..needs import Needs
+
+_RESULT = re.compile(
+    r"^(\S+) ([0-9.]+) ([0-9.]+) (arp|icmp|tcp/[0-9]+) sent ([0-9]{1,9}) taken ([0-9]{1,19}) "
+    r"answer (?:none|(accepted|refused|rejected|forwarded|[0-9a-f:]{17}))$",
+    re.MULTILINE,
+)
 
 PROBE_ID = 0x4D44  # "MD": the IP identification, ICMP identifier and TCP source port of probes
 
@@ -78,3 +89,42 @@ def _insert_checksum(data: bytes, offset: int, pseudo_header: bytes = b"") -> by
     # The one's complement sum of 16-bit words equals the whole number modulo 0xFFFF.
     checksum = -int.from_bytes(pseudo_header + data) % 0xFFFF
     return data[:offset] + checksum.to_bytes(2) + data[offset + 2 :]
+
+
+class GuestProbe(NamedTuple):
+    """One request to a guest, or an ARP request of the guest that nobody answered.
+
+    service  arp, icmp or tcp/PORT
+    taken    frames of any kind that the guest read meanwhile
+    answer   a MAC address; accepted; refused (TCP reset); rejected (ICMP error); forwarded (as to a container); None
+    """
+
+    tap: str
+    source: str
+    destination: str
+    service: str
+    sent: int
+    taken: int
+    answer: str | None
+
+
+def build_guest_probes(vm: ResolvedEndpoint, needs: Needs) -> list[str]:
+    """Frames in hexadecimal: ARP for each address, and a ping and the published ports, both from the gateway and from outside."""
+    addresses = list(filter(is_ipv4, vm["addresses"]))
+    frames = list(map(build_arp_probe, addresses))
+    mac = (vm["mac"] or "").replace(":", "")
+    if not addresses or not is_ipv4(needs.gateway or "") or not re.fullmatch(r"[0-9a-f]{12}", mac):
+        return frames
+    targets = dict.fromkeys([(addresses[0], PING), *needs.published])
+    for address, service in targets:
+        ports = (PROBE_ID, service.port) if service.port else None
+        frames += [build_probe_frame(mac, str(source), address, ports) for source in (needs.gateway, outside().address)]
+    return frames
+
+
+def parse_guest_probes(text: str) -> list[GuestProbe]:
+    """Lines that are cut or malformed are left out, so that they count as no probe and not as silence."""
+    return [
+        GuestProbe(tap, source, destination, service, int(sent), int(taken), answer or None)
+        for tap, source, destination, service, sent, taken, answer in _RESULT.findall(text)
+    ]

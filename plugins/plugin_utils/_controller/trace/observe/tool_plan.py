@@ -19,8 +19,7 @@ from ...topology.reachability import Undecided
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from ..needs import simulate_needs
 from .attachment import Attachment
-from .guest_probes import build_guest_probes
-from .probes import PROBE_ID, build_probe_frame, can_probe
+from .probes import PROBE_ID, build_guest_probes, build_probe_frame, can_probe
 
 _MAX_PACKETS = 1000  # of one capture
 

@@ -15,7 +15,7 @@ from ...texts import t
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from . import mm_trace
 from .capture import Capture, CapturedPacket, parse_captures
-from .guest_probes import GuestProbe, parse_guest_probes
+from .probes import GuestProbe, parse_guest_probes
 from .tool_plan import label_capture_point
 
 # The rounds under which a record keeps the start of the tools and their undo. The start comes before round 2.

@@ -11,7 +11,7 @@ from .....module_utils._host.underlay.links import Link
 from ...model import duration
 from ...network.ip import is_ipv4
 from ...texts import t
-from ..observe.guest_probes import GuestProbe
+from ..observe.probes import GuestProbe
 from .attachment import Attachment
 from .stage import Stage, Status
 

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from ...network.service import ANY
 from ...texts import t
-from ..observe.guest_probes import GuestProbe
+from ..observe.probes import GuestProbe
 from .network import Network
 from .stage import Stage, Status
 

@@ -16,13 +16,12 @@ from ...topology.model import Topology
 from ...topology.reachability import Decider
 from ..endpoints.resolve import ResolvedEndpoint
 from ..needs import simulate_needs
-from ..observe.guest_probes import GuestProbe
-from .attachment import Attachment
+from ..observe.probes import GuestProbe
+from .attachment import Attachment, server_stage
 from .faults import Faults
 from .liveness import address_stages, with_late_binding
 from .network import Network
 from .replies import reply_stage
-from .server import server_stage
 from .stage import Stage, Status
 
 Outcome = Literal["healthy", "faults", "incomplete"]

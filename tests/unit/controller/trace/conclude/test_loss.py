@@ -11,13 +11,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     conclude,
     downgrade_silence_without_probes,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.loss import describe_loss
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.rendering import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.loss import describe_loss, find_suspects
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import (
+    TraceResult,
     render_expectation,
     render_result,
+    unknown_result,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import TraceResult, unknown_result
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.suspects import find_suspects
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.localization import Lost, delivered
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import (
     AGENT_CHECKS,

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.direction import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.by_counters import localize_by_counters
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import Loss, LossReason
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
 from ..scenes import (

@@ -8,9 +8,9 @@ from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.direction import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import packet_traces
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import Capture, parse_captures
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.packet_traces import (
     PacketTrace,
     Point,

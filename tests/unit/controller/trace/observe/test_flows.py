@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.direction import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import flows, frame_sizes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
 
 from ..scenes import HTTP, arrived, back, forward, replied, sent
 

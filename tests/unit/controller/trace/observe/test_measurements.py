@@ -8,8 +8,8 @@ from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.direction import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
 
 from ..scenes import (
     ANYONE,
