@@ -91,6 +91,7 @@ class Cloud:
         return [port_id for port_id in port_ids if port_id and port_id in self._running_ids]
 
     def on(self, bridge: str | None) -> list[str]:
+        """The UUIDs of the ports with a running VM on a bridge."""
         return [port.id for port in self._on_bridge.get(bridge or "", ())]
 
     def behind(self, device: str) -> list[str]:
@@ -130,17 +131,13 @@ class Cloud:
 
     def using_snat(self, router: str) -> list[str]:
         """The VMs behind a router that have no floating IP. Raises NotSimulated."""
-        return [vm for vm in self.behind(router) if vm not in self._with_floating_ip]
+        return [vm for vm in self.behind(router) if vm not in self.topology.neutron.floating_ips_by_port]
 
     @cached_property
     def wanted_gateways(self) -> dict[tuple[str | None, str | None], str | None]:
         """By network and prefix, of Neutron's subnets with DHCP."""
         subnets = self.topology.neutron.subnets.values()
         return {(subnet.network_id, subnet.prefix): subnet.gateway for subnet in subnets if subnet.dhcp is not False}
-
-    @cached_property
-    def _with_floating_ip(self) -> set[str | None]:
-        return {floating.port_id for floating in self.topology.neutron.floating_ips.values()}
 
     def in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
         """Neutron's ports of the running VMs in a subnet. Raises MalformedAddress."""

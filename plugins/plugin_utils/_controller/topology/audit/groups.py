@@ -123,7 +123,7 @@ def _members(cloud: Cloud, group: str) -> list[str]:
 
 
 def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
-    """MidoNet's rule has the ID of Neutron's. Raises NotSimulated."""
+    """Neutron's rules that a group's chains lack. MidoNet's rule has the ID of Neutron's. Raises NotSimulated."""
     topology = cloud.topology
     for rule in security_groups.rules_of(topology, group):
         chain = _chain_of(topology, group, rule.direction)
@@ -158,7 +158,7 @@ def correct_rule(topology: Topology, rule: str) -> str:
 
 
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
-    """A rule with ports has a twin for later fragments, under another ID. Raises NotSimulated."""
+    """The rules that only MidoNet has. A rule with ports has a twin for later fragments, under another ID. Raises NotSimulated."""
     topology = cloud.topology
     if not topology.neutron.knows_rules_of(group):
         return

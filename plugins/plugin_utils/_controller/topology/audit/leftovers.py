@@ -94,7 +94,7 @@ def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
 
 
 def ports(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """Likewise, the port of a VM."""
+    """A VM's port whose chains show that Neutron made it, and that Neutron no longer has."""
     topology = cloud.topology
     is_unknown = topology.neutron.ports and topology.neutron.ports.lacks(port.id)
     if is_unknown and topology.chain_owner(port.in_filter) == ("OS_PORT_INBOUND", port.id):
@@ -108,7 +108,7 @@ def ports(cloud: Cloud, port: Port) -> Iterator[Problem]:
 def _stored_macs(topology: Topology, port: Port) -> set[str]:
     """The MAC addresses that lead to the port, unless one of Neutron's ports has them."""
     macs = {entry.mac for entry in topology.mac_entries.known if entry.port_id == port.id}
-    return macs.difference(known.mac for known in topology.neutron.ports.values())
+    return macs - topology.neutron.port_macs
 
 
 def enabled(cloud: Cloud, wanted: NeutronPort | NeutronRouter | NeutronNetwork) -> Iterator[Problem]:

@@ -54,11 +54,8 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     if cloud.topology.bridges.resolve(bridge).ipv6_subnets():
         yield Problem.of(drops.dhcp_beside_ipv6(cloud.topology, bridge), _ids(vms))
         return
-    made = [
-        subnet
-        for subnet in cloud.topology.bridges.resolve(bridge).subnets.all()
-        if parse_network(subnet.network) == parse_network(wanted.prefix)
-    ]
+    subnets = cloud.topology.bridges[bridge].subnets.all()
+    made = [subnet for subnet in subnets if parse_network(subnet.network) == parse_network(wanted.prefix)]
     if not made or made[0].enabled is False:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
         fix = resend("subnet", [subject.id]) if made else _restore_subnet(cloud, wanted)

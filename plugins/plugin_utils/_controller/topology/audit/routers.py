@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import partial
 from typing import NamedTuple
 
 from ...network.ip import contains, is_ipv4, parse_network
@@ -14,7 +13,17 @@ from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
-from ..explain.remedies import Command, add_route, associate_again, delete_rules, midonet_cli, remedy, routes_query, rules_query
+from ..explain.remedies import (
+    Command,
+    add_route,
+    associate_again,
+    delete_route,
+    delete_rules,
+    midonet_cli,
+    remedy,
+    routes_query,
+    rules_query,
+)
 from ..explain.wrong_routes import replace_route
 from ..links import is_default_route, subnet_of
 from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology
@@ -52,7 +61,10 @@ def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
 
 
 def _router_side(topology: Topology, neutron_port: str | None, router: str) -> Port | None:
-    """Neutron's ID is that of the port at the other end of the link. Raises NotRead if either end may exist, and was not read."""
+    """The router's own port for one of Neutron's, whose ID belongs to the other end of the link. None if they are not linked.
+
+    Raises NotRead if either end may exist, and was not read.
+    """
     if neutron_port is None or topology.ports.lacks(neutron_port):
         return None
     peer_id = topology.port(neutron_port).peer_id
@@ -312,11 +324,11 @@ def _static_nat(cloud: Cloud, router: str) -> set[tuple[str, str | None, str | N
     """(type, matched network, target) of a router's static NAT rules. The target is None if the API does not show it."""
     if router not in cloud.static_nat:
         rules = filter(is_static, _rules(cloud.topology, cloud.topology.device(router).filters))
-        cloud.static_nat[router] = {(rule.type, _translated(rule), next(iter(rule.targets), None)) for rule in rules}
+        cloud.static_nat[router] = {(rule.type, _matched_network(rule), next(iter(rule.targets), None)) for rule in rules}
     return cloud.static_nat[router]
 
 
-def _translated(rule: Rule) -> str | None:
+def _matched_network(rule: Rule) -> str | None:
     return rule.condition.destination if rule.type == "dnat" else rule.condition.source
 
 
@@ -341,28 +353,19 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
     subject = names.device(topology, router)
     if subject.kind != "router":
         return
-    for route in (
-        filter(partial(_leads_inwards, topology), topology.routers.resolve(router).routes.all())
-        if router in topology.uplinks
-        else topology.routers.resolve(router).routes.all()
-    ):
-        fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", router, route.id)
-        if route.type in ("blackhole", "reject"):
-            text = f"{subject} has a {route.type} route for {names.route(route)}"
-            yield Problem(
-                Kind.CHOICE, names.of_route(route), text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id]
-            )
+    for route in topology.routers.resolve(router).routes.all():
+        if router in topology.uplinks and not _leads_inwards(topology, route):
             continue
-        why = _why_dead(cloud, route)
-        if why:
-            text = f"{subject} routes {names.route(route)}, {why}"
-            fix = _revive(cloud, route)
-            yield Problem(
-                Kind.DEAD_END, names.of_route(route), text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id]
-            )
+        if route.type in ("blackhole", "reject"):
+            kind, text, fix = Kind.CHOICE, f"{subject} has a {route.type} route for {names.route(route)}", delete_route(route)
+        elif why := _why_dead(cloud, route):
+            kind, text, fix = Kind.DEAD_END, f"{subject} routes {names.route(route)}, {why}", _fix_dead_route(cloud, route)
+        else:
+            continue
+        yield Problem(kind, names.of_route(route), text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id])
 
 
-def _revive(cloud: Cloud, route: Route) -> str:
+def _fix_dead_route(cloud: Cloud, route: Route) -> str:
     """Neutron can correct only its extra routes."""
     wanted = cloud.topology.neutron.routers.get(route.router_id)
     if wanted and any(extra.gateway == route.gateway for extra in wanted.routes or ()):

@@ -66,7 +66,7 @@ def last_change(topology: Topology, nodes: Iterable[str | None]) -> str:
 
 
 def listed_in(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
-    """These nodes, if a lost route or address has changed them. Up to 2015.06 such things have nodes of their own."""
+    """The nodes that date the loss of a route or address: those that listed it. Empty up to 2015.06, where no node lists them."""
     notes_writers = any(change.writer for change in topology.changes)
     return nodes if notes_writers else ()
 

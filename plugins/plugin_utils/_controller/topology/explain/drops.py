@@ -16,7 +16,7 @@ from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .changes import listed_in
 from .names import Named
-from .remedies import Command, midonet_cli, remedy, resend, route_addition, routes_query, rules_query
+from .remedies import Command, delete_route, delete_rules, midonet_cli, remedy, resend, route_addition, routes_query, rules_query
 
 
 @dataclass(frozen=True)
@@ -117,7 +117,7 @@ def _route(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decisio
             return _no_static_route(topology, ending)
         return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
     subject = names.of_route(route)
-    fix = remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", ending.device, route.id)
+    fix = delete_route(route)
     return Decision(subject, f"{router} has a {route.type} route for {subject.name} (route {route.id})", fix, nodes=[subject.id])
 
 
@@ -215,7 +215,7 @@ def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
     chain = names.chain(topology, rule.chain_id)
     place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
     text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
-    fix = remedy("If it is not wanted, delete it: `midonet-cli -e chain {} delete rule {}` on an API host.", rule.chain_id, rule.id)
+    fix = delete_rules([rule], "If it is not wanted, delete it")
     return Decision(Named("rule", rule.id, rule.id), text, fix, cli_query=rules_query(rule.chain_id), nodes=[rule.id])
 
 

@@ -5,10 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from typing import Any, NamedTuple
 
-from ...network.ip import MalformedAddress, parse_network
+from ...network.ip import network_or_none
 from ...network.packet import ARP, ECHO_REPLY, ECHO_REQUEST, ICMP, IPV4, IPV6, TCP, UDP, Packet
 from ..model import NeutronPort, Owner, Route, Rule, Topology
 from ..simulation.conditions import set_fields
@@ -37,8 +36,7 @@ def device(topology: Topology, device_id: str) -> Named:
     """A bridge or router. A load balancer is a router of its own, without a name."""
     router = topology.routers.get(device_id)
     if router is None:
-        bridge = topology.bridges.get(device_id)
-        return Named("network", device_id, (bridge and bridge.name) or device_id)
+        return from_list("network", device_id, topology.bridges)
     if router.balancer_id and not router.name:
         return Named("load balancer", router.balancer_id, router.balancer_id)
     return Named("router", device_id, router.name or device_id)
@@ -165,9 +163,7 @@ def of_route(listed: Route) -> Named:
 
 def _without_host_bits(prefix: str) -> str:
     """Neutron's translation writes a subnet's route with the router's own address: 10.0.1.1/24."""
-    with suppress(MalformedAddress):
-        return str(parse_network(prefix))
-    return prefix
+    return str(network_or_none(prefix) or prefix)
 
 
 def conditions(topology: Topology, rule: Rule) -> str:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterable
 
-from ..model import Rule
+from ..model import Route, Rule
 
 _ROUTE_WEIGHT = 100  # as for the routes that MidoNet makes for Neutron; midonet-cli's default of 0 would outrank them
 
@@ -44,6 +44,10 @@ def route_addition(router: str, destination: str, port: str, next_hop: str | Non
     via = ("gw", next_hop) if next_hop else ()
     route = ("type", "normal", "src", source, "dst", destination, *via, "port", port, "weight", _ROUTE_WEIGHT)
     return ("router", router, "add", "route", *route)
+
+
+def delete_route(route: Route) -> str:
+    return remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", route.router_id, route.id)
 
 
 def delete_rules(rules: Iterable[Rule], purpose: str) -> str:

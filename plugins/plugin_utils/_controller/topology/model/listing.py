@@ -10,6 +10,7 @@ from dataclasses import field
 from typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
+Key = TypeVar("Key")
 
 
 class NotSimulated(Exception):
@@ -168,9 +169,9 @@ def catalog(label: str, make_stub: Callable[[str], Any] | None = None) -> Any:
     return field(default_factory=lambda: OwnerCatalog(label, make_stub) if make_stub else Catalog(label), repr=False)
 
 
-def group_by(objects: Iterable[T], key: Callable[[T], str | None]) -> dict[str, list[T]]:
+def group_by(objects: Iterable[T], key: Callable[[T], Key | None]) -> dict[Key, list[T]]:
     """The objects by their key, in their order. Those without a key are under ""."""
-    groups: dict[str, list[T]] = defaultdict(list)
+    groups: dict[Any, list[T]] = defaultdict(list)
     for entry in objects:
         groups[key(entry) or ""].append(entry)
     return dict(groups)

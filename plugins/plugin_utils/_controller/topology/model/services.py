@@ -9,8 +9,6 @@ from typing import Annotated
 
 from .fields import ADMIN_STATE, Keys, lower, named
 
-_POOL = Keys("pool_id", "poolId", "poolId")
-_TCP_PORT = Keys("protocol_port", "protocolPort", "protocolPort")
 _LONGEST_MESSAGE = 500  # characters; a VPN's is the whole output of `ipsec whack --status`
 _NO_LIMIT = 2**63 - 1
 
@@ -45,25 +43,25 @@ class Pool:
 
 
 @dataclass(slots=True)
-class Vip:
-    """An address and port that a load balancer listens on."""
+class _PoolEndpoint:
+    """The fields that VIPs and pool members have in common."""
 
     id: Annotated[str, "UUID.", named("id")]
     admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
-    pool_id: Annotated[str | None, "UUID of its pool.", _POOL] = None
+    pool_id: Annotated[str | None, "UUID of its pool.", Keys("pool_id", "poolId", "poolId")] = None
     address: Annotated[str | None, "Its address.", named("address")] = None
-    port: Annotated[int, "Its TCP port.", _TCP_PORT] = 0
+    port: Annotated[int, "Its TCP port.", Keys("protocol_port", "protocolPort", "protocolPort")] = 0
 
 
 @dataclass(slots=True)
-class PoolMember:
+class Vip(_PoolEndpoint):
+    """An address and port that a load balancer listens on."""
+
+
+@dataclass(slots=True)
+class PoolMember(_PoolEndpoint):
     """A server in a pool."""
 
-    id: Annotated[str, "UUID.", named("id")]
-    admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
-    pool_id: Annotated[str | None, "UUID of its pool.", _POOL] = None
-    address: Annotated[str | None, "Its address.", named("address")] = None
-    port: Annotated[int, "Its TCP port.", _TCP_PORT] = 0
     weight: Annotated[int, "Its share of the connections.", named("weight")] = 0
     status: Annotated[str, "Its status in lower case: inactive if its health monitor fails.", named("status", lower)] = "active"
 

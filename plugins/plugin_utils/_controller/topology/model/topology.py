@@ -88,6 +88,33 @@ class Topology:
         for bridge in self.bridges.with_stubs():
             bridge.router_ports.fill(router_ports_by_bridge.get(bridge.id, ()), self.ports.is_whole)
 
+    def note_malformed_port(self, port_id: str, device_id: str | None, has_routes: bool) -> None:
+        """Mark the lists that a malformed port makes incomplete. Call this after link().
+
+        A VM's port matters only to that VM. But a router's port has routes and may be an uplink, and a bridge finds its routers by its
+        links. A port that no router, route or link points to is taken for a VM's.
+        For any other whose owner cannot be told, every router or bridge is marked.
+
+        device_id   the port's bridge or router, if the source can still tell
+        has_routes  a route leads through the port, so it is a router's
+        """
+        if device_id is not None and device_id in self.routers:
+            self.routers[device_id].ports.mark_incomplete()
+        elif has_routes:
+            for router in self.routers.values():
+                router.ports.mark_incomplete()
+        self._mark_bridge_on_link(port_id, device_id)
+
+    def _mark_bridge_on_link(self, port_id: str, device_id: str | None) -> None:
+        """If the port is either end of a link between a bridge and a router, that bridge's list of routers is incomplete."""
+        other_end = next((port for port in self.ports.values() if port.peer_id == port_id), None)
+        if other_end is None:
+            return
+        bridge_id = other_end.device_id if other_end.kind == "bridge" else device_id
+        for bridge in self.bridges.values():
+            if bridge_id is None or bridge.id == bridge_id:
+                bridge.router_ports.mark_incomplete()
+
     def assign_owners(self) -> None:
         """Give each port its project and its server, which MidoNet stores only in its copy of Neutron's port."""
         for port in self.ports.values():

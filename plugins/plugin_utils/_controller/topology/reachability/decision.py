@@ -77,7 +77,7 @@ class Decider:
         if lost:
             return lost
         if self._is_off_course(ending, outcomes, goal):
-            return self._first_turn(outcomes, goal) or plain
+            return self._first_deviation(outcomes, goal) or plain
         if ending.rule is None:
             return plain
         untracked = self._untracked_reply(ending, ending.rule) if outcomes[1:] and not plain.is_fault else None
@@ -97,7 +97,7 @@ class Decider:
         is_at_end = ending.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
         return (is_at_vm and not is_at_end) or drops.guards_snat(topology, ending.rule)
 
-    def _first_turn(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+    def _first_deviation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
         """The object that first turns a packet from its way. Neutron's terms come first, because their fixes last."""
         return (
             self.find_problem_on_path(outcomes)
@@ -137,7 +137,7 @@ class Decider:
 
         Raises NotSimulated or MalformedAddress.
         """
-        return self._first_turn(outcomes, goal) or self._detached(outcomes[-1], goal, what_happens) or what_happens
+        return self._first_deviation(outcomes, goal) or self._detached(outcomes[-1], goal, what_happens) or what_happens
 
     def find_problem_on_path(self, outcomes: Sequence[Outcome]) -> Decision | None:
         """The problem of the topology that these packets met: a fault before a choice, and the most specific first."""

@@ -315,8 +315,7 @@ class _Conversation:
         """A packet for a router, a load balancer or a floating IP that leaves the cloud has missed it."""
         if any(floating.address == address for floating in self.topology.neutron.floating_ips.values()):
             return True
-        router_ports = (port for port in self.topology.ports.values() if port.kind == "router")
-        return any(address in own_addresses(self.topology, port) for port in router_ports)
+        return any(address in own_addresses(self.topology, port) for port in self.topology.router_ports)
 
     def _check_delivery(self, request: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> RoundTrip:
         """The end of a packet that gets no reply."""

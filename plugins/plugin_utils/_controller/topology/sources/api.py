@@ -43,7 +43,6 @@ from ..model import (
     ZoneMember,
 )
 from ..model.listing import OwnerCatalog, concatenate
-from . import malformed_ports
 from .decoding import Malformed, Raw, checked, decode, is_test_object
 from .rules import RuleDecoder
 
@@ -107,7 +106,7 @@ class ApiSource:
     def _mark_owners_of_malformed_ports(self) -> None:
         routers_by_port = {route.port_id: route.router_id for route in self._topology.routes.known}
         for uuid in self._topology.ports.malformed:
-            malformed_ports.mark_owners(self._topology, uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
+            self._topology.note_malformed_port(uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
 
     def read_vteps(self) -> None:
         self._fill(self._topology.vteps, "/vteps", "Vtep", _decoder(Vtep))
@@ -202,7 +201,7 @@ class ApiSource:
 
     def _read(self, path: str, kind: str, convert: Callable[[Raw], Any]) -> _Body | None:
         """None if the path was not requested, or the request failed."""
-        results = self._responses.read_object(path, lambda text: read_objects(text, partial(_admit, kind, convert)))
+        results = self._responses.read_object(path, lambda text: read_objects(text, partial(_decode_or_report, kind, convert)))
         if results is None:
             return None
         self.has_read_any = True
@@ -213,7 +212,7 @@ class ApiSource:
         return _Body(entries, {entry.id for entry in broken}, path in self._responses.complete_paths)
 
 
-def _admit(kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | BrokenObject | None:
+def _decode_or_report(kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | BrokenObject | None:
     """None for a malformed object without a UUID. No finding can name that, so it counts as output that was not understood."""
     try:
         return convert(raw)

@@ -131,7 +131,10 @@ def error_of(output: Output) -> str:
 
 
 def _changing(texts: Mapping[str, str], topology: Topology) -> list[str]:
-    """Older records have no second look. They list Neutron twice; what came and went in between shows in the age of its copy."""
+    """The UUIDs of the objects that changed while both sides were read.
+
+    Older records have no second look. They list Neutron twice; what came and went in between shows in the age of its copy.
+    """
     if "changing" not in texts:
         return []
     changing = {*texts["changing"].split(), *topology.changing}

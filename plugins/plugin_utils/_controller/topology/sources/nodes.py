@@ -9,10 +9,11 @@ from functools import partial
 from typing import Any, TypeVar
 
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ..model import ArpEntry, BrokenObject, Catalog, Chain, Listing, MacEntry, Rule, Topology, group_by
+from ..model import ArpEntry, BrokenObject, Catalog, Chain, Listing, LoadBalancer, MacEntry, Pool, Rule, Topology, Vip, group_by
 from ..model.fields import Dialect
 from .decoding import Malformed, checked, decode, is_test_object, list_in
 from .neutron import copied_object
+from .rules import RuleDecoder
 
 T = TypeVar("T")
 
@@ -38,6 +39,7 @@ class NodeSource:
     def __init__(self, tree: Tree, topology: Topology) -> None:
         self.tree = tree
         self.topology = topology
+        self.rules = RuleDecoder(self.dialect)
         self._by_uuid: dict[str, dict[str, Node]] = {}
 
     # What was read
@@ -73,8 +75,8 @@ class NodeSource:
         """The same for MidoNet's copy of one of Neutron's objects."""
         return copied_object(model_class, self.dialect, {**node, "id": uuid_of(node)})
 
-    def admit(self, kind: str, node: Node, convert: Callable[[Node], T]) -> T | None:
-        """What `convert` makes of a node; None if the reader or `convert` finds it malformed."""
+    def try_decode(self, kind: str, node: Node, convert: Callable[[Node], T]) -> T | None:
+        """The result of `convert`; None for a malformed node, which is noted in `topology.broken`."""
         if "malformed" in node:  # nsdb.read() has noted it
             return None
         try:
@@ -89,7 +91,7 @@ class NodeSource:
         """With all objects of a kind. It stays unread if nodes of that kind, or of the kinds `also_needs`, were cut off."""
         if not self.have_arrived(kind, *also_needs):
             return
-        objects = {uuid_of(node): self.admit(kind, node, convert) for node in self.nodes(kind)}
+        objects = {uuid_of(node): self.try_decode(kind, node, convert) for node in self.nodes(kind)}
         catalog.fill((entry for entry in objects.values() if entry and not is_test_object(entry)), self.covers_all(kind))
         catalog.malformed = {uuid for uuid, entry in objects.items() if entry is None}
         if self.tree.part:
@@ -106,10 +108,10 @@ class NodeSource:
         if not self.have_arrived(kind):
             return
         nodes_by_owner = group_by(self.nodes(kind), owner_of)
-        entries_by_owner = {owner: [self.admit(kind, node, convert) for node in nodes] for owner, nodes in nodes_by_owner.items()}
+        entries_by_owner = {owner: [self.try_decode(kind, node, convert) for node in nodes] for owner, nodes in nodes_by_owner.items()}
         has_malformed_orphan = None in entries_by_owner.get("", ())
         for owner, listing in lists.items():
-            fill_with_admitted(listing, entries_by_owner.get(owner, ()))
+            fill_well_formed(listing, entries_by_owner.get(owner, ()))
             if has_malformed_orphan:
                 listing.mark_incomplete()
 
@@ -122,6 +124,12 @@ class NodeSource:
         if owner not in self.topology.changing:
             self.topology.broken += [BrokenObject(owner_kind, owner, uuid) for uuid in lacking if self.is_absent(kind, uuid)]
         return None
+
+    def fill_balancers(self) -> None:
+        """With their pools and VIPs. The members differ between the layouts."""
+        self.fill_catalog(self.topology.balancers, "LoadBalancer", partial(self.decoded, LoadBalancer))
+        self.fill_catalog(self.topology.pools, "Pool", partial(self.decoded, Pool))
+        self.fill_catalog(self.topology.vips, "Vip", partial(self.decoded, Vip))
 
     # Chains
 
@@ -140,8 +148,10 @@ class NodeSource:
         nodes = self.listed_nodes("Chain", chain.id, "Rule", rule_ids)
         if nodes is None:
             return
-        rules = [self.admit("Rule", node, partial(self.rule, chain_id=chain.id, position=number)) for number, node in enumerate(nodes, 1)]
-        fill_with_admitted(chain.rules, rules)
+        rules = [
+            self.try_decode("Rule", node, partial(self.rule, chain_id=chain.id, position=number)) for number, node in enumerate(nodes, 1)
+        ]
+        fill_well_formed(chain.rules, rules)
 
     # The tables of bridges
 
@@ -152,20 +162,20 @@ class NodeSource:
         mac_nodes = group_by((node for kind in mac_kinds for node in self.nodes(kind)), uuid_of)
         arp_nodes = group_by(self.nodes("ArpEntry"), uuid_of)
         for bridge in self.topology.bridges.values():
-            fill_with_admitted(bridge.mac_table, list(self._current_entries(MacEntry, mac_nodes.get(bridge.id, ()))))
-            fill_with_admitted(bridge.arp_table, list(self._current_entries(ArpEntry, arp_nodes.get(bridge.id, ()))))
+            fill_well_formed(bridge.mac_table, list(self._current_entries(MacEntry, mac_nodes.get(bridge.id, ()))))
+            fill_well_formed(bridge.arp_table, list(self._current_entries(ArpEntry, arp_nodes.get(bridge.id, ()))))
 
     def _current_entries(self, entry_class: type[T], nodes: Sequence[Node]) -> Iterator[T | None]:
         """The entries of one table that agents use, and None for each malformed one.
 
         A key can have several entries: the last that was learned wins, over a persistent one too.
         """
-        rows = [self.admit(entry_class.__name__, node, _table_row) for node in nodes]
+        rows = [self.try_decode(entry_class.__name__, node, _table_row) for node in nodes]
         yield from (None for row in rows if row is None)
         weakest_first = sorted(filter(None, rows), key=lambda row: (row["version"] != _PERSISTENT, row["version"]))
         winners = {(row["vlan"], row["key"]): row for row in weakest_first}
         for row in winners.values():
-            yield self.admit(entry_class.__name__, row, partial(decode, entry_class, self.dialect, bridge_id=uuid_of(row)))
+            yield self.try_decode(entry_class.__name__, row, partial(decode, entry_class, self.dialect, bridge_id=uuid_of(row)))
 
 
 def _table_row(node: Node) -> Node:
@@ -177,7 +187,7 @@ def _table_row(node: Node) -> Node:
     return {"at": node["at"], "key": entry[0], "value": entry[1], "vlan": vlan, "version": checked(int, node.get("version"))}
 
 
-def fill_with_admitted(listing: Listing[T], entries: Collection[T | None]) -> None:
-    """entries: the results of NodeSource.admit(). The list is whole unless one of them was malformed."""
+def fill_well_formed(listing: Listing[T], entries: Collection[T | None]) -> None:
+    """entries: the results of NodeSource.try_decode(). The list is whole unless one of them was malformed."""
     well_formed = [entry for entry in entries if entry is not None]
     listing.fill((entry for entry in well_formed if not is_test_object(entry)), is_whole=len(well_formed) == len(entries))

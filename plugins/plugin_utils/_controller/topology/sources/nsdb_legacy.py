@@ -7,7 +7,7 @@ from __future__ import annotations
 from functools import partial
 
 from .....module_utils._host.parsing.json_text import get_str
-from .....module_utils._host.topology.nsdb_nodes import Node, Tree
+from .....module_utils._host.topology.nsdb_nodes import Node
 from ..model import (
     BgpNetwork,
     BgpPeer,
@@ -19,12 +19,10 @@ from ..model import (
     Host,
     Interface,
     Lease,
-    LoadBalancer,
     NeutronNetwork,
     NeutronPort,
     NeutronRouter,
     NeutronSubnet,
-    Pool,
     PoolMember,
     Port,
     Route,
@@ -32,17 +30,14 @@ from ..model import (
     Rule,
     SecurityGroup,
     Subnet,
-    Topology,
     TraceRequest,
-    Vip,
     Zone,
     ZoneMember,
     group_by,
 )
-from . import malformed_ports
 from .decoding import checked, decode, list_in
-from .nodes import NodeSource, fill_with_admitted, path_part, uuid_of
-from .rules import RuleDecoder, matches_of_node
+from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
+from .rules import matches_of_node
 
 _RULE_KEYS = frozenset(("at", "type", "action", "chainId", "condition", "jumpToChainID", "dnat", "natTargets"))
 
@@ -51,10 +46,6 @@ class LegacySource(NodeSource):
     """Fills a topology from a reading of /midonet/v1."""
 
     dialect = "legacy"
-
-    def __init__(self, tree: Tree, topology: Topology) -> None:
-        super().__init__(tree, topology)
-        self._rules = RuleDecoder("legacy")
 
     def read_all(self) -> None:
         topology = self.topology
@@ -89,7 +80,7 @@ class LegacySource(NodeSource):
         """Devices do not list their ports here. But a route names both its port and its router."""
         routers_by_port = {get_str(route, "nextHopPort"): get_str(route, "routerId") for route in self.nodes("Route")}
         for uuid in self.topology.ports.malformed:
-            malformed_ports.mark_owners(self.topology, uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
+            self.topology.note_malformed_port(uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
 
     def _fill_routes(self) -> None:
         """The configured routes, and then those that BGP has learned. A router's routing table has the configured ones too."""
@@ -99,7 +90,7 @@ class LegacySource(NodeSource):
         self.fill_children({router.id: router.routes for router in routers}, "Route", _configured_route, partial(get_str, name="routerId"))
         learned_nodes = group_by((node for node in self.nodes("LearnedRoute") if node.get("learned") or "malformed" in node), uuid_of)
         for router in routers:
-            learned = [self.admit("LearnedRoute", node, _learned_route) for node in learned_nodes.get(router.id, ())]
+            learned = [self.try_decode("LearnedRoute", node, _learned_route) for node in learned_nodes.get(router.id, ())]
             is_whole = router.routes.is_whole and None not in learned
             router.routes.fill([*router.routes.known, *filter(None, learned)], is_whole)
 
@@ -107,7 +98,7 @@ class LegacySource(NodeSource):
         if not self.topology.router_ports or not self.have_arrived("BgpPeer", "BgpStatus", "BgpNetwork"):
             return
         peers = self.topology.port_bgp_peers
-        fill_with_admitted(peers, [self.admit("BgpPeer", node, self._bgp_peer) for node in self.nodes("BgpPeer")])
+        fill_well_formed(peers, [self.try_decode("BgpPeer", node, self._bgp_peer) for node in self.nodes("BgpPeer")])
         networks = {peer.id: peer.bgp_networks for peer in peers.known}
         self.fill_children(networks, "BgpNetwork", partial(self.decoded, BgpNetwork), partial(get_str, name="bgpId"))
 
@@ -127,13 +118,13 @@ class LegacySource(NodeSource):
         self.fill_catalog(chains, "Chain", self.chain)
         for node in self.nodes("RuleList"):
             chain = chains.get(uuid_of(node))
-            rule_ids = self.admit("RuleList", node, lambda rule_list: list_in(rule_list, "ruleList", str))
+            rule_ids = self.try_decode("RuleList", node, lambda rule_list: list_in(rule_list, "ruleList", str))
             if chain and rule_ids is not None:
                 chain.rules.fill_on_demand(partial(self.fill_rules, chain, rule_ids))
 
     def rule(self, node: Node, chain_id: str, position: int) -> Rule:
         matches = matches_of_node(node, _RULE_KEYS)
-        return self._rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
+        return self.rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
 
     def _fill_groups(self) -> None:
         """A member is the name of a node below its group."""
@@ -145,9 +136,7 @@ class LegacySource(NodeSource):
 
     def _fill_services(self) -> None:
         topology = self.topology
-        self.fill_catalog(topology.balancers, "LoadBalancer", partial(self.decoded, LoadBalancer))
-        self.fill_catalog(topology.pools, "Pool", partial(self.decoded, Pool))
-        self.fill_catalog(topology.vips, "Vip", partial(self.decoded, Vip))
+        self.fill_balancers()
         self.fill_catalog(topology.pool_members, "PoolMember", partial(self.decoded, PoolMember))
         self.fill_catalog(topology.traces, "TraceRequest", partial(self.decoded, TraceRequest))
 

@@ -27,12 +27,10 @@ from ..model import (
     Host,
     Interface,
     Lease,
-    LoadBalancer,
     NeutronNetwork,
     NeutronPort,
     NeutronRouter,
     NeutronSubnet,
-    Pool,
     PoolMember,
     Port,
     Route,
@@ -42,15 +40,14 @@ from ..model import (
     Subnet,
     Topology,
     TraceRequest,
-    Vip,
     Zone,
     ZoneMember,
     group_by,
 )
-from . import malformed_ports, neutron
+from . import neutron
 from .decoding import Malformed, checked, decode, list_in
-from .nodes import NodeSource, fill_with_admitted, path_part, uuid_of
-from .rules import RuleDecoder, matches_of_node
+from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
+from .rules import matches_of_node
 
 T = TypeVar("T")
 
@@ -80,7 +77,6 @@ class V5Source(NodeSource):
 
     def __init__(self, tree: Tree, topology: Topology) -> None:
         super().__init__(tree, topology)
-        self._rules = RuleDecoder("v5")
         self._states = {(kind, uuid_of(node), str(node["at"][-1])): node for kind in _STATE_KINDS for node in self.nodes(kind)}
         self._route_ids: dict[str, list[str]] = {}  # by the router or port that lists them
 
@@ -122,7 +118,7 @@ class V5Source(NodeSource):
         is_state_known = bool(state) or self.covers_all("HostState")
         if not is_state_known:
             return host
-        interfaces = self.admit("HostState", state, _interfaces)
+        interfaces = self.try_decode("HostState", state, _interfaces)
         if interfaces is not None:
             host.interfaces.fill(interfaces)
             host.addresses = [address for interface in interfaces for address in interface.addresses]
@@ -156,7 +152,7 @@ class V5Source(NodeSource):
             node = self.by_uuid("Port")[uuid]
             named = get_str(node, "router_id") or get_str(node, "network_id")
             device = named or self._listing_owner("Router", "port_ids", uuid) or self._listing_owner("Network", "port_ids", uuid)
-            malformed_ports.mark_owners(self.topology, uuid, device, has_routes=uuid in ports_with_routes)
+            self.topology.note_malformed_port(uuid, device, has_routes=uuid in ports_with_routes)
 
     # Routes
 
@@ -176,9 +172,9 @@ class V5Source(NodeSource):
         return port.device_id if port else None
 
     def _fill_table(self, router: Router, configured: list[Node], learned: list[Node]) -> None:
-        routes = [self.admit("Route", node, partial(_configured_route, router.id)) for node in configured]
-        routes += [self.admit("LearnedRoute", node, partial(_learned_route, router.id)) for node in learned]
-        fill_with_admitted(router.routes, routes)
+        routes = [self.try_decode("Route", node, partial(_configured_route, router.id)) for node in configured]
+        routes += [self.try_decode("LearnedRoute", node, partial(_learned_route, router.id)) for node in learned]
+        fill_well_formed(router.routes, routes)
         if not router.ports.is_whole:
             router.routes.mark_incomplete()
 
@@ -213,16 +209,14 @@ class V5Source(NodeSource):
         matches = matches_of_node(node, _RULE_KEYS)
         for key, value in checked(dict, node.get("transform_rule_data", {})).items():
             matches[_TRANSFORM_KEYS.get(key) or key] = value
-        return self._rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
+        return self.rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
 
     # Services
 
     def _fill_services(self) -> None:
         topology = self.topology
         monitored = {str(node["at"][-1]): get_str(node, "status") for node in self.nodes("MemberStatus")}
-        self.fill_catalog(topology.balancers, "LoadBalancer", partial(self.decoded, LoadBalancer))
-        self.fill_catalog(topology.pools, "Pool", partial(self.decoded, Pool))
-        self.fill_catalog(topology.vips, "Vip", partial(self.decoded, Vip))
+        self.fill_balancers()
         self.fill_catalog(topology.pool_members, "PoolMember", partial(self._pool_member, monitored), also_needs=["MemberStatus"])
         topology.pool_members.malformed.update(member for member, status in monitored.items() if status is None)
         self.fill_catalog(topology.containers, "ServiceContainer", self._container, also_needs=("ContainerStatus", "Port"))
