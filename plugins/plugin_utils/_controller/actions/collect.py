@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import fnmatch
+import gc
 import math
 import secrets
 import time
@@ -32,7 +33,6 @@ from ..record.playbooks import Playbook
 from ..record.record import ANSWERED, LOOKS, AnswerState, Record, RecordError
 from ..report.plain import plain
 from ..run import pipeline
-from ..run.garbage import freeze_before_forking
 from ..run.host_facts import topology_of
 from ..run.server_names import LIBVIRT_COMMAND, directory_of_lookup
 from ..texts import t
@@ -55,7 +55,7 @@ with contextlib.suppress(UserError):
             fnmatch.fnmatchcase("", _pattern)  # compiled here once, not in every worker
 sources.sections()
 
-freeze_before_forking()
+gc.freeze()  # or a collection in a worker would copy the pages that it shares with its parent
 
 # With the second that our pings take, a VM's ping sends the three packets that test a tunnel.
 _SAMPLE_GAP_S = 2

@@ -14,10 +14,11 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import replace
+from dataclasses import asdict, replace
 from functools import partial
 from typing import Any
 
+import msgspec
 from ansible.plugins.loader import inventory_loader
 
 from ....module_utils._host.collector.command import Output
@@ -94,7 +95,7 @@ class ActionModule(FleetAction):
             self._leave_out(host, obstacle)
         turn_s = 2 * self._command_timeout_s + record.run.watch_s
         lifetime_s = self._api_timeout_s(plan) + watch.turns(len(record.hosts()), self._host.variables) * turn_s
-        record.write_json(_PLAN_FILE, {"plan": plan.as_json(), "lifetime_s": lifetime_s})
+        record.write_json(_PLAN_FILE, {"plan": asdict(plan), "lifetime_s": lifetime_s})
         self._tell(t("connectivity.expiry", seconds=lifetime_s))
         return {"api_host": plan.api_host}
 
@@ -109,7 +110,7 @@ class ActionModule(FleetAction):
         progress = self._record.read_json(_PLAN_FILE)
         if not progress:
             return {}
-        plan = Plan.from_json(progress["plan"])
+        plan = msgspec.convert(progress["plan"], Plan)
         common_params = {"test_run": plan.run, "test_lifetime": progress["lifetime_s"], "expires_s": time.time() + progress["lifetime_s"]}
         output, on_controller = self._create_objects(plan, common_params)
         lines = [line.split() for line in output.stdout.splitlines()]
@@ -161,7 +162,7 @@ class ActionModule(FleetAction):
         members = [Member(*fields) for fields in progress.get("members", ())]
         if not members:
             return {}
-        agents = Plan.from_json(progress["plan"]).agents
+        agents = msgspec.convert(progress["plan"], Plan).agents
         peers = choose_peers(member for member in members if pipeline.has_working_endpoints(self._record, member.host))
         for host, others in peers.items():
             params = self._record.read_json(watch.test_params_file(host))
@@ -176,7 +177,7 @@ class ActionModule(FleetAction):
         progress = self._record.read_json(_PLAN_FILE)
         if not progress:
             return {}
-        plan = Plan.from_json(progress["plan"])
+        plan = msgspec.convert(progress["plan"], Plan)
         if progress.get("on_controller"):
             output = self._run_on_controller(plan, "remove")
         elif plan.api_host:

@@ -6,19 +6,19 @@ from __future__ import annotations
 
 import secrets
 from collections import defaultdict
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass
+from collections.abc import Container, Iterable, Iterator, Sequence
+from dataclasses import dataclass
 from itertools import combinations
-from typing import Any, NamedTuple
-from uuid import UUID
+from typing import NamedTuple
 
 from ..fleet.hosts import Host
 from ..fleet.index import Fleet
 from ..fleet.overlay.pings import FULL_MESH, sample
+from ..model import UUID
 from ..network import ip
 from ..record.record import ANSWERED
 from ..texts import t
-from ..topology.model import Port
+from ..topology.model import Port, group_by
 
 # So that the only host of a small rack, such as a gateway, need not serve every host of a large one.
 _MOST_PEERS_PER_RACK = 4
@@ -70,14 +70,6 @@ class Plan:
     agents: dict[str, Agent]
     external: ExternalPort | None
 
-    def as_json(self) -> dict[str, Any]:
-        return asdict(self)
-
-    @classmethod
-    def from_json(cls, data: Mapping[str, Any]) -> Plan:
-        agents = {name: Agent(**fields) for name, fields in data["agents"].items()}
-        return cls(data["run"], data["api_host"], agents, data["external"] and ExternalPort(**data["external"]))
-
     def hosts_parameter(self) -> list[str]:
         return [f"{agent.host_id}@{agent.addresses}" for agent in self.agents.values()]
 
@@ -123,18 +115,11 @@ def _obstacle(fleet: Fleet, host: Host) -> str:
         return t("connectivity.silent")
     if host.info["uid"]:
         return t("connectivity.needs_root")
-    if not host.host_id or not _is_uuid(host.host_id):
+    if not host.host_id or not UUID.fullmatch(host.host_id):
         return t("connectivity.no_host_id")
     if fleet.member(host.host_id) != host.name:
         return t("connectivity.no_identity")
     return ""
-
-
-def _is_uuid(text: str) -> bool:
-    try:
-        return str(UUID(text)) == text
-    except ValueError:
-        return False
 
 
 def _subnets(host: Host) -> dict[str, str]:
@@ -188,12 +173,9 @@ def choose_peers(members: Iterable[Member]) -> dict[str, list[str]]:
 
     Both hosts of a pair send to each other.
     """
-    by_zone: dict[str, list[Member]] = defaultdict(list)
-    peers: dict[str, set[str]] = {}
-    for member in sorted(set(members)):
-        by_zone[member.zone].append(member)
-        peers[member.host] = set()
-    for zone_members in by_zone.values():
+    distinct = sorted(set(members))
+    peers: dict[str, set[str]] = {member.host: set() for member in distinct}
+    for zone_members in group_by(distinct, lambda member: member.zone).values():
         for one, other in _pairs(zone_members):
             peers[one].add(other)
             peers[other].add(one)

@@ -9,6 +9,7 @@ import json
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from http.client import HTTPException
 from typing import Any
 from urllib.error import HTTPError
@@ -19,11 +20,11 @@ from ....module_utils._host.api.server import KEYSTONE_UNREACHABLE
 # Sends a request (method, URL, headers) and returns the body. Raises HTTPError for an error status, and OSError without an answer.
 Send = Callable[[str, str, Mapping[str, str]], bytes]
 
-_REFUSED = (401, 403)
-_NOT_FOUND = 404
-_NOT_ACCEPTABLE = 406
-SERVER_ERROR = 500
-_UNAVAILABLE = 503
+_REFUSED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
+_HINTS: dict[int, str] = {
+    HTTPStatus.NOT_FOUND: ": api_url usually ends in /midonet-api",
+    HTTPStatus.SERVICE_UNAVAILABLE: ": it cannot reach ZooKeeper or Keystone",
+}
 _LONGEST_REFUSAL = 4096  # bytes
 
 
@@ -85,7 +86,7 @@ class Client:
             try:
                 listed = self._decoded(path, self.text(path, f"application/vnd.org.midonet.collection.{media_type}+json"))
             except ApiError as error:
-                if error.status == _NOT_ACCEPTABLE:
+                if error.status == HTTPStatus.NOT_ACCEPTABLE:
                     continue
                 raise
             if isinstance(listed, list) and all(isinstance(entry, dict) for entry in listed):
@@ -106,8 +107,8 @@ class Client:
 
     def _error_for(self, path: str, response: HTTPError) -> ApiError:
         status = response.code
-        message = f"{self.url}{path} answered {status}{_hint(status)}"
-        if status >= SERVER_ERROR:
+        message = f"{self.url}{path} answered {status}{_HINTS.get(status, '')}"
+        if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             return Outage(message, status)
         if status not in _REFUSED:
             return ApiError(message, status)
@@ -129,11 +130,3 @@ def _blames_keystone(refusal: HTTPError) -> bool:
     except (OSError, HTTPException):
         return False
     return any(words in body for words in KEYSTONE_UNREACHABLE)
-
-
-def _hint(status: int) -> str:
-    if status == _NOT_FOUND:
-        return ": api_url usually ends in /midonet-api"
-    if status == _UNAVAILABLE:
-        return ": it cannot reach ZooKeeper or Keystone"
-    return ""

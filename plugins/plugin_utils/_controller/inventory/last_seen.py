@@ -10,7 +10,9 @@ import os
 import tempfile
 import time
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
+
+import msgspec
 
 from .hosts import Host
 
@@ -35,18 +37,13 @@ def save(api_url: str, hosts: list[Host]) -> None:
 
 
 def load(api_url: str) -> LastSeen | None:
-    """None if nothing was saved, or the file is damaged."""
+    """None if nothing was saved, or the file is damaged. Whether an agent is alive is no longer known."""
     try:
         saved = json.loads(_file(api_url).read_text("utf-8"))
-        return LastSeen(list(map(_host, saved["hosts"])), max(0, time.time() - saved["time_s"]))
-    except (OSError, ValueError, KeyError, TypeError):
+        hosts = msgspec.convert(saved["hosts"], list[Host])
+        return LastSeen([{**host, "alive": None} for host in hosts], max(0, time.time() - saved["time_s"]))
+    except (OSError, ValueError, KeyError, TypeError, msgspec.ValidationError):
         return None
-
-
-def _host(saved: dict[str, Any]) -> Host:
-    """Whether its agent is alive is no longer known."""
-    groups = list(map(str, saved["groups"]))
-    return Host(name=str(saved["name"]), groups=groups, address=saved["address"], id=saved["id"], alive=None, addresses=saved["addresses"])
 
 
 def _file(api_url: str) -> Path:

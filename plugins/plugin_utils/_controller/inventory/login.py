@@ -10,11 +10,12 @@ import queue
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from urllib.parse import urlsplit
 
-from .client import SERVER_ERROR, ApiError, Client, Credentials, Outage, Refused
+from .client import ApiError, Client, Credentials, Outage, Refused
 
 T = TypeVar("T")
 
@@ -125,7 +126,7 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     except (NoConnection, DiscoveryFailure):
         raise _KeystoneDown(f"Keystone at {_address_of(region)} does not answer") from None
     except HttpError as error:
-        if error.http_status >= SERVER_ERROR:
+        if error.http_status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             raise _KeystoneDown(f"Keystone at {_address_of(region)} answered {error.http_status}") from None
         raise Refused(f"Keystone answered {error.http_status}: check the user, password and project, and the domains of both") from None
     except Exception as error:  # the text of an error may quote a password, so only its type is shown

@@ -358,7 +358,7 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
     entries = [(_cause(cause), impact) for cause, impact in with_impact]
     recheck = rerun(material.login, material.options, material.record)
     members = _first_host_by_group(material.hosts)
-    generations = {host.name: host.generation for host in material.hosts}
+    generations = {host.name: host.labels.get("generation") for host in material.hosts}
     return [
         {
             "number": number,

@@ -9,6 +9,8 @@ import math
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from msgspec import Struct
+
 from ..model import EVALUATED, Cause, Finding, Function, Message
 from ..record.manifest import Run
 from .account import Account
@@ -16,8 +18,7 @@ from .check_details import CheckDetails
 from .types import OutOfServiceEntry, RecentChange, TimelineRow, Times
 
 
-@dataclass(frozen=True)
-class HostSummary:
+class HostSummary(Struct, frozen=True):
     """A host's collection status: complete, partial, not_reached or failed. `missing` lists command IDs."""
 
     name: str
@@ -25,7 +26,8 @@ class HostSummary:
     state: str = "complete"
     reason: str = ""
     missing: tuple[str, ...] = ()
-    generation: str | None = None
+    labels: dict[str, str] = {}  # role, kernel, generation, and those from the inventory
+    uid: int | None = None  # of the user that ran the commands
 
     @property
     def answered(self) -> bool:
@@ -48,7 +50,6 @@ class Material:
     tool_errors  internal errors, one line each
     unread       unreadable parts of the record
     needed       the role of each check that a function of the cloud needs, by ID, whether it was evaluated or not
-    uids         by host, the user that ran the commands there
     scope        what the run left out on purpose, in a few words
     providers    by function, its hosts in this run; None if the cloud does not offer it
     passed_on    for each check that can show a function working, the hosts on which it passed; "" is the fleet
@@ -74,7 +75,6 @@ class Material:
     tool_errors: Sequence[str] = ()
     unread: Sequence[str] = ()
     needed: Mapping[str, str] = field(default_factory=dict)
-    uids: Mapping[str, int] = field(default_factory=dict)
     scope: str = ""
     providers: Mapping[Function, Sequence[str] | None] = field(default_factory=dict)
     passed_on: Mapping[str, Collection[str]] = field(default_factory=dict)
@@ -89,6 +89,11 @@ class Material:
     def silent(self) -> set[str]:
         """The hosts that gave no usable answer."""
         return {host.name for host in self.hosts if not host.answered}
+
+    @property
+    def uids(self) -> dict[str, int]:
+        """By host, the user that ran the commands there."""
+        return {host.name: host.uid for host in self.hosts if host.uid is not None}
 
     @property
     def groups(self) -> set[str]:

@@ -48,7 +48,7 @@ def connection_changes(before: Record, after: Record, accepts_neutron_changes: b
         return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
     rules = Rules.of(after)
     changes = [_stranded(host, vms, rules, earlier.topology) for host, vms in found.stranded.items()]
-    changes += [_entry(change, rules, later.topology, accepts_neutron_changes) for change in found.changes]
+    changes += [_describe_change(change, rules, later.topology, accepts_neutron_changes) for change in found.changes]
     return ConnectionChanges(
         not_compared="",
         gaps=list(_gaps(earlier, later, found)),
@@ -88,11 +88,11 @@ def _stranded(host: str, vms: list[NamedEndpoint], rules: Rules, topology: Topol
     """The VMs of a failed host have not gone: they have lost everything."""
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     reason = t("connections.host_failed", host=host)
-    entry = _entry(access.Change("lost", vms, [anywhere], (ALL,), Cause(Edit("", reason), example="")), rules, topology)
+    entry = _describe_change(access.Change("lost", vms, [anywhere], (ALL,), Cause(Edit("", reason), example="")), rules, topology)
     return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=reason)}
 
 
-def _entry(change: access.Change, rules: Rules, topology: Topology, accepts_neutron_changes: bool = False) -> ConnectionChange:
+def _describe_change(change: access.Change, rules: Rules, topology: Topology, accepts_neutron_changes: bool = False) -> ConnectionChange:
     sources, destinations = _sorted(change.sources), _sorted(change.destinations)
     edit = change.cause.edit
     may_count = change.kind in WAIVABLE
@@ -100,7 +100,7 @@ def _entry(change: access.Change, rules: Rules, topology: Topology, accepts_neut
     ends = {"sources": _listed(end.label for end in sources), "destinations": _listed(end.label for end in destinations)}
     return ConnectionChange(
         kind=change.kind,
-        text=t(f"connections.{_sentence(change)}", **ends, services=_listed(change.services), reason=edit.text),
+        text=t(f"connections.{_text_key(change)}", **ends, services=_listed(change.services), reason=edit.text),
         sources=list(map(_end, sources)),
         destinations=[{**_end(end), "services": list(end.services)} for end in destinations],
         services=list(change.services),
@@ -116,8 +116,8 @@ def _entry(change: access.Change, rules: Rules, topology: Topology, accepts_neut
     )
 
 
-def _sentence(change: access.Change) -> str:
-    """The key of its text."""
+def _text_key(change: access.Change) -> str:
+    """The entry of connections in en.yml that describes the change."""
     if change.kind == "unknown":
         return "unknown"
     verb = "lost" if change.kind == "lost" else "gained"

@@ -5,12 +5,11 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache, cached_property
-from itertools import starmap
-from sys import intern
 from typing import Any, TypeVar
+
+import msgspec
 
 from .. import fleet
 from ..fleet.agent.bindings import lists_all_links
@@ -23,6 +22,7 @@ from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..report import timeline
 from ..report.account import Account
+from ..report.material import HostSummary
 from ..report.types import RecentChange, TimelineRow
 from ..topology.model import Topology
 from .host_facts import facts_of_hosts, topology_of
@@ -36,56 +36,44 @@ _OVERVIEW_FILE = "hosts.json"
 _LABELS = ("kernel", "os_version", "generation")
 
 
-@dataclass
-class HostOverview:
-    """What the diagnosis needs to know about the hosts besides findings. It is kept in the record, so that it needs no facts.
+class HostOverview(msgspec.Struct):
+    """What the diagnosis needs to know about the hosts besides findings. It is kept in the record, so that it needs no facts."""
 
-    known    by host: "groups", "state", "reason", "labels", "uid", and the commands without an answer ("missing")
-    crashes  one line for each subsystem whose facts crashed our own code
-    unread   what could not be read of the record
-    vms      the fields of each model.Vm
-    timeline the outages during a watch
-    providers  by function of the cloud, its hosts; None if it is not offered
-    changes  the last hour's changes to the topology
-    groups, unknown_hosts  as in an Account, with the fields of each group
-    zones    the UUIDs of the tunnel zones
-    """
-
-    known: dict[str, dict[str, Any]]
-    crashes: list[str]
-    unread: list[str]
-    vms: Sequence[Sequence[Any]]
-    timeline: list[TimelineRow]
-    providers: dict[Function, list[str] | None]
-    changes: list[RecentChange]
-    groups: Sequence[Sequence[Any]]
-    unknown_hosts: list[str] | None
-    zones: list[str]
+    hosts: dict[str, HostSummary]
+    crashes: list[str]  # one line for each subsystem whose facts crashed our own code
+    unread: list[str]  # what could not be read of the record
+    vms: list[Vm]
+    timeline: list[TimelineRow]  # the outages during a watch
+    providers: dict[Function, list[str] | None]  # the hosts of each function; None if it is not offered
+    changes: list[RecentChange]  # to the topology, in the last hour
+    groups: list[RedundancyGroup]
+    unknown_hosts: list[str] | None  # as in an Account
+    zones: list[str]  # UUIDs of the tunnel zones
 
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
-        """The overview that is kept in the record, or a new one if that is outdated."""
+        """The overview that is kept in the record, or a new one if that is outdated or damaged."""
         stored = as_dict(record.read_json(_OVERVIEW_FILE, derived=True))
-        if stored.pop("stamp", None) == rules.stamp_of_facts:
-            with contextlib.suppress(TypeError):
-                return cls(**stored)
+        if stored.get("stamp") == rules.stamp_of_facts:
+            with contextlib.suppress(msgspec.ValidationError, UnicodeError):
+                return msgspec.convert(stored, cls)
         return LoadedFacts(record).overview(record)
 
     def save(self, record: Record, rules: Rules) -> None:
         with contextlib.suppress(RecordError):  # a read-only record can still be analysed
-            record.write_json(_OVERVIEW_FILE, {"stamp": rules.stamp_of_facts, **vars(self)}, derived=True)
+            record.write_json(_OVERVIEW_FILE, {"stamp": rules.stamp_of_facts, **msgspec.structs.asdict(self)}, derived=True)
 
     def account(self, rules: Rules) -> Account:
         unknown_hosts = None if self.unknown_hosts is None else set(self.unknown_hosts)
-        return Account(list(starmap(Vm, self.vms)), list(starmap(RedundancyGroup, self.groups)), unknown_hosts, rules.details)
+        return Account(self.vms, self.groups, unknown_hosts, rules.details)
 
     @property
     def labels(self) -> dict[str, dict[str, str]]:
-        return {name: host["labels"] for name, host in self.known.items()}
+        return {name: host.labels for name, host in self.hosts.items()}
 
     @property
     def roles(self) -> dict[str, str]:
-        return {name: intern(host["labels"]["role"]) for name, host in self.known.items()}
+        return {name: host.labels["role"] for name, host in self.hosts.items()}
 
 
 class LoadedFacts:
@@ -121,14 +109,14 @@ class LoadedFacts:
 
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}
-        known = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
+        hosts = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
         indexed = cache(self.indexed)
         idle = set(record.run.nova.idle).intersection(record.hosts())
         unknown_hosts = self._guarded("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
         vms = self._guarded("listing the VMs", lambda: all_vms(indexed(), idle))
         groups = self._guarded("counting the servers", lambda: list(redundancy_groups(indexed())))
         return HostOverview(
-            known=known,
+            hosts=hosts,
             crashes=list(self._crashes()),
             unread=record.problems,
             vms=vms or [],
@@ -167,7 +155,7 @@ class LoadedFacts:
                 yield f"facts of {name}, topology: {about['crash']}"
 
 
-def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> dict[str, Any]:
+def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> HostSummary:
     """A host's entry in the overview. info: its own facts about itself, or empty if they could not be built."""
     if info.get("answer"):
         groups = sorted([*info["groups"], *info["without_agent"]])
@@ -183,7 +171,5 @@ def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> dict[s
     labels["role"] = "+".join(groups)
     labels.update(record.planned(name).labels)
 
-    description = {"groups": groups, "state": state, "reason": reason, "labels": labels, "uid": info.get("uid")}
-    if state == "partial":
-        description["missing"] = info.get("missing") or []
-    return description
+    missing = info.get("missing") if state == "partial" else None
+    return HostSummary(name, tuple(groups), state, reason, tuple(missing or ()), labels, info.get("uid"))

@@ -9,11 +9,6 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 
-def freeze_before_forking() -> None:
-    """Exempt all existing objects from collection, so that a collection in a worker does not copy the pages shared with its parent."""
-    gc.freeze()
-
-
 @contextmanager
 def without_garbage_collection() -> Iterator[None]:
     """Only the topology holds cycles, and it lives as long as its task. Looking for some takes an eighth of the time."""

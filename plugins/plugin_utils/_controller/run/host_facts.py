@@ -37,7 +37,7 @@ def topology_of(record: Record) -> Topology:
     with record.files.holding("hosts"):
         stamps = {host: record.stamp(host) for host in record.hosts() if _may_have_read_topology(record, host)}
     if record not in _TOPOLOGIES or _TOPOLOGIES[record][0] != stamps:
-        _TOPOLOGIES[record] = stamps, loading.load(_read_answer(record, host, skip=()) for host in stamps)
+        _TOPOLOGIES[record] = stamps, loading.load(_read_answer(record, host) for host in stamps)
     _stamps, topology = _TOPOLOGIES[record]
     run_stamp = record.stamp_of_run()
     if _NAMED_AT.get(topology) != run_stamp:
@@ -60,7 +60,7 @@ def facts_of_hosts(record: Record, errors: list[str]) -> Iterator[facts.HostFact
 def _facts_of_some(record: Record, hosts: Sequence[str], errors: list[str]) -> list[facts.HostFacts]:
     try:
         with record.files.holding("hosts"):
-            return facts.build_each([_read_answer(record, host, skip=()) for host in hosts])
+            return facts.build_each([_read_answer(record, host) for host in hosts])
     except RecordError:
         raise
     except Exception as error:
@@ -70,7 +70,7 @@ def _facts_of_some(record: Record, hosts: Sequence[str], errors: list[str]) -> l
         return []
 
 
-def _read_answer(record: Record, host: str, skip: Collection[str]) -> tuple[Any, dict[str, Any]]:
+def _read_answer(record: Record, host: str, skip: Collection[str] = ()) -> tuple[Any, dict[str, Any]]:
     """The arguments of facts.build() for a host."""
     with record.files.holding("hosts", record.directory(host)):
         entry = record.host(host)

@@ -13,9 +13,9 @@ from typing import Any
 from .. import causes
 from ..model import Finding, crash_text
 from ..record.findings import CheckResults
-from ..record.record import ANSWERED, ERROR_LOG, Record
+from ..record.record import ERROR_LOG, Record
 from ..report.confirm import as_given
-from ..report.material import HostSummary, Material
+from ..report.material import Material
 from ..report.verdict import scope, times
 from .differences import with_differences
 from .facts import HostOverview
@@ -75,9 +75,9 @@ class _AllResults:
 def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckResults]) -> Material:
     results = _AllResults(by_role.values(), rules)
     overview = HostOverview.of(record, rules)
-    hosts = [_host_summary(name, host) for name, host in overview.known.items()]
-    answered = {host.name: tuple(host.groups) for host in hosts if host.state in ANSWERED}
-    silent = overview.known.keys() - answered.keys()
+    hosts = list(overview.hosts.values())
+    answered = {host.name: host.groups for host in hosts if host.answered}
+    silent = overview.hosts.keys() - answered.keys()
 
     errors = [*_collection_errors(record), *results.tool_errors]
     errors += _not_yet_reported(overview.crashes, errors)
@@ -117,7 +117,6 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         changes=overview.changes,
         providers=overview.providers,
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
-        uids={name: host["uid"] for name, host in overview.known.items() if isinstance(host.get("uid"), int)},
         needed={check.id: check.role for check in rules.checks if check.definition.report.needed_for},
         scope=scope(run),
         login=login,
@@ -125,11 +124,6 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         record=record.path.name if can_be_rechecked else "",
         times=times(run.started, run.finished),
     )
-
-
-def _host_summary(name: str, host: Mapping[str, Any]) -> HostSummary:
-    missing = tuple(host.get("missing", ()))
-    return HostSummary(name, tuple(host["groups"]), host["state"], host["reason"], missing, host["labels"].get("generation"))
 
 
 def _collection_errors(record: Record) -> list[str]:

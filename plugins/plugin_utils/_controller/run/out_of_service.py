@@ -11,7 +11,7 @@ from dataclasses import replace
 from .. import causes
 from ..model import OTHER_HOST, Finding
 from ..record.findings import CheckResults
-from ..record.record import ANSWERED, Record
+from ..record.record import Record
 from ..report import plain
 from ..report.account import count_servers
 from ..report.types import OutOfServiceEntry
@@ -31,9 +31,9 @@ class OutOfService:
         self._is_guard = is_guard
         self._rules = rules
         self._account = overview.account(rules)
-        self._waived = set(filter(rules.is_waived, overview.known))
-        self._planned = set(filter(rules.is_in_maintenance, overview.known)) - self._waived
-        self._answering = {host for host in self._planned if overview.known[host]["state"] in ANSWERED}
+        self._waived = set(filter(rules.is_waived, overview.hosts))
+        self._planned = set(filter(rules.is_in_maintenance, overview.hosts)) - self._waived
+        self._answering = {host for host in self._planned if overview.hosts[host].answered}
         self._excused = {*filter(self._account.is_spare, self._planned), *filter(self._account.has_handed_over, self._waived)}
         self._against_topology = {check.id for check in rules.checks if check.definition.rests_on is not None}
 

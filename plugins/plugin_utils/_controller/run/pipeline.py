@@ -20,7 +20,7 @@ from __future__ import annotations
 import contextlib
 import json
 import pickle
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -31,7 +31,7 @@ from .. import fleet
 from ..checks import Check
 from ..connectivity import plan as connectivity
 from ..fleet import coverage, providers, watch
-from ..model import Finding, Threshold
+from ..model import Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
 from ..report.comparison import Side, comparison
@@ -246,8 +246,4 @@ def seconds_watched(record: Record, hosts: Iterable[str]) -> int:
 
 def _comparison_side(record: Record) -> Side:
     results = every_finding(record).values()
-
-    def findings() -> Iterator[Finding]:
-        return chain.from_iterable(results)
-
-    return Side(str(record.path), _build_diagnosis(record), findings, record.hosts(), limits_of(record))
+    return Side(str(record.path), _build_diagnosis(record), lambda: chain.from_iterable(results), record.hosts(), limits_of(record))

@@ -13,7 +13,7 @@ from typing import Any
 
 from ..checks.check import Check
 from ..checks.load import known_schemas
-from ..model import Finding, Vm, crash_text
+from ..model import Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.account import affected_csv
@@ -52,7 +52,7 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
         "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
-        "affected.csv": lambda: affected_csv(diagnosis["causes"], (Vm(*fields) for fields in hosts.vms)),
+        "affected.csv": lambda: affected_csv(diagnosis["causes"], hosts.vms),
         "report.md": lambda: markdown(diagnosis, quote),
         "report.html": page,
     }

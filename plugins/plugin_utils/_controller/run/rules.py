@@ -73,7 +73,7 @@ class Rules:
         )
         checks, edges = _checks_for(record)
         return cls(
-            checks=_assigned_to_roles(_for_its_kind(checks, record), record),
+            checks=_assigned_to_roles(_applicable(checks, record), record),
             edges=edges,
             details=CheckDetails.with_own(check.definition for check in checks[len(collection_checks()) :]),
             limits=limits,
@@ -114,27 +114,28 @@ class Rules:
         return checks
 
 
-def roles() -> list[str]:
+@lru_cache(maxsize=1)
+def roles() -> tuple[str, ...]:
     """The roles that have checks, the report last."""
-    return list(_roles())
+    return tuple(path.parent.name for path in _check_files())
 
 
 def roles_of(record: Record) -> list[str]:
     """The roles that the record's manifest names, in its order; all roles if it names none."""
     named = dict.fromkeys(record.run.roles)
-    return [role for role in named if role in _roles()] or roles()
+    return [role for role in named if role in roles()] or list(roles())
 
 
 def role_of(check: Check) -> str:
     """The role that evaluates a check."""
-    return check.role if check.role in _roles() else _REPORT_ROLE
+    return check.role if check.role in roles() else _REPORT_ROLE
 
 
 @lru_cache(maxsize=1)
 @without_garbage_collection()
 def collection_checks() -> tuple[Check, ...]:
     """The checks of the collection's own roles, compiled once per process (100 ms): a parent may do it before it forks."""
-    stamps.code_versions()  # cached too
+    stamps.code_version()  # cached too
     return tuple(load_checks(_check_files()))
 
 
@@ -183,7 +184,8 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
         return with_own_checks(paths)
 
 
-def _for_its_kind(checks: Sequence[Check], record: Record) -> Sequence[Check]:
+def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
+    """The checks that make sense for this kind of run."""
     if record.run.slices:  # they may start at any time
         checks = [check for check in checks if check.id != "meta.evidence.age"]
     if record.run.left_out or record.run.not_handed_over:  # those hosts cannot be told from agents outside the inventory
@@ -201,12 +203,7 @@ def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Chec
     if not record.run.playbook.is_role:
         return checks
     role = roles_of(record)[0]
-    return [replace(check, role=role) if check.role not in _roles() or check.id == _HOST_ANSWERED else check for check in checks]
-
-
-@lru_cache(maxsize=1)
-def _roles() -> tuple[str, ...]:
-    return tuple(path.parent.name for path in _check_files())
+    return [replace(check, role=role) if check.role not in roles() or check.id == _HOST_ANSWERED else check for check in checks]
 
 
 @lru_cache(maxsize=1)

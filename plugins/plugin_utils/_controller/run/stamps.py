@@ -7,9 +7,7 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import json
-from collections.abc import Iterable
-from functools import lru_cache
-from typing import NamedTuple
+from functools import cache
 
 from .. import COLLECTION
 from ..record.record import Record, RecordError, to_json
@@ -17,39 +15,26 @@ from ..record.untrusted import as_dict
 
 _STAMP_FILE = "findings/stamp"
 
-_PACKAGES_OF_FACTS = (
-    "module_utils/_host",
-    "plugin_utils/_controller/fleet",
-)
-_PACKAGES_OF_FINDINGS = (
-    "plugin_utils/_controller/run",
-    "plugin_utils/_controller/check_files",
-    "plugin_utils/_controller/checks",
-    "plugin_utils/_controller/record",
-)
 
-
-class CodeVersions(NamedTuple):
-    """Each changes whenever that code does: what is kept in a record must not outlive the code that made it."""
-
-    facts: str
-    findings: str
-
-
-@lru_cache(maxsize=1)
-def code_versions() -> CodeVersions:
-    return CodeVersions(_version_of(_PACKAGES_OF_FACTS), _version_of(_PACKAGES_OF_FINDINGS))
+@cache
+def code_version() -> str:
+    """Changes whenever our code does: what is kept in a record must not outlive the code that made it."""
+    digest = hashlib.sha256()
+    for path in sorted((COLLECTION / "plugins").rglob("*.py")):
+        status = path.stat()
+        digest.update(f"{path.name} {status.st_size} {status.st_mtime_ns}\n".encode())
+    return digest.hexdigest()[:16]
 
 
 def stamp_of_facts(record: Record, same_run: bool) -> str:
     """Changes when the evidence does, or the code that reads it. same_run: do not look at every file again if this run already has."""
-    run = f"{code_versions().facts} {record.stamp_of_run()}"
+    run = f"{code_version()} {record.stamp_of_run()}"
     if same_run:
         stored = as_dict(record.read_json(_STAMP_FILE, derived=True)).get(run)
         if stored:
             return str(stored)
 
-    digest = hashlib.sha256(code_versions().facts.encode())
+    digest = hashlib.sha256(code_version().encode())
     digest.update(to_json([record.run.hosts, record.run.nova]).encode())
     # Problems are kept with the facts, and must go when the manifest is fixed.
     digest.update(to_json([problem for problem in record.problems if problem.startswith("manifest.json")]).encode())
@@ -64,14 +49,5 @@ def stamp_of_facts(record: Record, same_run: bool) -> str:
 
 def stamp_of_findings(inputs: object) -> str:
     """Changes when these inputs do, or the code that makes findings of them."""
-    text = json.dumps([code_versions().findings, inputs], sort_keys=True, default=str)
+    text = json.dumps([code_version(), inputs], sort_keys=True, default=str)
     return hashlib.sha256(text.encode()).hexdigest()
-
-
-def _version_of(packages: Iterable[str]) -> str:
-    digest = hashlib.sha256()
-    for package in packages:
-        for path in sorted((COLLECTION / "plugins" / package).rglob("*.py")):
-            status = path.stat()
-            digest.update(f"{path.name} {status.st_size} {status.st_mtime_ns}\n".encode())
-    return digest.hexdigest()[:16]

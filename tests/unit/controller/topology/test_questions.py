@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import (
     DHCP,
     METADATA,
@@ -14,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
     address,
     outside,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
@@ -23,7 +22,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from recorded_cloud import rules, uuid
 
 HTTP, SSH, POSTGRES, HTTPS, SMTP = (Service(6, port) for port in (80, 22, 5432, 443, 25))
-PING = service.PING
 SPECIAL = {"outside": outside(), "dhcp": DHCP, "metadata": METADATA}
 
 

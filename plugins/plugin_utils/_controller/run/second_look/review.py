@@ -95,7 +95,7 @@ class Review:
         if not suspected:
             return review
         overview = HostOverview.of(record, rules)
-        review.vms = {fields[0]: Vm(*fields) for fields in overview.vms}
+        review.vms = {vm.port: vm for vm in overview.vms}
         review.silent = set(filter(record.failed_to_answer, record.hosts()))
         by_topic = group_by(review._first_findings(), topic_of)
         topology = topology_of(record)
@@ -156,6 +156,7 @@ class Review:
                 self.open[topic] = replace(self._suspicion(findings, topology), obstacle="changing")
 
     def _advance(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
+        """Settle one suspicion, or note why it stays open. before, now: as the last look and this one show it."""
         if not before.hosts.issubset(look.asked):
             return
         if look.has_failed(before):
