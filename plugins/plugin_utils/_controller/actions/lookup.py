@@ -32,7 +32,7 @@ from ..run.rules import Rules
 from ..run.server_names import directory_of, owner_of, resolve_names, servers_on
 from ..texts import t
 from ..topology.model import Directory, Topology, group_by
-from ..trace.endpoints.resolve import ResolvedEndpoint, inventory_names, short_name
+from ..trace.endpoints.resolve import ResolvedEndpoint, host_key, inventory_names
 from . import common
 from .current_run import chosen_cloud
 from .errors import one_line
@@ -53,8 +53,8 @@ def begin(record: Record, asked: Iterable[str], is_replay: bool, note: Note) -> 
         return []
     if not is_replay:
         servers, lookup.gaps = _ask_nova(lookup.unknown, note)
-        in_inventory = {short_name(host): host for host in record.hosts()}
-        resolve_names(lookup, [{**server, "host": in_inventory.get(short_name(server["host"]))} for server in servers])
+        in_inventory = {host_key(host): host for host in record.hosts()}
+        resolve_names(lookup, [{**server, "host": in_inventory.get(host_key(server["host"]))} for server in servers])
     record.update_manifest({"lookup": lookup})
     return _seek(record, lookup.unknown) if lookup.unknown else []
 
@@ -129,11 +129,11 @@ def ask_for_maintenance(record: Record, note: Note) -> None:
     hosts = record.hosts_in("compute")
     if not hosts or not has_openstack_settings(cloud):
         return
-    by_short_name = group_by(hosts, short_name)
+    by_short_name = group_by(hosts, host_key)
     declared = set(filter(Rules.of(record).is_in_maintenance, hosts))
 
     def in_inventory(name: str) -> str:
-        namesakes = [name] if name in hosts else by_short_name.get(short_name(name), [])
+        namesakes = [name] if name in hosts else by_short_name.get(host_key(name), [])
         return namesakes[0] if len(namesakes) == 1 else ""
 
     try:

@@ -69,7 +69,7 @@ def _answers_to_needs(part: Topology, ends: Iterable[ResolvedEndpoint], service:
 
 
 def _may_be_further_address(part: Topology, name: str) -> bool:
-    """The reader searches neither ARP tables, nor allowed address pairs, nor NAT rules."""
+    """Whether a name may be a shared or elastic address. The reader searches neither ARP tables, address pairs nor NAT rules."""
     try:
         ends = resolve_server(part, name)
     except AmbiguousName:
@@ -86,6 +86,6 @@ def _is_settled(round_trip: RoundTrip) -> bool:
 
 
 def _has_fault(end: ResolvedEndpoint, problems: Collection[audit.Problem]) -> bool:
-    """Even one that the simulated packet does not meet, because a trace goes on to simulate the traffic that it sees."""
+    """Whether any fault hurts this end. One that the simulated packet misses counts, because a trace also simulates real traffic."""
     hurting = [problem for problem in problems if end["port"] in problem.vms]
     return bool(end["troubles"]) or any(problem.kind in _FAULTS or problem.subject.id == end["port"] for problem in hurting)

@@ -91,7 +91,7 @@ def group_rules(topology: Topology, vm: ResolvedEndpoint, direction: str) -> lis
 
 
 def _open_services(topology: Topology, vm: ResolvedEndpoint, direction: str) -> list[Service]:
-    """Never empty: where nothing is open, a ping still shows how far packets get."""
+    """Examples of the services that are open to everybody. If none is, a ping, which still shows how far packets get."""
     rules = group_rules(topology, vm, direction)
     if rules is None:
         return list(_USUAL_SERVICES)

@@ -11,11 +11,11 @@ from itertools import chain, product
 from typing import Any, TypedDict
 
 from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, free_name, split_place
-from ...network.ip import is_in_network, is_ipv4_address, parse_address
+from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_name
 from ...texts import t
 from ...topology.explain import names as object_names
 from ...topology.links import sharing_ports, subnets_of
-from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, is_neutrons_own
+from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutrons_own
 from . import vm_macs
 from .further_addresses import holder_of, likeliest_holder, may_share, translations
 
@@ -314,7 +314,7 @@ def labels_by_id(topology: Topology) -> dict[str, str]:
         elif port.device_id in networks:
             names[port.id] = t("owner.network", name=networks[port.device_id])
     for port in vms.ports:
-        label = next(filter(None, vms.labels_of(port)), None)
+        label = vms.label_of(port)
         if label and not port.peer:
             names[port.id] = t("owner.vm", name=label)
     return names
@@ -336,10 +336,10 @@ def find_inventory_name(endpoint: ResolvedEndpoint, topology: Topology, addresse
 def inventory_names(topology: Topology, addresses: Mapping[str, str | None]) -> dict[str, str | None]:
     """As find_inventory_name(), for each host by its UUID."""
     last_first = sorted(addresses, reverse=True)
-    by_name = {short_name(name): name for name in last_first}
+    by_name = {host_key(name): name for name in last_first}
     by_address = {addresses[name]: name for name in last_first}
     return {
-        host.id: by_name.get(short_name(host.name)) or min(filter(None, map(by_address.get, host.addresses)), default=None)
+        host.id: by_name.get(host_key(host.name)) or min(filter(None, map(by_address.get, host.addresses)), default=None)
         for host in topology.hosts.values()
     }
 
@@ -349,9 +349,9 @@ def _neutron_objects(topology: Topology) -> NeutronObjects:
     return topology.neutrons_own if topology.neutrons_own.ports else topology.neutron
 
 
-def short_name(name: str | None) -> str:
-    """A host name without its domain, in lower case."""
-    return (name or "").partition(".")[0].lower()
+def host_key(name: str | None) -> str:
+    """The form in which host names from NSDB, Nova and the inventory are compared."""
+    return short_name(name or "").lower()
 
 
 def _endpoint_without_port(asked: str, kind: EndpointKind, addresses: list[str]) -> ResolvedEndpoint:
@@ -418,7 +418,7 @@ class _VmIndex:
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
         self._macs = vm_macs.find_macs_by_port(topology)
-        self._leases = _leases_by_bridge_and_mac(topology)
+        self._leases = group_by(topology.leases.known, lambda lease: (lease.bridge_id, lease.mac))
         self._neutron_ports = _neutron_objects(topology).ports
         self._floating = _floating_addresses_by_port(topology)
         self._elastic: dict[str, dict[str | None, list[str]]] = {}  # by router, then by private address
@@ -476,16 +476,18 @@ class _VmIndex:
         return self._elastic[router_id]
 
     def _has_name(self, port: Port, name: _Name) -> bool:
-        neutron_port, leases = self._neutron_port(port), self._leases_of(port)
-        addresses = [*(neutron_port.addresses or ()), *(lease.address for lease in leases), *self._floating_of(port)]
-        identifiers = [port.id, self._mac(port), port.interface, *addresses]
-        return name.fits(self._topology.owner(port.id).server, identifiers, [neutron_port.name, *(lease.name for lease in leases)])
+        identifiers = [port.id, self._mac(port), port.interface, *self._fixed_addresses(port), *self._floating_of(port)]
+        return name.fits(self._topology.owner(port.id).server, identifiers, self._names(port))
 
-    def labels_of(self, port: Port) -> list[str | None]:
-        """What the screen may call it, the best first: its fixed addresses, its names and its tap."""
-        neutron_port, leases = self._neutron_port(port), self._leases_of(port)
-        addresses = [*(neutron_port.addresses or ()), *(lease.address for lease in leases)]
-        return [*addresses, neutron_port.name, *(lease.name for lease in leases), port.interface]
+    def label_of(self, port: Port) -> str | None:
+        """What the screen calls it: a fixed address, or else a name, or else its tap."""
+        return next(iter(self._fixed_addresses(port) or self._names(port)), port.interface)
+
+    def _fixed_addresses(self, port: Port) -> list[str]:
+        return _distinct_values([*(self._neutron_port(port).addresses or ()), *(lease.address for lease in self._leases_of(port))])
+
+    def _names(self, port: Port) -> list[str]:
+        return _distinct_values([self._neutron_port(port).name, *(lease.name for lease in self._leases_of(port))])
 
     def _neutron_port(self, port: Port) -> NeutronPort:
         return self._neutron_ports.get(port.vif or port.id, _NO_NEUTRON_PORT)
@@ -494,7 +496,7 @@ class _VmIndex:
         return self._macs.get(port.id, self._neutron_port(port).mac)
 
     def _leases_of(self, port: Port) -> list[Lease]:
-        return self._leases.get((port.device_id, self._mac(port)), [])
+        return self._leases.get((port.device_id, self._mac(port) or ""), [])
 
     def _is_endpoint(self, port: Port) -> bool:
         """Whether it is a port of a bridge that is bound, belongs to a port of Neutron, or has a tap."""
@@ -512,8 +514,7 @@ class _VmIndex:
             neutron_port = replace(neutron_port, status=None)  # MidoNet does not keep its copy of that up to date
         network = port.device_id
         mac = self._mac(port)
-        leases = self._leases_of(port)
-        leased = _distinct_values(lease.address for lease in leases)
+        leased = _distinct_values(lease.address for lease in self._leases_of(port))
         host = self._topology.hosts.get(port.host_id or "")
         role = self._describe_linked_device(port)
         owner = self._topology.owner(port.id)
@@ -528,9 +529,9 @@ class _VmIndex:
             project=owner.project,
             project_name=owner.project_name,
             owner=object_names.owner(owner, with_ids=True),
-            names=_distinct_values([neutron_port.name, *(lease.name for lease in leases)]),
+            names=self._names(port),
             mac=mac,
-            addresses=_distinct_values([*(neutron_port.addresses or ()), *leased]),
+            addresses=self._fixed_addresses(port),
             floating=self._floating_of(port),
             interface=port.interface,
             host_id=port.host_id,
@@ -549,14 +550,6 @@ class _VmIndex:
         )
 
 
-def _leases_by_bridge_and_mac(topology: Topology) -> dict[tuple[str, str | None], list[Lease]]:
-    """DHCP entries by bridge and MAC address."""
-    leases: dict[tuple[str, str | None], list[Lease]] = {}
-    for lease in topology.leases.known:
-        leases.setdefault((lease.bridge_id, lease.mac), []).append(lease)
-    return leases
-
-
 def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
     """By Neutron's port. Where Neutron and MidoNet's copy disagree, packets go where the copy says."""
     owners = {}
@@ -564,10 +557,7 @@ def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
         for floating in side.floating_ips.values():
             if floating.port_id and floating.address:
                 owners[floating.address] = floating.port_id
-    addresses: dict[str, list[str]] = {}
-    for address, port in owners.items():
-        addresses.setdefault(port, []).append(address)
-    return addresses
+    return group_by(owners, owners.get)
 
 
 def _find_port_problems(port: Port, host: Host | None) -> list[str]:

@@ -103,6 +103,6 @@ def _explain_by_unknown_router_mac(measured: Measurements) -> Loss | None:
     if measured.is_bridged or measured.sender.outside:
         return None
     macs = set(filter(None, measured.macs_in_frames("to_mac")))
-    if macs - {measured.receiver.endpoint["mac"]} and macs.isdisjoint(port.mac for port in measured.context.ports):
+    if macs - {measured.receiver.endpoint["mac"]} and macs.isdisjoint(port.mac for port in measured.context.topology.ports.values()):
         return _agent_drop(phrase("drop.no_router_mac", vm=measured.sender.name, mac=min(macs)))
     return None

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from ..observe.attachment import TO_VM, Attachment
+from ...topology.model import group_by
+from ..observe.attachment import TO_VM
 from ..observe.capture import CapturedPacket, Match
 from ..observe.flows import MIN_COUNTED_PACKETS
 from ..observe.measurements import Measurements
@@ -86,9 +86,7 @@ def _split_by_outcome(pairs: Sequence[_RequestAndReply]) -> tuple[list[_RequestA
 
 def _pair_with_replies(packet_traces: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> list[_RequestAndReply]:
     """Each answerable request with its reply. A request is left out if a capture may have missed the reply."""
-    by_receiver: dict[Attachment, list[PacketTrace]] = defaultdict(list)
-    for request in _answerable_requests(packet_traces):
-        by_receiver[request.measured.receiver].append(request)
+    by_receiver = group_by(_answerable_requests(packet_traces), lambda request: request.measured.receiver)
     pairs = []
     for receiver, requests in by_receiver.items():
         as_delivered = packets_at(requests, Point.RECEIVER_TAP)

@@ -8,12 +8,13 @@ A packet is recognised by fields that address translation leaves alone: its IP i
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
 from ...network.packet import ARP, ARP_REPLY, ARP_REQUEST, ECHO_REPLY, ECHO_REQUEST, ICMP, TCP, UDP
+from ...topology.model import group_by
 from .probes import PROBE_ID
 
 UNKNOWN_MAC = "-"  # in a capture without Ethernet headers
@@ -251,13 +252,11 @@ class Capture:
         packets  from one other capture
         window   two times by that capture's clock, between which all captures were running
         """
-        unmatched: dict[Hashable, list[CapturedPacket]] = defaultdict(list)
-        for captured in self.packets:
-            unmatched[captured.identity].append(captured)
+        unmatched = group_by(self.packets, lambda captured: captured.identity)
         segments = [captured for captured in self.packets if captured.payload_size]
 
         def find_copy(packet: CapturedPacket) -> CapturedPacket | None:
-            if unmatched[packet.identity]:
+            if unmatched.get(packet.identity):
                 return unmatched[packet.identity].pop(0)
             if not packet.payload_size:
                 return None
@@ -268,13 +267,11 @@ class Capture:
 
     def find_replies(self, packets: Sequence[CapturedPacket], window: Sequence[float]) -> list[Match]:
         """For each packet, its reply or ICMP error in this capture. The arguments are those of find_copies()."""
-        by_answered_flow: dict[Hashable, list[CapturedPacket]] = defaultdict(list)
-        for captured in self.packets:
-            by_answered_flow[captured.reverse_flow].append(captured)
+        by_answered_flow = group_by(self.packets, lambda captured: captured.reverse_flow)
         errors = {(captured.destination, captured.quoted_ip_id): captured for captured in self.packets if captured.is_icmp_error}
 
         def find_reply(packet: CapturedPacket) -> CapturedPacket | None:
-            replies = (captured for captured in by_answered_flow[packet.flow] if _is_reply_to(captured, packet))
+            replies = (captured for captured in by_answered_flow.get(packet.flow, ()) if _is_reply_to(captured, packet))
             return next(replies, None) or errors.get((packet.source, packet.ip_id))
 
         return self._match_each(packets, window, find_reply)

@@ -15,7 +15,7 @@ from ...network.ip import Networks, is_in_network, is_ipv4
 from ...network.packet import ICMP
 from ...network.service import ANY, Service
 from ...topology.links import CloudSubnet, subnets_of
-from ...topology.model import Port, Topology
+from ...topology.model import Topology
 from ..expected import Expectation, PathSimulator, Traffic
 from .attachment import FROM_VM, TO_VM, Attachment
 from .capture import UNKNOWN_MAC, CapturedPacket
@@ -64,10 +64,6 @@ class TraceContext:
 
     def tools_at(self, attachment: Attachment) -> ToolResults:
         return self.tools.get(attachment.host, ToolResults())
-
-    @property
-    def ports(self) -> Iterable[Port]:
-        return self.topology.ports.values()
 
     @cached_property
     def subnets(self) -> list[CloudSubnet]:
@@ -150,11 +146,12 @@ class Measurements:
         floating = {*self.sender.endpoint["floating"], *self.receiver.endpoint["floating"]}
         return floating.isdisjoint(addresses) and not any(address in self.context.own_networks for address in addresses)
 
+    def is_between_endpoints(self, sources: list[str], destinations: list[str]) -> bool:
+        """Whether a flow or packet with these addresses may go from the sender to the receiver."""
+        return self.may_be_addresses_of(sources, self.sender) and self.may_be_addresses_of(destinations, self.receiver)
+
     def _is_traced_flow(self, flow: PathFlow) -> bool:
-        is_between = self.may_be_addresses_of(flow["sources"], self.sender) and self.may_be_addresses_of(
-            flow["destinations"], self.receiver
-        )
-        return is_between and can_carry_service(flow, self.service, self.direction)
+        return self.is_between_endpoints(flow["sources"], flow["destinations"]) and can_carry_service(flow, self.service, self.direction)
 
     def _flows_at(self, attachment: Attachment) -> Iterable[PathFlow]:
         return filter(self._is_traced_flow, attachment.flows or ())

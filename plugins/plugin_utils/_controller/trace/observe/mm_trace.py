@@ -21,7 +21,7 @@ class AgentTrace(NamedTuple):
 
 
 class _LogPattern(NamedTuple):
-    name: str
+    stage: str
     pattern: str  # the agent's message; a group is the object that it is about
     text: str  # key of its explanation
     drops: bool
@@ -42,12 +42,7 @@ _LOG_PATTERNS = (
     _LogPattern("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters", False),
     _LogPattern("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port_down", True),
     _LogPattern("filter", r"(?:Filters|chain|on port \S+) returned:? ACCEPT", "accepted", False),
-    _LogPattern(
-        "filter",
-        r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)",
-        "refused",
-        True,
-    ),
+    _LogPattern("filter", r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)", "refused", True),
     _LogPattern("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "bridge_down", True),
     _LogPattern("bridge", r"MAC (\S+), VLAN \S+ is not learned", "flooded", False),
     _LogPattern("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded", False),
@@ -108,12 +103,12 @@ def _parse_steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Log
             chain_id, action, condition = matched.groups()
             yield _describe_rule(chain_id, names.get(chain_id) or chains.get(chain_id, chain_id), f"{action} ({condition.strip()})", names)
             rule_is_known = True
-        for stage in _LOG_PATTERNS:
-            found = re.search(stage.pattern, message)
-            repeats_rule = stage.text == "refused" and rule_is_known
+        for known in _LOG_PATTERNS:
+            found = re.search(known.pattern, message)
+            repeats_rule = known.text == "refused" and rule_is_known
             if found and not repeats_rule:
                 what = "".join(found.groups())
-                yield _LogStep(stage.name, t(f"agent_trace.{stage.text}", what=names.get(what, what)), stage.drops)
+                yield _LogStep(known.stage, t(f"agent_trace.{known.text}", what=names.get(what, what)), known.drops)
 
 
 def _describe_rule(chain_id: str, chain: str, rule: str, names: Mapping[str, str]) -> _LogStep:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from enum import IntEnum
 from functools import partial
@@ -12,6 +12,7 @@ from typing import NamedTuple, cast
 
 from ...network.packet import TCP, UDP
 from ...network.service import Service
+from ...topology.model import group_by
 from .attachment import Attachment
 from .capture import Capture, CapturedPacket, Match
 from .measurements import Measurements
@@ -120,9 +121,7 @@ def is_traced_packet(measured: Measurements, packet: CapturedPacket) -> bool:
         return False
     if measured.service.port not in (None, service_of(packet, measured).port):
         return False
-    return measured.may_be_addresses_of([packet.source], measured.sender) and measured.may_be_addresses_of(
-        [packet.destination], measured.receiver
-    )
+    return measured.is_between_endpoints([packet.source], [packet.destination])
 
 
 def captured_at_sender(measured: Measurements, is_wanted: PacketFilter) -> list[CapturedPacket]:
@@ -138,11 +137,8 @@ def captured_at_sender(measured: Measurements, is_wanted: PacketFilter) -> list[
 
 def trace_packets(paths: Sequence[Measurements], is_wanted: PacketFilter) -> list[PacketTrace]:
     """Follow the wanted packets of each sending tap or uplink. Returns those that got furthest, and those that were provably lost."""
-    paths_by_sender: dict[Attachment, list[Measurements]] = defaultdict(list)
-    for path in paths:
-        paths_by_sender[path.sender].append(path)
     packet_traces = []
-    for own_paths in paths_by_sender.values():
+    for own_paths in group_by(paths, lambda path: path.sender).values():
         packet_traces += _trace_along_best_path(own_paths, captured_at_sender(own_paths[0], is_wanted))
     furthest = max([Point.TUNNEL_ENTRY, *(traced.last_seen for traced in packet_traces)])
     return [traced for traced in packet_traces if traced.last_seen == furthest or traced.is_lost]

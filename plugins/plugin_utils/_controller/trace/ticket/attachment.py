@@ -35,8 +35,8 @@ _LIKE_LIBVIRT = ("SHUTOFF", "SUSPENDED", "PAUSED")  # Nova's statuses that say n
 
 
 @dataclass(frozen=True)
-class Attachment:
-    """A port with what its host has told.
+class HostedPort:
+    """A port with the facts of its host.
 
     facts        None if the host was not asked, or did not answer
     guest_state  None if libvirt shows no guest on this port

@@ -51,7 +51,7 @@ class Faults:
         return [Stage(name, Status.BROKEN, cause["title"], "operator", cause["remedy"]) for cause in filter(self._hurts_port, causes)]
 
     def _hurts_port(self, cause: Entry) -> bool:
-        """Or may: the victims of a server's fault are not always known."""
+        """Whether a cause hurts this port, or may: the victims of a server's fault are not always known."""
         ports = hurt_ports(cause)
         return self._vm["port"] in ports if ports else not cause["impact"]["only_capacity"]
 
@@ -115,7 +115,7 @@ class Faults:
         return Stage(name, status, finding["message"], party, finding["remedy"], uuid)
 
     def _party(self, check: str, uuid: str) -> Party | None:
-        """None for a dead end, such as a pool member, that either side may have caused."""
+        """Who must fix a finding about an object. None for a dead end, such as a pool member, that either side may have caused."""
         if is_extra_route(self._topology, self._vm, uuid):
             return "tenant"
         if check == "topology.disabled":
@@ -159,7 +159,7 @@ class Faults:
 
 
 def _failures(cause: Entry) -> Iterable[Entry]:
-    """Every host fails towards one that is cut off, which is no fault of theirs."""
+    """A cause's findings and failed symptoms. Pairs are left out: every host fails towards one that is cut off."""
     symptoms = (symptom for symptom in symptoms_of(cause) if symptom["status"] == "fail" and symptom["subject"]["kind"] != "pair")
     return (*cause["findings"], *symptoms)
 

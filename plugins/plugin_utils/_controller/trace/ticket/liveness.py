@@ -12,7 +12,7 @@ from ...model import duration
 from ...network.ip import is_ipv4
 from ...texts import t
 from ..observe.probes import GuestProbe
-from .attachment import Attachment
+from .attachment import HostedPort
 from .stage import Stage, Status
 
 # One or two frames may be broadcasts that need no answer.
@@ -27,20 +27,20 @@ class _Frames(NamedTuple):
     seconds: float
 
 
-def address_stages(attachment: Attachment, probes: Sequence[GuestProbe]) -> list[Stage]:
-    """probes: those on the port's tap."""
-    vm = attachment.vm
-    if attachment.link is None:
+def address_stages(hosted: HostedPort, probes: Sequence[GuestProbe]) -> list[Stage]:
+    """The stage "address", once for each address that was probed. probes: those on the port's tap."""
+    vm = hosted.vm
+    if hosted.link is None:
         return [Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"))]
-    if not attachment.link["carrier"]:
+    if not hosted.link["carrier"]:
         return [Stage("address", Status.BROKEN, t("stage_text.no_carrier"), fix=t("stage_fix.no_carrier", host=vm["host"]))]
     own = [probe for probe in probes if (probe.service, probe.source) == ("arp", "0.0.0.0") and probe.destination in vm["addresses"]]
-    return [_by_arp(attachment, probe) for probe in own] or [_by_traffic(attachment, attachment.link)]
+    return [_by_arp(hosted, probe) for probe in own] or [_by_traffic(hosted, hosted.link)]
 
 
-def with_late_binding(attachment: Attachment, stage: Stage) -> Stage:
+def with_late_binding(hosted: HostedPort, stage: Stage) -> Stage:
     """An address stage, which says so if the guest may have booted before its port was bound."""
-    topology, port = attachment.topology, attachment.vm["port"]
+    topology, port = hosted.topology, hosted.vm["port"]
     change = topology.last_changes.get(port)
     if stage.status is Status.WORKS or change is None or change.writer != "binding":
         return stage
@@ -50,31 +50,31 @@ def with_late_binding(attachment: Attachment, stage: Stage) -> Stage:
     return stage._replace(fix=t("stage_fix.late_binding", age=duration(change.age_s), fix=stage.fix).strip())
 
 
-def _by_arp(attachment: Attachment, probe: GuestProbe) -> Stage:
-    vm = attachment.vm
+def _by_arp(hosted: HostedPort, probe: GuestProbe) -> Stage:
+    vm = hosted.vm
     if probe.answer is None and probe.taken < probe.sent:
-        return _inside_guest(attachment, t("stage_text.not_reading", tap=probe.tap), t("stage_fix.not_reading"))
+        return _inside_guest(hosted, t("stage_text.not_reading", tap=probe.tap), t("stage_fix.not_reading"))
     if probe.answer is None:
-        return _inside_guest(attachment, t("stage_text.no_arp", address=probe.destination), t("stage_fix.no_arp", mac=vm["mac"]))
+        return _inside_guest(hosted, t("stage_text.no_arp", address=probe.destination), t("stage_fix.no_arp", mac=vm["mac"]))
     if vm["mac"] not in (None, probe.answer):
         text = t("stage_text.other_mac", address=probe.destination, answered=probe.answer, mac=vm["mac"])
         return Stage("address", Status.BROKEN, text, "guest", t("stage_fix.other_mac", mac=vm["mac"]))
     return Stage("address", Status.WORKS, t("stage_text.arp", address=probe.destination))
 
 
-def _inside_guest(attachment: Attachment, text: str, fix: str) -> Stage:
+def _inside_guest(hosted: HostedPort, text: str, fix: str) -> Stage:
     """On its tap, a paused guest or a link that was set down looks the same. Only libvirt rules those out."""
-    state = attachment.guest_state
+    state = hosted.guest_state
     is_running = state is not None and state.outcome == "pass"
     return Stage("address", Status.BROKEN if is_running else Status.SUSPECT, text, "guest", fix)
 
 
-def _by_traffic(attachment: Attachment, tap: Link) -> Stage:
-    address = _source_address(attachment)
+def _by_traffic(hosted: HostedPort, tap: Link) -> Stage:
+    address = _source_address(hosted)
     if address:
         return Stage("address", Status.WORKS, t("stage_text.sends", address=address))
-    fix = t("stage_fix.probe") if any(map(is_ipv4, attachment.vm["addresses"])) else ""
-    samples = list(_samples(attachment, tap))
+    fix = t("stage_fix.probe") if any(map(is_ipv4, hosted.vm["addresses"])) else ""
+    samples = list(_samples(hosted, tap))
     if not samples:
         return Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"), fix=fix)
     to_guest, from_guest, seconds = max(samples, key=lambda sample: sample.seconds)
@@ -85,12 +85,12 @@ def _by_traffic(attachment: Attachment, tap: Link) -> Stage:
     return Stage("address", Status.UNCONFIRMED, t("stage_text.quiet", n=from_guest, seconds=round(seconds)), fix=fix)
 
 
-def _samples(attachment: Attachment, tap: Link) -> Iterator[_Frames]:
+def _samples(hosted: HostedPort, tap: Link) -> Iterator[_Frames]:
     """The tap's traffic between the two rounds, and while the flows were sampled."""
     growth = tap["delta"]
     if growth and growth["rx_packets"] is not None:
         yield _Frames((growth["tx_packets"] or 0) + (growth["tx_dropped"] or 0), growth["rx_packets"], growth["seconds"])
-    sample = attachment.facts["path_flows"] if attachment.facts else None
+    sample = hosted.facts["path_flows"] if hosted.facts else None
     if sample is None:
         return
     for counters in sample["counters"]:
@@ -98,10 +98,10 @@ def _samples(attachment: Attachment, tap: Link) -> Iterator[_Frames]:
             yield _Frames(counters["sent"] + counters["dropped_out"], counters["received"], sample["seconds"])
 
 
-def _source_address(attachment: Attachment) -> str | None:
+def _source_address(hosted: HostedPort) -> str | None:
     """An address of its own from which the guest sent packets between the two samples of the flows."""
-    vm = attachment.vm
-    sample = attachment.facts["path_flows"] if attachment.facts else None
+    vm = hosted.vm
+    sample = hosted.facts["path_flows"] if hosted.facts else None
     flows = sample["flows"] if sample else None
     sources = {source for flow in flows or () if flow["active"] and flow["from_mac"] == vm["mac"] for source in flow["sources"]}
     return next((address for address in vm["addresses"] if address in sources), None)

@@ -42,7 +42,7 @@ class Network:
         if subnet and subnet.dhcp is False:
             fix = t("stage_fix.no_dhcp", command=remedy("`openstack subnet set --dhcp {}`", subnet.id))
             return [Stage("dhcp", Status.LIMITED, t("stage_text.no_dhcp", subnet=subnet.prefix), self._owner_of(subnet), fix)]
-        return self._provided("dhcp", self._unreached("dhcp", self.needs.dhcp) or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
+        return self._with_host_faults("dhcp", self._unreached("dhcp", self.needs.dhcp) or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
 
     def gateway(self) -> list[Stage]:
         """A subnet without a gateway is judged by the way out."""
@@ -58,19 +58,19 @@ class Network:
         return [Stage("gateway", Status.WORKS, t("stage_text.gateway", address=address, router=names.device(self.topology, router)))]
 
     def way_out(self) -> list[Stage]:
-        simulated = self._with_outside("way_out", self.needs.way_out, "egress")
+        simulated = self._outside_stage("way_out", self.needs.way_out, "egress")
         stays_inside = simulated.party == "tenant" and not self.needs.way_in
-        return [simulated] if stays_inside else self._provided("outside", simulated)
+        return [simulated] if stays_inside else self._with_host_faults("outside", simulated)
 
     def way_in(self) -> list[Stage]:
         if not self.needs.way_in:
             return [self._no_public_address()]
         stages = []
         for address, answers in self.needs.way_in.items():
-            simulated = self._with_outside("way_in", answers, "ingress", address)
+            simulated = self._outside_stage("way_in", answers, "ingress", address)
             if simulated.status is Status.LIMITED and self.service != ANY:
                 simulated = simulated._replace(status=Status.BROKEN)
-            stages += self._provided("outside", simulated)
+            stages += self._with_host_faults("outside", simulated)
         return stages
 
     def groups(self) -> list[Stage]:
@@ -82,17 +82,10 @@ class Network:
         allowed = sorted({security_groups.describe(self.topology, rule).removeprefix("ingress ") for rule in rules})
         text = t("stage_text.groups", allowed="; ".join(allowed))
         if self.service != ANY and not any(security_groups.covers(rule, self.service) for rule in rules):
-            return [
-                Stage(
-                    "groups",
-                    Status.BROKEN,
-                    t("stage_text.not_allowed", groups=text, service=self.service),
-                    "tenant",
-                    self._allow("ingress"),
-                )
-            ]
+            text = t("stage_text.not_allowed", groups=text, service=self.service)
+            return [Stage("groups", Status.BROKEN, text, "tenant", self._fix_to_allow("ingress"))]
         if not rules:
-            return [Stage("groups", Status.LIMITED, text, "tenant", self._allow("ingress"))]
+            return [Stage("groups", Status.LIMITED, text, "tenant", self._fix_to_allow("ingress"))]
         return [Stage("groups", Status.WORKS, text)]
 
     def metadata(self) -> list[Stage]:
@@ -102,9 +95,9 @@ class Network:
         # The topology does not tell whether agents serve metadata themselves. The checks of the host do.
         can_reach = any(round_trip.verdict is Reachability.REACHES for round_trip in answer.round_trips)
         unreached = None if can_reach else self._unreached("metadata", answer)
-        return self._provided("metadata", unreached or Stage("metadata", Status.WORKS, t("stage_text.metadata")))
+        return self._with_host_faults("metadata", unreached or Stage("metadata", Status.WORKS, t("stage_text.metadata")))
 
-    def _provided(self, function: Function, simulated: Stage) -> list[Stage]:
+    def _with_host_faults(self, function: Function, simulated: Stage) -> list[Stage]:
         """A cause on the hosts comes first, because the topology may only reflect it, as with the routes of a lost BGP session."""
         causes = self.faults.breaking(simulated.name, function)
         if causes:
@@ -113,7 +106,7 @@ class Network:
             return [simulated]
         return self.faults.unless_doubted(simulated, function)
 
-    def _with_outside(self, name: str, answers: Mapping[Service, Answer], direction: str, address: str = "") -> Stage:
+    def _outside_stage(self, name: str, answers: Mapping[Service, Answer], direction: str, address: str = "") -> Stage:
         """The worst of several services. A filter that lets one of them pass is taken to be deliberate."""
         passing = [str(service) for service, answer in answers.items() if answer.verdict is Reachability.REACHES]
         failures = list(filter(None, (self._unreached(name, answer, is_partial=bool(passing)) for answer in answers.values())))
@@ -122,7 +115,7 @@ class Network:
         worst = min(failures, key=lambda stage: list(Status).index(stage.status))
         if worst.party == "tenant" and all(map(self._is_denied_by_groups, answers.values())):
             service = "" if self.service == ANY else self.service
-            return worst._replace(text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._allow(direction))
+            return worst._replace(text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction))
         return worst
 
     def _is_denied_by_groups(self, answer: Answer) -> bool:
@@ -130,7 +123,7 @@ class Network:
         return request is not None and any(end.rule and drops.is_default_deny(self.topology, end.rule) for end in request.endings)
 
     def _unreached(self, name: str, answer: Answer, is_partial: bool = False) -> Stage | None:
-        """None if the packet gets there and back."""
+        """The stage for a packet that is stopped or not simulated; else None. is_partial: other services get through."""
         decision = answer.round_trip.decision
         if decision is None:
             return None
@@ -160,7 +153,7 @@ class Network:
         command = remedy("`openstack floating ip create --port {} {}`", self.vm["port"], external_network(self.topology))
         return Stage("way_in", Status.LIMITED, t("stage_text.no_floating_ip"), "tenant", t("stage_fix.no_floating_ip", command=command))
 
-    def _allow(self, direction: str) -> str:
+    def _fix_to_allow(self, direction: str) -> str:
         groups = self.vm["security_groups"]
         if not groups:
             return t("stage_fix.no_group", command=remedy("`openstack port set --security-group GROUP {}`", self.vm["port"]))

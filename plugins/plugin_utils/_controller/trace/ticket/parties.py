@@ -14,7 +14,7 @@ _TENANTS_FILTERS = ("security group", "firewall")
 
 
 def party_of(topology: Topology, vm: ResolvedEndpoint, decision: Decision) -> Party | None:
-    """None without Neutron, where nothing tells a tenant's rule from an operator's."""
+    """Who can change what drops a packet. None without Neutron, where nothing tells a tenant's rule from an operator's."""
     subject = decision.subject
     if decision.is_fault or _is_infrastructure(topology, subject):
         return "operator"

@@ -19,7 +19,7 @@ _FEWEST_REQUESTS = 2
 
 
 def reply_stage(network: Network, probes: Sequence[GuestProbe]) -> Stage | None:
-    """probes: those on the port's tap. None if no request from outside was made."""
+    """The stage "replies". probes: those on the port's tap. None if no request from outside was made."""
     requests = [probe for probe in probes if probe.service != "arp" and probe.answer in _ANSWERS]
     from_outside = [probe for probe in requests if probe.source != network.needs.gateway]
     if not from_outside:

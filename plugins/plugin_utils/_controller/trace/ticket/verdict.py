@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import chain
 from typing import Any, Literal, NamedTuple
 
@@ -12,12 +12,12 @@ from .....module_utils._host.facts import HostFacts
 from ...network.service import Service
 from ...texts import t
 from ...topology.guest_state import GuestState, Party
-from ...topology.model import Topology
+from ...topology.model import Topology, group_by
 from ...topology.reachability import Decider
 from ..endpoints.resolve import ResolvedEndpoint
 from ..needs import simulate_needs
 from ..observe.probes import GuestProbe
-from .attachment import Attachment, server_stage
+from .attachment import HostedPort, server_stage
 from .faults import Faults
 from .liveness import address_stages, with_late_binding
 from .network import Network
@@ -89,9 +89,9 @@ def answer_ticket(topology: Topology, diagnosis: Mapping[str, Any], ports: Seque
     by_port = []
     for port in ports:
         faults = Faults(topology, diagnosis, port.vm, port.host, port.gateways)
-        attachment = Attachment(topology, port.vm, faults, port.facts, port.guest_state)
+        hosted = HostedPort(topology, port.vm, faults, port.facts, port.guest_state)
         network = Network(topology, port.vm, faults, simulate_needs(topology, port.vm, service, decider), service)
-        by_port.append(_without_repeats(_stages(attachment, network, port.probes)))
+        by_port.append(_without_repeats(_stages(hosted, network, port.probes)))
     return Ticket(by_port, decide(list(chain.from_iterable(by_port))))
 
 
@@ -107,15 +107,15 @@ def _portless(topology: Topology, vm: ResolvedEndpoint) -> Ticket:
     return Ticket([[stage]], decide([stage]))
 
 
-def _stages(attachment: Attachment, network: Network, probes: Sequence[GuestProbe]) -> list[Stage]:
+def _stages(hosted: HostedPort, network: Network, probes: Sequence[GuestProbe]) -> list[Stage]:
     """Each stage comes before those that depend on it, and those that cut a server off before those that only impair it."""
-    on_host = attachment.stages()
+    on_host = hosted.stages()
     if any(stage.status in _FAILED for stage in on_host):
         return [*on_host, *network.groups()]
     dhcp = network.dhcp()
-    address = [_after_dhcp(with_late_binding(attachment, stage), dhcp) for stage in address_stages(attachment, probes)]
+    address = [_after_dhcp(with_late_binding(hosted, stage), dhcp) for stage in address_stages(hosted, probes)]
     gateway = network.gateway()
-    paths = [*gateway, *attachment.tunnels(), *network.way_out(), *network.way_in(), *network.groups(), *network.metadata()]
+    paths = [*gateway, *hosted.tunnels(), *network.way_out(), *network.way_in(), *network.groups(), *network.metadata()]
     named = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
     objects = [stage for stage in network.faults.of_port("topology") if stage.subject not in named - {""}]
     # Without its address or a router, a guest cannot reply whatever it runs.
@@ -131,12 +131,13 @@ def _after_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
     return address._replace(text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), party=dhcp[0].party, fix=dhcp[0].fix)
 
 
+def _first_of_each(stages: Iterable[Stage], key: Callable[[Stage], str | None]) -> list[Stage]:
+    return [alike[0] for alike in group_by(stages, key).values()]
+
+
 def _without_repeats(stages: Iterable[Stage]) -> list[Stage]:
-    """One fault often stops several stages. It is told at the first."""
-    first: dict[str, Stage] = {}
-    for stage in stages:
-        first.setdefault(stage.text, stage)
-    return list(first.values())
+    """One fault often stops several stages. It is reported at the first."""
+    return _first_of_each(stages, lambda stage: stage.text)
 
 
 def decide(stages: Sequence[Stage]) -> Verdict:
@@ -147,7 +148,8 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     unconfirmed = by_status[Status.UNCONFIRMED]
     warnings = by_status[Status.WARNING]
     if broken:
-        return _verdict("faults", "certain", _first_of_each_party(broken))
+        # One for each party, so that a tenant's mistake does not hide an outage.
+        return _verdict("faults", "certain", _first_of_each(broken, lambda stage: stage.party))
     if suspect:
         return _verdict("incomplete", "probable", [suspect[0], *limited])
     if in_flux := by_status[Status.IN_FLUX]:
@@ -169,14 +171,6 @@ def _limits(stages: Sequence[Stage]) -> list[Stage]:
     working = {stage.name for stage in stages if stage.status is Status.WORKS}
     limits = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
     return sorted(_without_repeats(limits), key=lambda stage: stage.name == "way_in")
-
-
-def _first_of_each_party(stages: Sequence[Stage]) -> list[Stage]:
-    """So that a tenant's mistake does not hide an outage."""
-    first: dict[Party | None, Stage] = {}
-    for stage in stages:
-        first.setdefault(stage.party, stage)
-    return list(first.values())
 
 
 def _verdict(outcome: Outcome, wording: str, deciding: list[Stage]) -> Verdict:
