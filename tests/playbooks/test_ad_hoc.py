@@ -192,7 +192,7 @@ def test_commands_of_the_page(shop: Shop) -> None:
     variants(
         [
             ("datapath_info", "host=compute1", "host is not an option of datapath_info"),
-            ("midonet_facts", "gather_subsets=all", "gather_subsets is not an option of midonet_facts; did you mean gather_subset?"),
+            ("midonet_facts", "gather_subsets=all", 'gather_subsets is not an option of midonet_facts (did you mean "gather_subset"?)'),
             ("midonet_facts", "gather_subset=lnks", "gather_subset: lnks is not a subset; did you mean links?"),
             ("ping_info", "", "ping_info: missing required arguments: peers"),
             ("ping_info", "peers=gw1", "ping_info: peers: 'gw1' is not an IPv4 address"),

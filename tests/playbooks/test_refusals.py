@@ -15,14 +15,14 @@ NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
 @pytest.mark.parametrize(
     ("name", "value", "said"),
     [
-        ("midonet_host_deadlin", "5", "midonet_host_deadlin is not an option of this collection; did you mean midonet_host_deadline?"),
+        ("midonet_host_deadlin", "5", 'midonet_host_deadlin is not an option of this collection (did you mean "midonet_host_deadline"?)'),
         ("midonet_host_deadline", "abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
         ("midonet_fail_on", "fial", "did you mean fail?"),
         ("midonet_layers", "underlai", "did you mean underlay?"),
         ("midonet_color", "blue", "midonet_color=blue is not one of auto, always, never"),
         ("midonet_compute_group", "nova", "midonet_compute_group=nova: the group nova is not in the inventory"),
         ("midonet_compute_group", "empty", "the group empty is empty"),
-        ("midonet_skip_evidence", "underlay.ip_lnk", "there is no such command; did you mean underlay.ip_link?"),
+        ("midonet_skip_evidence", "underlay.ip_lnk", 'there is no such command (did you mean "underlay.ip_link"?)'),
         ("midonet_waivers", "nowhere.yml", "midonet_waivers=nowhere.yml: there is no such file"),
         ("midonet_check_paths", "nowhere.yml", "midonet_check_paths=nowhere.yml: there is no such file"),
         ("midonet_record_dir", "/proc/x", "/proc/x"),
@@ -100,7 +100,7 @@ def test_checks_of_ones_own(in_process, text, said):
 def test_a_waiver_of_a_check_that_does_not_exist(in_process):
     (in_process.path / "waivers.yml").write_text("- {check: underlay.link.carier, reason: known, until: 2099-01-01}\n")
     line = in_process.refusal("record", {}, {"midonet_waivers": "waivers.yml"})
-    assert "waivers.yml: waiver 1: there is no check underlay.link.carier; did you mean underlay.link.carrier?" in line
+    assert 'waivers.yml: waiver 1: there is no check underlay.link.carier (did you mean "underlay.link.carrier"?)' in line
 
 
 @pytest.mark.parametrize(
@@ -133,7 +133,7 @@ def test_a_missing_record_ends_the_playbook(shop):
     [
         ("midonet_before", "nowhere does not exist"),
         ("midonet_after", "midonet_before is missing"),
-        ("midonet_befor", "midonet_befor is not an option of this collection; did you mean midonet_before?"),
+        ("midonet_befor", 'midonet_befor is not an option of this collection (did you mean "midonet_before"?)'),
     ],
 )
 def test_records_to_compare(in_process, name, said):

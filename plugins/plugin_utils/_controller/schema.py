@@ -111,13 +111,13 @@ def _or_null(schema: Schema) -> dict[str, Any]:
     return nullable
 
 
-def did_you_mean(word: str, known: Iterable[str]) -> str:
-    """' (did you mean "x"?)' for the nearest known word, or the known words when there are few, or nothing."""
+def did_you_mean(word: str, known: Iterable[str], lists_known: bool = True) -> str:
+    """' (did you mean "x"?)' for the nearest known word. Without one: the known words if `lists_known` and there are few, or nothing."""
     words = sorted(set(known))
     near = difflib.get_close_matches(word, words, n=1, cutoff=0.6)
     if near:
         return f' (did you mean "{near[0]}"?)'
-    if 0 < len(words) <= _FEW_WORDS:
+    if lists_known and 0 < len(words) <= _FEW_WORDS:
         return f" (known: {', '.join(words)})"
     return ""
 

@@ -15,10 +15,10 @@ from typing import Any
 from ....module_utils._host.collector.command import Command
 from ..record.commands import load_commands
 from ..record.record import Record
-from ..schema import FileError
+from ..schema import FileError, did_you_mean
 from . import layers
 from .errors import UserError
-from .options import CommandOptions, did_you_mean
+from .options import CommandOptions
 
 
 @contextmanager

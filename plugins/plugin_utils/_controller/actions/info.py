@@ -26,12 +26,12 @@ from ..fleet.underlay.routing import PrefixTable
 from ..network import ip
 from ..record.record import ANSWERED
 from ..run.garbage import without_garbage_collection
+from ..schema import did_you_mean
 from ..topology import sources
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
 from ..trace.inquiry import Inquiry
 from . import collect, common, neutron, nsdb_part, readers
-from . import options as public
 from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result
 from .options import HostOptions
@@ -293,7 +293,7 @@ def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec:
     spec = {**spec, "query": {"type": "str"}}
     unknown = sorted(set(arguments) - set(spec))
     if unknown:
-        raise UserError(f"{unknown[0]} is not an option of {name}{public.did_you_mean(unknown[0], spec)}")
+        raise UserError(f"{unknown[0]} is not an option of {name}{did_you_mean(unknown[0], spec)}")
     try:
         _result, valid = action.validate_argument_spec(spec)
     except AnsibleError as error:

@@ -12,9 +12,10 @@ from ..record.manifest import (
     PlannedHost,
 )
 from ..record.untrusted import as_dict
+from ..schema import did_you_mean
 from . import common, layers
 from .errors import UserError
-from .options import GroupOptions, did_you_mean
+from .options import GroupOptions
 
 Hosts = dict[str, PlannedHost]  # by inventory name
 

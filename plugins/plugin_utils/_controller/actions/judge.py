@@ -17,7 +17,7 @@ from ..report import plain
 from ..report.screen import screen
 from ..run import pipeline
 from ..run.rules import Rules, collection_checks, collection_edges
-from ..schema import FileError
+from ..schema import FileError, did_you_mean
 from ..texts import count, t
 from . import common, display, layers
 from . import options as public
@@ -39,7 +39,7 @@ class ActionModule(FleetAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         role = str(arguments.get("role") or "")
         if role not in layers.ROLES:
-            raise UserError(f"judge: {role!r} is not a role of this collection{public.did_you_mean(role, layers.ROLES)}")
+            raise UserError(f"judge: {role!r} is not a role of this collection{did_you_mean(role, layers.ROLES)}")
         record = common.open_record(arguments.get("record"))
         number_secrets(record)
         evaluation = pipeline.evaluate(record, role)

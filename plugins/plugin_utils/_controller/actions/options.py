@@ -27,6 +27,7 @@ from ..model import Function, Threshold
 from ..network.ip import is_ipv4_address
 from ..network.service import ANY, Service, parse_service
 from ..record.playbooks import Playbook
+from ..schema import did_you_mean
 from .errors import UserError
 from .layers import GROUPS, LAYERS, ROLES
 
@@ -220,12 +221,6 @@ OPTIONS = {variable_of(field): kind for field, kind in _TYPES.items()}
 OF_FILES = tuple(name for name, kind in OPTIONS.items() if kind in (_Path, _Paths))
 
 
-def did_you_mean(name: str, known: Iterable[str]) -> str:
-    """ "; did you mean …?" when something known is close to `name`, else the empty string."""
-    close = difflib.get_close_matches(name, list(known), n=1, cutoff=0.6)
-    return f"; did you mean {close[0]}?" if close else ""
-
-
 def read(kind: type[SomeOptions], task_vars: Mapping[str, Any], template: Template) -> SomeOptions:
     """These options, from the task's variables. Raises UserError for an invalid value."""
     values = {field: read_one(variable_of(field), task_vars, template) for field in kind.__struct_fields__}
@@ -261,7 +256,7 @@ def _expected(kind: Any, value: Any) -> str:
     if not words:
         return description
     unknown = next((word for word in re.findall(r"\w+", str(value)) if word not in words), "")
-    return f"{description} {', '.join(words)}{did_you_mean(unknown.lower(), words)}"
+    return f"{description} {', '.join(words)}{did_you_mean(unknown.lower(), words, lists_known=False)}"
 
 
 def _parts_of(kind: Any) -> Iterator[Any]:
@@ -288,7 +283,7 @@ def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
         if role in ROLES and name not in known_limits and name != fail_on_of(role):
             close_matches = difflib.get_close_matches(name, sorted({*known_limits, fail_on_of(role)}), n=1, cutoff=0.85)
             if close_matches:
-                raise UserError(f"{name} is not a threshold of role {role}; did you mean {close_matches[0]}?")
+                raise UserError(f"{name} is not a threshold of role {role}{did_you_mean(name, close_matches)}")
 
 
 def given(task_vars: Mapping[str, Any], template: Template, names: Iterable[str]) -> dict[str, Any]:

@@ -46,7 +46,7 @@ from ..report import plain, recheck
 from ..run import pipeline
 from ..run.host_facts import facts_of
 from ..run.rules import collection_edges
-from ..schema import FileError
+from ..schema import FileError, did_you_mean
 from ..texts import count, t
 from . import common, current_run, display, lookup, readers, second_look, slices, waiting, watch
 from . import options as public
@@ -92,7 +92,7 @@ class ActionModule(FleetAction):
             "store": self._store,
         }
         if state not in states:
-            raise UserError(f"record: state={state} is not one of {', '.join(states)}{public.did_you_mean(str(state), states)}")
+            raise UserError(f"record: state={state} is not one of {', '.join(states)}{did_you_mean(str(state), states, lists_known=False)}")
         return states[state](arguments, task_vars)
 
     def _open(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -175,7 +175,7 @@ class ActionModule(FleetAction):
         known = task_vars.get("groups", {}).get("all", ())
         for pattern in record.run.maintenance:
             if not fnfilter(known, pattern):
-                self.note(t("service.no_host", pattern=pattern) + public.did_you_mean(pattern, known))
+                self.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, known, lists_known=False))
         if not (_is_replay(task_vars) or record.run.playbook.is_dry_run or record.run.playbook.question):
             lookup.ask_for_maintenance(record, self.note)
 

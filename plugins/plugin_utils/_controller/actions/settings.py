@@ -25,6 +25,7 @@ from ..record.record import Record
 from ..report.confirm import ANSIBLE_OPTIONS
 from ..run.connections import WAIVABLE
 from ..run.rules import with_own_checks
+from ..schema import did_you_mean
 from ..texts import count
 from . import common, display, layers
 from . import options as public
@@ -41,7 +42,7 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
     tags = set(task_vars.get("ansible_run_tags") or ())
     for tag in sorted(tags - set(layers.LAYERS) - _BUILTIN_TAGS):
         # Unknown tags may belong to an importing playbook, so only likely typos are rejected.
-        suggestion = public.did_you_mean(tag, layers.LAYERS)
+        suggestion = did_you_mean(tag, layers.LAYERS, lists_known=False)
         if suggestion:
             raise UserError(f"--tags {tag}: there is no such layer{suggestion}")
     chosen = set(options.layers or layers.LAYERS)
@@ -125,7 +126,7 @@ class Settings:
         waivers = load_waivers(path)
         for number, waiver in enumerate(waivers, 1):
             if not any(fnmatchcase(check_id, waiver.check) for check_id in check_ids):
-                suggestion = public.did_you_mean(waiver.check, check_ids)
+                suggestion = did_you_mean(waiver.check, check_ids)
                 raise UserError(f"{path}: waiver {number}: there is no check {waiver.check}{suggestion}")
 
     def maintenance(self) -> list[str]:
