@@ -94,14 +94,15 @@ def _analyse(path: str) -> None:
     controller = "ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller"
     has_run_package = find_spec(f"{controller}.run") is not None
     pipeline = import_module(f"{controller}.run.pipeline" if has_run_package else f"{controller}.pipeline")
+    rules = import_module(f"{controller}.run.rules") if has_run_package else pipeline
 
     def report() -> None:
         record = pipeline.Record.open(path)
         pipeline.render(record, pipeline.diagnose(record))
 
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
-    pipeline.collection_checks()
-    for role in pipeline.roles():
+    rules.collection_checks()
+    for role in rules.roles():
         _in_a_process(lambda role=role: pipeline.evaluate(pipeline.Record.open(path), role))
     _in_a_process(report)
     seconds, peak = _usage()

@@ -17,8 +17,8 @@ NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
     [
         ("midonet_host_deadlin", "5", 'midonet_host_deadlin is not an option of this collection (did you mean "midonet_host_deadline"?)'),
         ("midonet_host_deadline", "abc", "midonet_host_deadline=abc is not a number of seconds from 1 to 3600"),
-        ("midonet_fail_on", "fial", "did you mean fail?"),
-        ("midonet_layers", "underlai", "did you mean underlay?"),
+        ("midonet_fail_on", "fial", 'did you mean "fail"?'),
+        ("midonet_layers", "underlai", 'did you mean "underlay"?'),
         ("midonet_color", "blue", "midonet_color=blue is not one of auto, always, never"),
         ("midonet_compute_group", "nova", "midonet_compute_group=nova: the group nova is not in the inventory"),
         ("midonet_compute_group", "empty", "the group empty is empty"),
@@ -31,7 +31,7 @@ NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
         ("midonet_wait", "60", "midonet_wait only works with smoke"),
         ("midonet_probe", "true", "midonet_probe only works with locate and trace"),
         ("midonet_external_address", "203.0.113.250", "needs the playbook connectivity"),
-        ("overlay_tunnel_drop_fail_rati", "1", "did you mean overlay_tunnel_drop_fail_ratio?"),
+        ("overlay_tunnel_drop_fail_rati", "1", 'did you mean "overlay_tunnel_drop_fail_ratio"?'),
         ("overlay_tunnel_drop_fail_ratio", "much", "overlay_tunnel_drop_fail_ratio"),
     ],
 )
@@ -42,7 +42,7 @@ def test_options(in_process, name, value, said):
 @pytest.mark.parametrize(
     ("playbook", "option", "said"),
     [
-        ("troubleshoot", "midonet_host_deadlin=5", "did you mean midonet_host_deadline?"),
+        ("troubleshoot", "midonet_host_deadlin=5", 'did you mean "midonet_host_deadline"?'),
         ("watch", "midonet_compute_group=nova", "the group nova is not in the inventory"),
     ],
 )
@@ -152,9 +152,9 @@ def test_what_cannot_be_compared_is_no_finding(shop, option, said):
 @pytest.mark.parametrize(
     ("name", "value", "said"),
     [
-        ("midonet_fail_on", "fial", "did you mean fail?"),
+        ("midonet_fail_on", "fial", 'did you mean "fail"?'),
         ("zookeeper_fail_on", "fial", "zookeeper_fail_on=fial is not one of fail, warn, never"),
-        ("zookeeper_fail_onn", "fail", "did you mean zookeeper_fail_on?"),
+        ("zookeeper_fail_onn", "fail", 'did you mean "zookeeper_fail_on"?'),
         ("zookeeper_latency_fail_ms", "much", 'threshold zookeeper_latency_fail_ms: "much" is not a number'),
         ("zookeeper_latency_fail_ms", [1], "is not a number"),
     ],

@@ -27,7 +27,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
     reports,
     rules,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import roles
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview, LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "testbed"))
@@ -233,6 +234,15 @@ def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> Non
     assert ("underlay.resource.disk", "zk1") in roots(first)
     assert bool(first["coverage"]["unread"]) == (damage != "everything derived")
     assert pipeline.diagnose(Record.open(record.path)) == first
+
+
+def test_the_saved_overview_is_used_unless_it_has_a_wrong_type(record: Record) -> None:
+    pipeline.diagnose(record)
+    saved = record.read_json("hosts.json")
+    record.write_json("hosts.json", {**saved, "zones": ["saved"]})
+    assert HostOverview.of(record, Rules.of(record)).zones == ["saved"]
+    record.write_json("hosts.json", {**saved, "vms": [5]})
+    assert HostOverview.of(record, Rules.of(record)) == LoadedFacts(record).overview(record)
 
 
 def test_a_crash_in_facts_spares_the_rest(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -106,9 +106,9 @@ def test_a_variable_that_cannot_be_worked_out():
 
 def test_unknown_names():
     options.refuse_unknown(["midonet_fail_on", "overlay_limit", "mine", "api_key"], ["overlay_limit"])
-    with pytest.raises(UserError, match=r"did you mean midonet_fail_on\?"):
+    with pytest.raises(UserError, match=r'did you mean "midonet_fail_on"\?'):
         options.refuse_unknown(["midonet_failon"], [])
-    with pytest.raises(UserError, match=r"did you mean overlay_limit\?"):
+    with pytest.raises(UserError, match=r'did you mean "overlay_limit"\?'):
         options.refuse_unknown(["overlay_limt"], ["overlay_limit"])
 
 
