@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from answers import Answered, fleet_facts
+from answers import Answered, fleet_views
 from simulator import healthy
 
 BONDS = Path(__file__).parent / "kernel-6.1" / "bond"
@@ -64,7 +64,7 @@ def facts_with_bond(status: str) -> facts.HostFacts:
 @pytest.mark.parametrize("name", EXPECTED)
 def test_a_real_bond(name: str) -> None:
     hosts = [facts_with_bond((BONDS / f"{name}.txt").read_text())]
-    findings = checks.evaluate(BOND_CHECKS, hosts, fleet_facts([*hosts, Answered(healthy.evidence("a1"), healthy.host("a1"))]))
+    findings = checks.evaluate(BOND_CHECKS, hosts, fleet_views([*hosts, Answered(healthy.evidence("a1"), healthy.host("a1"))]))
     assert {finding.check: finding.status for finding in findings if finding.status not in ("pass", "skipped")} == EXPECTED[name]
 
 

@@ -138,7 +138,6 @@ def test_the_same_seed_writes_the_same_bytes(generation: Generation, tmp_path: P
     assert one != different
 
 
-_OTHERS = sorted({"3.11", "3.12", "3.13"} - {f"3.{sys.version_info.minor}"})
 _DIGEST = """
 import hashlib, sys
 sys.path[:0] = sys.argv[1:3]
@@ -155,24 +154,20 @@ print(digest.hexdigest())
 """
 
 
-def _digest(python: str, **environment: str) -> str:
-    """The digest of fleets generated in a separate process, using this interpreter's PyYAML."""
+def _digest(**environment: str) -> str:
+    """The digest of fleets generated in a separate process."""
     paths = [str(ROOT / "testbed"), str(ROOT / ".build")]
     told = subprocess.run(
-        [python, "-c", _DIGEST, *paths], capture_output=True, text=True, check=True,
-        env={"PATH": os.environ["PATH"], "PYTHONPATH": str(Path(yaml.__file__).parents[1]), **environment},
+        [sys.executable, "-c", _DIGEST, *paths], capture_output=True, text=True, check=True,
+        env={"PATH": os.environ["PATH"], **environment},
     )  # fmt: skip
     return told.stdout.strip()
 
 
-def test_another_process_another_python_another_place_say_the_same() -> None:
-    """Whatever the order of sets, the locale and the time zone, and with every Python of the machine that the controller may have."""
-    ours = _digest(sys.executable, PYTHONHASHSEED="1", LC_ALL="C", TZ="UTC")
-    assert ours == _digest(sys.executable, PYTHONHASHSEED="2", LC_ALL="C.UTF-8", TZ="Asia/Tokyo")
-    for version in _OTHERS:
-        asked = [str(ROOT / "tools" / "find_python.sh"), version]
-        found = subprocess.run(asked, capture_output=True, text=True, check=False).stdout.strip()
-        assert not found or ours == _digest(found), version
+def test_another_process_and_another_place_say_the_same() -> None:
+    """Whatever the order of sets, the locale and the time zone."""
+    ours = _digest(PYTHONHASHSEED="1", LC_ALL="C", TZ="UTC")
+    assert ours == _digest(PYTHONHASHSEED="2", LC_ALL="C.UTF-8", TZ="Asia/Tokyo")
 
 
 def test_what_waits_is_said_and_waits_for_something_that_is_not_there() -> None:

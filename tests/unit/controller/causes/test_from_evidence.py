@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_edges
-from answers import Answered, fleet_facts
+from answers import Answered, fleet_views
 from simulator import healthy, nsdb_edits
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -96,7 +96,7 @@ class Broken:
     def findings(self) -> list[Finding]:
         hosts = [self._facts(host) for host in self.evidence]
         shipped, limits = _shipped()
-        return list(checks.evaluate(shipped, hosts, fleet_facts(hosts), limits))
+        return list(checks.evaluate(shipped, hosts, fleet_views(hosts), limits))
 
     def _facts(self, host: str) -> dict[str, Any]:
         about = healthy.host(host)

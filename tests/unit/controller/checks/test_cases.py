@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
-from answers import Answered, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
+from answers import Answered, fleet_views
 from check_cases import CASES, changed_answers
 from simulator import healthy
 
@@ -20,7 +20,7 @@ LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
 
 
 def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
-    return checks.evaluate([CHECKS[one] for one in ids], built, fleet.FleetFacts(map(fleet.Host, built), topology_of(built)), LIMITS)
+    return checks.evaluate([CHECKS[one] for one in ids], built, fleet_views(built), LIMITS)
 
 
 @pytest.fixture(scope="module")

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from answers import Answered, fleet_facts
+from answers import Answered, fleet_views
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
@@ -30,7 +30,7 @@ def built() -> dict[str, dict[str, Any]]:
 
 
 def _bad(every: dict[str, dict[str, Any]]) -> set[tuple[str, str, str]]:
-    found = checks.evaluate(CHECKS, list(every.values()), fleet_facts(list(every.values())), LIMITS)
+    found = checks.evaluate(CHECKS, list(every.values()), fleet_views(list(every.values())), LIMITS)
     return {(one.check, one.status, one.message) for one in found if one.status in ("fail", "warn", "error")}
 
 

@@ -28,3 +28,9 @@ def topology_of(hosts: Iterable[Any]) -> Topology:
 def fleet_facts(hosts: Iterable[Any]) -> dict[str, Any]:
     hosts = list(hosts)
     return fleet.build(hosts, topology_of(hosts))
+
+
+def fleet_views(hosts: Iterable[Any]) -> fleet.FleetFacts:
+    """The fleet's facts as checks read them."""
+    hosts = list(hosts)
+    return fleet.FleetFacts(map(fleet.Host, hosts), topology_of(hosts))

@@ -14,7 +14,7 @@ import pytest
 import read_datapath
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from answers import Answered, fleet_facts
+from answers import Answered, fleet_views
 from simulator import healthy
 
 ROLES = Path(__file__).parents[4] / "roles"
@@ -88,7 +88,7 @@ def period(chance: Random, apart_s: float) -> tuple[float, float]:
 
 
 def statuses(*hosts: dict) -> dict[str, str]:
-    return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet_facts(hosts), LIMITS)}
+    return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet_views(hosts), LIMITS)}
 
 
 @pytest.mark.parametrize("apart_s", [3, 60], ids=["one run", "slices"])
