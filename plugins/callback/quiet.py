@@ -61,7 +61,7 @@ def _runs(task: Any, *modules: str) -> bool:
 
 
 def _asks_again(task: Any) -> bool:
-    """A run that waits, or takes a second look, prints its own lines."""
+    """Whether a collect task repeats a round, for a wait or a second look. Those print their own progress."""
     return bool(task.args.get("again") or task.args.get("look"))
 
 
@@ -143,7 +143,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._follow_run(result)
 
     def _add_to_table(self, result: Any) -> bool:
-        """Returns whether a table will show the result."""
+        """Keep an *_info module's result for its table. Returns False if no table will show it."""
         data, host, task = _unpack(result)
         module = str(task.resolved_action or task.action).removeprefix("midonet.diagnostics.")
         table = tables.table_for(module, data)

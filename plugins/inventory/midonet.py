@@ -137,7 +137,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             self._add(host)
 
     def _ask_api(self, cache_key: str) -> list[Host]:
-        """Raises ApiError."""
+        """Fetch and save the hosts. While the API or Keystone is down, return the ones saved last. Raises ApiError."""
         client, logins = open_api(self.get_option)
         try:
             hosts = read_as_administrator(client, logins, lambda: discover(client, _resolve))
@@ -175,7 +175,7 @@ def _hosts_last_seen(api_url: str, outage: Outage) -> list[Host]:
 
 
 def _give_up(reason: str) -> NoReturn:
-    """If Ansible would end the run anyway, end it here: it would bury the reason under the errors of every other plugin."""
+    """Fail the inventory. If that is fatal, exit here, because Ansible would bury the reason under every other plugin's errors."""
     if not constants.INVENTORY_ANY_UNPARSED_IS_FAILED:
         raise AnsibleParserError(reason) from None
     _say(reason)
@@ -183,7 +183,7 @@ def _give_up(reason: str) -> NoReturn:
 
 
 def _say(line: str) -> None:
-    """Standard output may be the JSON of ansible-inventory."""
+    """Print a warning to standard error, because standard output may be the JSON of ansible-inventory."""
     Display().display(f"inventory: {line}", color=constants.COLOR_WARN, stderr=True)
 
 

@@ -96,7 +96,7 @@ class Evidence:
         return sorted({command_id for (command_id, _round), output in self._outputs.items() if _was_not_obtained(output)})
 
     def error_lines(self) -> list[tuple[str, str]]:
-        """Each line on the standard error of any command, after that command's ID."""
+        """(command ID, line) for each line on the standard error of any command."""
         errors = sorted((command_id, output.stderr) for (command_id, _round), output in self._outputs.items() if output.stderr)
         return [(command_id, line) for command_id, stderr in errors for line in stderr.splitlines()]
 
@@ -143,7 +143,7 @@ class Evidence:
         return self.exit_code(command_id) not in (0, None)
 
     def ended_early(self, command_id: str) -> bool:
-        """Whether the command's first output is incomplete."""
+        """Whether the command's round 1 output is incomplete: it hit its size limit, or the command did not finish."""
         output = self._outputs.get((command_id, 1))
         if output is None:
             return False

@@ -212,7 +212,7 @@ def _about(evidence: Evidence, state: State, reason: str, crash: str | None = No
 def _shared_about(
     state: State, reason: str, command_ids: frozenset[str], truncated: frozenset[str], unread: int, crash: str | None
 ) -> About:
-    """The same on most hosts, so they share one object: do not change it."""
+    """A cached About. It is the same on most hosts, so they share one object: do not change it."""
     return About(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unread, crash=crash)
 
 

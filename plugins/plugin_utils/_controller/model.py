@@ -141,7 +141,7 @@ class Finding:
 
     @property
     def is_in_flux(self) -> bool:
-        """Whether it is about a server that is on its way, or was a suspicion that a second look did not confirm."""
+        """Whether it is about a VM in transit (migrating, say), or is a suspected fault that a second look did not confirm."""
         return TRANSIT in self.values or SECOND_LOOK in self.values
 
     @property

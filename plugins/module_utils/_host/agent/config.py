@@ -141,7 +141,7 @@ def read_settings(evidence: Evidence) -> Settings | None:
 
 
 def _url(value: object) -> str | None:
-    """None for a value that was masked as a whole, as older records have it."""
+    """The setting if it is a URL, otherwise None. Older records have the whole value masked."""
     return value if isinstance(value, str) and "://" in value else None
 
 

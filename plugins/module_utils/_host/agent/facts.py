@@ -118,6 +118,7 @@ def _has_logged_since_end(history: History, log: log_summary.Log | None) -> bool
 
 
 def _minions_errors(log: logs.Log | None, history: History, is_running: bool | None) -> list[log_summary.Message] | None:
+    """The last errors of the minions (the agent's second process) if the last agent exited because they kept failing; otherwise None."""
     if log is None or is_running is None:
         return None
     records = log_summary.own_records(log)
@@ -134,7 +135,7 @@ def _minions_errors(log: logs.Log | None, history: History, is_running: bool | N
 
 
 def _ends_with_failed_starts(records: list[logs.Record], exits: list[logs.Record]) -> bool:
-    """Without the watchdog's log, this is the only sign: the agent logs that it gives up only at DEBUG."""
+    """Whether the agent's log ends with enough exits of the minions to make it give up. It logs the decision itself only at DEBUG."""
     last_exit_s = exits[-1]["time_s"] or 0
     failed_starts = sum(last_exit_s - (record["time_s"] or 0) <= _MINIONS_PERIOD_S for record in exits)
     went_on = (records[-1]["time_s"] or 0) - last_exit_s > SAME_RESTART_S
@@ -151,7 +152,7 @@ def _starts_last_hour(log: logs.Log | None, end_is_missing: bool) -> int | None:
 
 
 def _is_starting(evidence: Evidence, processes: AgentProcess, log: logs.Log | None) -> bool | None:
-    """Only up to 2015.06 does the event log tell the end of a start. Of 5.x, only the wait for ZooKeeper can be seen."""
+    """Whether the agent is still starting. Up to 2015.06, the event log shows when it is done; 5.x only shows a wait for ZooKeeper."""
     if processes["running"] is None:
         return None
     if not processes["running"] or (processes["uptime_s"] or 0) > _LONGEST_START_S:
@@ -169,12 +170,13 @@ def _is_starting(evidence: Evidence, processes: AgentProcess, log: logs.Log | No
 
 
 def _stopping_s(processes: AgentProcess, log: logs.Log | None) -> float | None:
+    """Seconds since the running agent logged that it is shutting down; None if it has not, or if that is unknown."""
     if log is None or log["now_s"] is None or processes["uptime_s"] is None:
         return None
     started_s = log["now_s"] - processes["uptime_s"]
     for record in reversed(log["records"]):
         time_s = record["time_s"] or 0
-        # No agent gives up so soon after its start: such a record is its predecessor's.
+        # A shutdown that is logged this soon after the start belongs to the previous agent.
         is_of_this_agent = time_s > started_s + _LONGEST_RETRY_S and "minions" not in (record["file"] or "")
         if is_of_this_agent and _SHUTS_DOWN.search(record["message"]):
             return age_s(time_s, log["now_s"])

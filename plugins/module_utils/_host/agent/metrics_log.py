@@ -119,7 +119,7 @@ def _throughput(measures: list[Measure]) -> Throughput | None:
         history.setdefault(measure["name"], []).append(measure)
 
     def growth(*name_suffixes: str) -> int | None:
-        """Summed over all workers."""
+        """The growth of these counters between the last two reports, summed over all workers; None if any is unknown."""
         growths = [_last_growth(series) for name, series in history.items() if name.endswith(name_suffixes)]
         return sum(filter(None, growths)) if growths and None not in growths else None
 
@@ -135,7 +135,7 @@ def _throughput(measures: list[Measure]) -> Throughput | None:
 
 
 def _last_growth(series: list[Measure]) -> int | None:
-    """None without two counts, or if a restart has reset the counter."""
+    """A counter's growth between its last two reports; None without two counts, or if a restart has reset it."""
     if len(series) < 2:
         return None
     earlier, later = (measure["values"].get("count") for measure in series[-2:])

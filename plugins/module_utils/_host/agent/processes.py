@@ -69,7 +69,7 @@ def _halted(evidence: Evidence) -> dict[int, State] | None:
 
 
 def read_agent_process(evidence: Evidence) -> AgentProcess:
-    """Every field is None if the processes could not be listed."""
+    """Whether the agent and its watchdog are running. Every field is None if the processes could not be listed."""
     processes = daemons.read_processes(evidence)
     if processes is None:
         return blank(AgentProcess)

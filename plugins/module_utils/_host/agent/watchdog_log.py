@@ -100,7 +100,7 @@ class _Meaning(NamedTuple):
 
 
 def read_history(evidence: Evidence, is_running: bool) -> History:
-    """Every field is None if the log could not be read. While an agent is running, so are those about the end of the last one."""
+    """How earlier agents ended; all None without a readable log. While an agent runs, ended_by, ended_age_s and last_output are None."""
     log = evidence.read_optional(WATCHDOG_LOG, parse)
     if log is None:
         return blank(History)
@@ -237,7 +237,7 @@ def _ending(messages: list[str], clock: logtime.Now | None) -> Ending | None:
     ends = [index for index, message in enumerate(messages) if _is_end(message)]
     if not ends:
         return None
-    # The watchdog of 2015.06 does not log starts.
+    # The watchdog of 2015.06 does not log starts, so the messages may cover several children. Use those of the last one.
     first = ends[-2] + 1 if len(ends) > 1 else 0
     last = ends[-1]
     cause = _cause_of_end(" ".join(messages[first : last + 1]))
@@ -255,7 +255,7 @@ def _cause_of_end(text: str) -> EndedBy:
     if _STOP_REQUESTED in text:
         return "request"
     killed = _KILLED.search(text)
-    # The watchdog also calls a child unresponsive that has just died. Only SIGKILL or SIGTERM may then have been its own doing.
+    # The watchdog also logs "unresponsive" for a child that has just died. So only blame it for SIGTERM or SIGKILL (9), which it sends.
     may_be_own_signal = _TERMINATED in text or (killed is not None and killed[1] == "9")
     if may_be_own_signal and _UNRESPONSIVE.search(text):
         return "watchdog"

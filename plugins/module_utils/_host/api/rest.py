@@ -86,7 +86,7 @@ class Responses:
         return self._by_path.get(path)
 
     def paths_like(self, template: str, status: int | None = None) -> dict[str, str]:
-        """The requested paths of a form such as /routers/{}/routes, by the ID in them. status: only those that were answered with it."""
+        """Map each ID to its requested path, for a template such as /routers/{}/routes. With `status`, only paths that got that status."""
         pattern = re.compile(template.format("([^/]+)"))
         matches = filter(None, map(pattern.fullmatch, self._by_path))
         responses = {match[1]: self._by_path[match[0]] for match in matches}

@@ -165,7 +165,7 @@ def _server_process(evidence: Evidence) -> _Server:
 
 
 def _service_name(evidence: Evidence, log: logs.Log | None) -> str | None:
-    """Distributions name Tomcat's service like its log directory."""
+    """The name of the API's service, or None. Before 5.x it is taken from the log directory, which distributions name after it."""
     if evidence.generation == "v5":
         return "midonet-cluster"
     matches = map(_SERVICE_LOG.search, log["files"] if log else ())
@@ -174,7 +174,7 @@ def _service_name(evidence: Evidence, log: logs.Log | None) -> str | None:
 
 
 def _server_that_responded(process: _Server, response: http_response.Response) -> _Server:
-    """Complete what the processes show. A response proves that a server runs under some name, unless it is a proxy's error page."""
+    """Correct the process list's view with an HTTP response. Any response but a proxy's error page proves that a server is running."""
     kind = process.kind or _kind_from_header(response["server"])
     is_from_proxy = response["status"] in _PROXY_ERRORS and response["body"] != "json"
     if process.running is False and not is_from_proxy:
@@ -306,13 +306,13 @@ def _login(evidence: Evidence, responses: Responses) -> Login | None:
 
 
 def _keystone_failure(evidence: Evidence, anonymous_status: int | None) -> Login | None:
-    """What any login would meet, if the API cannot check a made-up token."""
+    """A failed Login if a request with a made-up token shows that Keystone is unreachable or hangs; otherwise None."""
     if not evidence.was_collected(_KEYSTONE):
         return None
     response = evidence.stdout(_KEYSTONE)
     if any(error in response for error in KEYSTONE_UNREACHABLE):
         return Login(http_status=UNAUTHORIZED, accepted=False, blamed="identity_service")
-    # The anonymous request differs only in that Keystone is not asked.
+    # A heading alone means no response. If the same request without a token was answered, the API is waiting for Keystone.
     is_silent = response.strip() == "### token" and not evidence.ended_early(_KEYSTONE)
     if is_silent and anonymous_status == UNAUTHORIZED:
         return Login(http_status=None, accepted=False, blamed="silence")
@@ -349,7 +349,7 @@ def _timed_out(evidence: Evidence, command_id: str) -> bool:
 
 
 def _host_ids(evidence: Evidence) -> list[str] | None:
-    """A list that is missing is a gap in the topology, not here."""
+    """The UUIDs of the hosts that the API lists; None unless all were read. A missing list is a gap in the topology, not here."""
     responses = Responses(evidence.without_gaps())
     hosts = responses.read_object("/hosts", rest.parse_rest_hosts)
     return hosts if "/hosts" in responses.complete_paths else None
@@ -381,7 +381,7 @@ def _trouble_without_response(probe: _Probe) -> str | None:
 
 
 def _trouble_with_response(api: Api, response_text: str, log: logs.Log | None) -> str | None:
-    """None if the API is healthy or its state is unknown."""
+    """The problem of an API that answers, as a phrase. None if the API is healthy or its state is unknown."""
     status = api["http_status"]
     if status == NOT_FOUND:
         return with_detail("has not started, although its server is running", _why_not_started(log))

@@ -19,7 +19,7 @@ _USE = re.compile(r"neighbor (\S+) (prefix-list|route-map|filter-list) (\S+) (in
 _LIST_ENTRY = re.compile(r"ip prefix-list (\S+) (?:seq \d+ )?(permit|deny) (.+)")
 _MAP_ENTRY = re.compile(r"route-map (\S+) (permit|deny) \d+")
 _PATH_ENTRY = re.compile(r"(?:ip|bgp) as-path access-list (\S+) (?:seq \d+ )?(permit|deny) (.+)")
-_NEEDS_AN_AS = re.compile(r"[\^_]?\d[\d_]*\$?")
+_NEEDS_AN_AS = re.compile(r"[\^_]?\d[\d_]*\$?")  # a plain AS path; any other pattern may match an empty path
 _BY_PREFIX_LIST = "match ip address prefix-list "
 
 
@@ -75,7 +75,7 @@ class RouteFilters:
         return True
 
     def _denies_empty_path(self, name: str) -> bool:
-        """A router's own networks are filtered before it adds its AS number. A pattern that is not a plain AS path may match them."""
+        """Whether an AS path list is certain to deny the router's own networks, which are filtered while their AS path is still empty."""
         permitted = (pattern for action, pattern in self._path_lists.get(name, ()) if action == "permit")
         return name in self._path_lists and all(map(_NEEDS_AN_AS.fullmatch, permitted))
 
@@ -86,7 +86,7 @@ class RouteFilters:
                 continue
             if action == "permit":
                 return False
-            # Other clauses test attributes that are not known here.
+            # A deny entry is only certain to apply if all its clauses are prefix lists. Others test attributes that are not known here.
             if len(lists) == len(clauses):
                 return True
         return True

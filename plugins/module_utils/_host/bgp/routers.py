@@ -88,7 +88,7 @@ class _Namespace:
         return section is not None and _NO_ROUTER.match(section.text.strip()) is not None
 
     def read(self, command_id: str, parse: Parser[T], empty_is_known: bool = False) -> T | None:
-        """Parse this namespace's section of a command. None if there is nothing, which is a gap where something was due."""
+        """Parse this namespace's section of a command. None if it has no usable output, which is noted as a gap if output was expected."""
         section = self.section(command_id)
         if section is None:
             if self._expects_section(command_id):
@@ -356,9 +356,10 @@ def _zebra_subsections(section: Section) -> dict[str, Section]:
 
 
 def _discard_borrowed_answers(evidence: Evidence, routers: list[Router]) -> None:
-    """Namespaces share the file system, so one daemon may answer for all of them, and they then have the same router ID.
+    """Discard what a daemon reported for namespaces other than its own.
 
-    Its answer is assigned to the namespace with the router's address, and the others become unknown.
+    Namespaces share the file system, so one daemon may answer for all of them, and they then have the same router ID. Only the
+    namespace with that ID as an address keeps the answer.
     """
     for router in routers:
         if _is_vrf(router["namespace"]) or router["router_id"] is None:

@@ -165,7 +165,7 @@ class _TableReader:
         return True
 
     def _read_identity(self, router_id: str, local_as: str, rest: str) -> None:
-        """Every family repeats the router's identity. The first one counts."""
+        """Store the router's ID, AS number and software. Every address family repeats them, and the first one wins."""
         summary = self.summary
         if summary["router_id"] is None:
             summary["router_id"] = router_id
@@ -223,7 +223,7 @@ def _read_column(peer: Peer, column: str, remaining: deque[str]) -> None:
 
 
 def _address(word: str) -> str:
-    """``rtr1(203.0.113.1)`` with host names shown, ``*203.0.113.1`` for a dynamic neighbour."""
+    """The bare address in ``rtr1(203.0.113.1)`` (host names shown) or ``*203.0.113.1`` (a dynamic neighbour)."""
     word = word.lstrip("*")
     if word.endswith(")") and "(" in word:
         return word[word.index("(") + 1 : -1]
@@ -231,7 +231,7 @@ def _address(word: str) -> str:
 
 
 def _read_state(peer: Peer, word: str) -> None:
-    """An established session shows its number of prefixes in place of its state."""
+    """Read the State/PfxRcd column. An established session shows its number of prefixes in place of its state."""
     prefixes = maybe_integer(word)
     if prefixes is not None and prefixes >= 0:
         peer.update({"state": "established", "prefixes_received": prefixes, "policy_blocked": False})

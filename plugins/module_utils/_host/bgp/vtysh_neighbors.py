@@ -109,7 +109,7 @@ def parse(text: str) -> Parsed[list[Session]]:
     messages = _shutdown_messages(text)
     for session in sessions:
         is_truncated = scan.truncated and session is sessions[-1]
-        # Only FRR prints the retry timer. It also has a line about the password, but only if there is one.
+        # Only FRR prints the retry timer. It also mentions any password, so in its complete output no mention means no password.
         if session["state"] and session["connect_retry_s"] is not None and not is_truncated:
             session["password"] = bool(session["password"])
         reason = session["last_reset_reason"]

@@ -205,7 +205,7 @@ def _end_of_number(line: str, offset: int) -> int:
 
 
 def _number(column: str) -> int | None:
-    """None for an empty column. Raises ValueError if it holds anything but a number."""
+    """The number in a column; None if it is empty. Raises ValueError for anything else."""
     column = column.strip()
     return numbers.integer(column) if column else None
 
@@ -283,8 +283,7 @@ def _lacks_rows(table: Table) -> bool:
     """Whether the daemon counted more than the text holds."""
     if table["displayed_paths"] in (None, len(table["routes"])):
         return False
-    # Below a part of a table (cidr-only, the routes of a neighbour) FRR 8.4 counts the paths of the whole table, and the networks of
-    # the part.
+    # For a filtered table (cidr-only, a neighbour's routes), FRR 8.4 counts all paths but only the networks shown, so compare those.
     return table["displayed_networks"] != _count_networks(table["routes"])
 
 

@@ -59,7 +59,7 @@ _PROTOCOLS = {
 }
 _CODES = re.compile(r"Codes: .*|(?:[!-~] - [^,]{1,40}(?:,\s*|$)){1,12}")
 _TABLE = re.compile(r"(?:IPv[46] unicast )?VRF \S{1,64}?(?: table [0-9]+)?:|Table [0-9]+:|Routing entry for .*")
-# The letter, the number of an instance, > when selected, then how the kernel took it, and what else releases mark there.
+# Groups: protocol letter, > if selected, status flags (* if installed in the kernel), network, distance, metric, next hop and age.
 _ROUTE = re.compile(
     r"([A-Za-z])(?:\[[0-9]{1,5}\])?([> ])([*qrbtod ]{1,3})((?:[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F:.]{2,45})/[0-9]{1,3})"
     r"(?: from \S{1,50})? (?:\[([0-9]{1,10})/([0-9]{1,10})\] )?(?:\([0-9]{1,10}\) )?(\S.*)"
@@ -169,7 +169,7 @@ def _link_and_attributes(text: str) -> tuple[str | None, list[str]]:
 
 
 def _discards(head: re.Match[str], link: str | None, attributes: list[str]) -> str | None:
-    """What becomes of the packets, if the next hop discards them."""
+    """How the next hop discards packets, such as "blackhole" or "unreachable"; None if it forwards them."""
     if head["discards"]:
         return head["discards"].lower()
     if "Null0" in head.group() or link == "Null0":

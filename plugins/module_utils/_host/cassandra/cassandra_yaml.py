@@ -128,7 +128,7 @@ def _single_quoted(text: str) -> str:
 
 
 def _without_port(seed: str) -> str:
-    """4.0 and newer accept ``10.0.0.1:7000``."""
+    """A seed's address without its port; 4.0 and newer accept ``10.0.0.1:7000``."""
     host, colon, port = seed.rpartition(":")
     is_bare_ipv6 = ":" in host and not host.startswith("[")
     if not colon or not port.isdigit() or is_bare_ipv6:

@@ -39,7 +39,7 @@ class _Header(NamedTuple):
 
 
 def parse_frame(text: str) -> Parsed[Handshake]:
-    """Any well-formed frame is an answer, even if its body is truncated."""
+    """Whether the server speaks CQL, and which versions. Any well-formed frame counts, even if its body is truncated."""
     handshake = Handshake(native_answers=None, native_versions=None)
     if not text.strip():
         return Parsed(EMPTY, handshake)
@@ -107,7 +107,7 @@ def _read_string_list(body: bytes, offset: int) -> tuple[list[str], int]:
 
 
 def _read_supported(body: bytes, handshake: Handshake) -> None:
-    """A string multimap: CQL_VERSION, COMPRESSION and, since 2.2, PROTOCOL_VERSIONS ("4/v4", "5/v5-beta")."""
+    """Store the protocol versions from a SUPPORTED frame. Since 2.2, its multimap has PROTOCOL_VERSIONS ("4/v4", "5/v5-beta")."""
     count, offset = _read_short(body, 0)
     for _index in range(count):
         name, offset = _read_string(body, offset)
@@ -117,7 +117,7 @@ def _read_supported(body: bytes, handshake: Handshake) -> None:
 
 
 def _read_error(body: bytes, handshake: Handshake) -> None:
-    """An error code of four bytes and a message, which may name the protocol versions that the server speaks."""
+    """Store the protocol versions if the message of an ERROR frame names them. The message follows a four-byte error code."""
     message, _end = _read_string(body, 4)
     message = message[:MAX_ERROR_LENGTH]
     if version_range := _VERSION_RANGE.search(message):

@@ -48,7 +48,7 @@ def unpack(output: Output) -> Output:
 
 
 def header_of(unpacked: Output) -> dict[str, Any]:
-    """Empty if it is missing or malformed."""
+    """The JSON header of an unpacked output; empty if it is missing or malformed."""
     match = _HEADER.match(unpacked.stdout)
     return _decoded(match[1]) if match else {}
 
@@ -59,7 +59,7 @@ def count_listed(unpacked: Output) -> int:
 
 
 def _entries(journal: str) -> Iterator[list[str]]:
-    """Raises ValueError or zlib.error at a block that is cut, malformed or beyond MOST_BYTES."""
+    """Yield [section, key, JSON] per entry. Raises ValueError or zlib.error at a block that is cut, malformed or beyond MOST_BYTES."""
     room = MOST_BYTES
     for line in journal.splitlines():
         inflater = zlib.decompressobj()

@@ -35,10 +35,10 @@ def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any
 
 
 def script(nonce: str, timeout_s: float, token_key: str) -> str:
-    """The collector for this call."""
+    """The precompiled collector script, preceded by this call's variables (see compile_script in script.py)."""
     key = hashlib.sha256(b"process " + nonce.encode()).hexdigest()[:16]
-    soft = round(max(1.0, timeout_s - _RESERVE_S) * 100)
-    return f"nonce={nonce} key={key} soft={soft} token_key={token_key}{compiled.SCRIPT}"
+    soft_deadline_cs = round(max(1.0, timeout_s - _RESERVE_S) * 100)
+    return f"nonce={nonce} key={key} soft={soft_deadline_cs} token_key={token_key}{compiled.SCRIPT}"
 
 
 def run(text: str, timeout_s: float) -> bytes:

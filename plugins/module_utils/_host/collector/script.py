@@ -83,9 +83,9 @@ def compile_script(
     nonce       16 to 64 hexadecimal digits, fresh for every call
     deadline_s  seconds for the whole call
     params      what commands need: words (addresses, host:port, integers) or lists of them; becomes shell variables
-    numbers     the number of each command in its frames; its position by default
+    numbers     the number that marks each command in the output; its position by default
     terminal    the answer goes through a terminal
-    token_key   64 hexadecimal digits (Pseudonymiser.host_key), by which equal secrets stay equal; without it they are only taken out
+    token_key   64 hexadecimal digits (Pseudonymiser.host_key), to give equal secrets equal pseudonyms; without it, all get the same mask
     """
     if not _NONCE.fullmatch(nonce):
         raise ScriptError("a nonce is 16 to 64 hexadecimal digits")
@@ -94,10 +94,10 @@ def compile_script(
     if numbers is None:
         numbers = range(len(commands))
     steps = [_Step(number, command) for number, command in zip(numbers, commands)]
-    soft = round(soft_deadline_s(deadline_s) * 100)
+    soft_deadline_cs = round(soft_deadline_s(deadline_s) * 100)
     variables = "\n".join(
         [
-            f"nonce={nonce} key={process_key(nonce)} soft={soft} token_key={token_key}",
+            f"nonce={nonce} key={process_key(nonce)} soft={soft_deadline_cs} token_key={token_key}",
             _buffer_variable(commands),
             *_scrub_variables(commands),
             *_parameter_variables(commands, params or {}),
@@ -232,7 +232,7 @@ def _in_running_order(steps: Sequence[_Step]) -> list[_Step]:
 
 
 def _precondition(step: _Step, numbers: Mapping[str, int]) -> str:
-    """The tests before a command; see `after` and `java` in record/commands.py."""
+    """Shell tests that skip a command unless its prerequisite (`after`) exited with 0 and, with `java`, there is memory for a JVM."""
     number, command = step
     tests = ""
     if command.after in numbers:
@@ -255,7 +255,7 @@ def _call_of_command(step: _Step) -> str:
 
 
 def _helpers_for(shell: str) -> str:
-    """The sections that the shell text mentions, and those that they mention in turn."""
+    """The code of the helper sections of shell/*.sh that the shell text uses, directly or through other helpers."""
     helpers = {name: text for name, text in sections().items() if name != "core" and not name.startswith("go_")}
     used: set[str] = set()
     unsearched = [shell]

@@ -46,7 +46,7 @@ def read_program(path: Path) -> str:
 
 
 def _with_own_modules(path: Path, included: set[Path]) -> str:
-    """A role's Python file, with each module of the roles in the place of the first line that imports from it."""
+    """The text of a role's Python file, with each module that it imports from roles/*/files inlined at its first import."""
 
     def include(line: re.Match[str]) -> str:
         module = next(path.parents[2].glob(f"*/files/{line[1]}.py"), None)

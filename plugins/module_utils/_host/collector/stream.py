@@ -23,7 +23,7 @@ _NOISE_LIMIT = 2000
 # Reaching the size limit causes SIGPIPE, which is not a failure.
 _SIGPIPE = 141
 # What follows the nonce in a marker: its kind and its fields.
-_AFTER_SIGN = re.compile(rb"([a-z0-9]+)((?: [^ \r\n]*)*)\r?\n")
+_AFTER_PREFIX = re.compile(rb"([a-z0-9]+)((?: [^ \r\n]*)*)\r?\n")
 _EPOCH = re.compile(rb"(\d{1,12})(?:\.(\d{1,9}))?(?:\.%?N)?")
 
 
@@ -38,6 +38,8 @@ class Answer:
     host_epoch_s  the host's clock when the collector began, seconds since 1970, None when not known
     generation    "legacy", "v5" or None
     duration_ms   how long the collector ran, by the host's own count
+
+    host_epoch_error_s is the margin of error of host_epoch_s, and after_hello_ms how long the first call ran after reading the clock.
     """
 
     outputs: list[Output] = field(default_factory=list)
@@ -89,13 +91,13 @@ class _Frames:
 class _Stream:
     """A stream, sorted into the frames of each command and the noise between them."""
 
-    def __init__(self, data: bytes, sign: bytes) -> None:
+    def __init__(self, data: bytes, marker_prefix: bytes) -> None:
         self.frames: dict[int, _Frames] = {}
         self.noise: list[bytes] = []
         self.hello: list[bytes] = []
         self.calls = 0
         self.call_durations_ms: list[int] = []
-        markers = list(_markers(data, sign))
+        markers = list(_markers(data, marker_prefix))
         starts = [*(marker.start for marker in markers), len(data)]
         self.noise.append(data[: starts[0]])
         for marker, next_start in zip(markers, starts[1:]):
@@ -157,10 +159,10 @@ def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: in
     Commands skipped because of an earlier result have no output. Decode a str with surrogateescape to preserve non-UTF-8 bytes.
     """
     data = _bytes(text)
-    sign = b"==" + nonce.encode("ascii", "replace") + b" "
-    if b"\r\n" + sign in data:  # a terminal that no stty could stop
+    marker_prefix = b"==" + nonce.encode("ascii", "replace") + b" "
+    if b"\r\n" + marker_prefix in data:  # a terminal converted the line ends, and stty could not turn that off
         data = data.replace(b"\r\n", b"\n")
-    stream = _Stream(data, sign)
+    stream = _Stream(data, marker_prefix)
     epoch, epoch_error = _epoch(_field(stream.hello, 1))
 
     if numbers is None:
@@ -192,14 +194,14 @@ def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: in
     )
 
 
-def _markers(data: bytes, sign: bytes) -> Iterator[_Marker]:
+def _markers(data: bytes, marker_prefix: bytes) -> Iterator[_Marker]:
     """The markers in a stream. A literal search avoids compiling a pattern for every nonce."""
     end = 0
-    place = data.find(sign)
+    place = data.find(marker_prefix)
     while place >= 0:
-        match = _AFTER_SIGN.match(data, place + len(sign))
+        match = _AFTER_PREFIX.match(data, place + len(marker_prefix))
         if match is None:
-            place = data.find(sign, place + 1)
+            place = data.find(marker_prefix, place + 1)
             continue
         start = place
         for line_break in (b"\n", b"\r"):
@@ -207,7 +209,7 @@ def _markers(data: bytes, sign: bytes) -> Iterator[_Marker]:
                 start -= 1
         end = match.end()
         yield _Marker(start, end, match[1].decode("ascii"), match[2].split())
-        place = data.find(sign, end)
+        place = data.find(marker_prefix, end)
 
 
 def _why_skipped(free_megabytes: int | None) -> str:

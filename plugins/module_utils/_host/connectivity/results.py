@@ -87,7 +87,7 @@ _FLOW_TAG = re.compile(r"flow\.([0-9]{1,2})\.([0-9]{1,2})\.([0-2])")
 
 @subsystem("connectivity", [START, PROBE, STOP], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> Connectivity:
-    """Raises Missing unless the endpoints on both of the test's bridges were set up."""
+    """What this host sent and received in the test. Raises Missing unless the endpoints on both of the test's bridges were set up."""
     if not evidence.was_collected(START):
         raise NotApplicable("no connectivity test was run")
     started = evidence.read(START, parse_connectivity, empty_is_known=False)
@@ -114,7 +114,7 @@ def is_answered(test: Connectivity) -> bool:
 
 
 def _read_whole(evidence: Evidence, command_id: str) -> list[Line]:
-    """Nothing unless all of it was understood, because a missing line would look like lost packets."""
+    """A command's lines; empty unless it succeeded and all were understood, because a missing line would look like lost packets."""
     lines = evidence.read_optional(command_id, parse_connectivity, empty_is_known=False) or []
     return [] if command_id in evidence.truncated or evidence.failed(command_id) else lines
 
@@ -148,6 +148,7 @@ def _probe(line: Line) -> Probe:
 
 
 def _batches(line: Line) -> list[Batch]:
+    """Count the datagrams of a "seen" line by batch. Each is a word flow.FLOWS_IN_BATCH.FLOW.NUMBER_IN_FLOW."""
     datagrams_by_batch: dict[int, set[tuple[int, int]]] = {}
     for match in filter(None, map(_FLOW_TAG.fullmatch, line.words)):
         flows, flow, number = map(int, match.groups())

@@ -55,6 +55,7 @@ class Regions:
             piece = self.stream.read(self.size)
             more = bool(piece)
             first = 0 if flow_line is None else piece.find(flow_line) + 1
+            # While each new piece has a "Flow" line: yield the flow that it completes, then its whole flows, and keep its last flow.
             while first:
                 data += piece[:first]
                 yield FLOWS, data, 0, len(data)
@@ -73,6 +74,7 @@ class Regions:
         yield REST, data, cut, len(data)
 
     def _cut(self, data, flow_line):
+        """The (kind, length) of the region that can be split off the start of the data. The length is 0 if more must be read first."""
         if flow_line is not None:
             cut = data.rfind(flow_line) + 1
             if cut:

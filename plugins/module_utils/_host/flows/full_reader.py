@@ -149,7 +149,7 @@ _MATCH = {
 
 
 def _form(fields):
-    """A pattern for the fields, the names that they get, and how each is read."""
+    """Compile (name, converter) pairs into the form that _fields() takes: (pattern for "a=1, b=2", names, converters)."""
     pattern = re.compile(", ".join(name + "=([^,]*)" for name, _read in fields) + r"\Z")
     return pattern, [name for name, _read in fields], [read for _name, read in fields]
 
@@ -312,7 +312,7 @@ def _split_label(line):
 
 
 def _read_line(flow, section, name, text, line):
-    """Read one line into the flow; returns the section that the next line is in."""
+    """Read a line, split into its label `name` and `text`, into the flow. Returns the next line's section: "keys", "actions" or None."""
     try:
         if name is None:
             _read_unlabelled(flow, section, text)

@@ -43,7 +43,7 @@ _ANY_LINE = br"|([^\n]*\n)"
 
 
 def _actions(label, empty):
-    """Actions that end in one output; the keys that are set before it are only looked at for the tunnel's far end."""
+    """The pattern for a flow's actions: none, or some that end in one output. It captures the tunnel destination and the output port."""
     return (
         br"    " + label + br": (?:\n      "
         br"(?:(?:(?:SetKey\{(?!Tunnel)|PushVLAN\{|PopVLAN\{)[^\n]*\}\n      )*?"
@@ -53,7 +53,7 @@ def _actions(label, empty):
 
 
 def _keys(mask):
-    """The match of 2014.11 to 2015.06: groups are the tunnel's near source, the input port, the EtherType, the one in the VLAN tag."""
+    """The pattern for the match keys up to 2015.06. It captures tunnel source, input port, EtherType, and EtherType in a VLAN tag."""
 
     def line(content):
         return br"      " + content + br"\}\n" + mask
@@ -86,7 +86,7 @@ _MASKED_END = br"    stats: " + _COUNTED + br"    tcpFlags: [^\n]*\n    lastUsed
 # Groups of each pattern: peer, input port, EtherType (empty: IPv4), EtherType in a VLAN tag, peer that it is sent to, output port
 # (empty: no actions), packets (empty: none), bytes, time of last use (empty: never), one line that is no part of a flow. NEW has
 # the input port before the peer, and in place of the EtherType in a VLAN tag a 0 if the flow matches any.
-# What most flows have is left empty because making it a value costs as much as matching it.
+# The most common values are not captured, because creating a string costs as much as matching it.
 FLOWS = {
     OLD: re.compile(br"  Flow:\n" + _keys(b"") + _actions(br"actions", br"empty") + _UNMASKED_END + _ANY_LINE),
     MASKED: re.compile(br"  Flow:\n" + _keys(br"        mask: [^\n]*\}\n") + _actions(br"actions", br"empty") + _MASKED_END + _ANY_LINE),

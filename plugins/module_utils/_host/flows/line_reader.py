@@ -76,8 +76,8 @@ class Reader:
         self.sink = sink
         self.unknown = unknown
         self.announced = None
-        self.flows = 0  # that the sink got
-        self.layout = None  # that the lines show
+        self.flows = 0  # how many were passed to the sink
+        self.layout = None  # as detected from the lines so far
         self.always_ends = False  # this layout prints a last-used time for every flow
         self.flow = None
 
@@ -126,8 +126,8 @@ class Reader:
                 # The word after the number shows that the number is whole.
                 self.announced = int(count.group(1)) if count else None
             return not rest.strip()
-        counted = not self.always_ends and self.announced == before + self.flows + 1 and self.flow.actions is not None
-        complete = not rest.strip() and (self.flow.ended or counted)
+        is_last_announced = not self.always_ends and self.announced == before + self.flows + 1 and self.flow.actions is not None
+        complete = not rest.strip() and (self.flow.ended or is_last_announced)
         if complete or self.flow.ended:
             # What follows the last line of a flow is the beginning of the next one.
             self.close()
@@ -162,7 +162,7 @@ class _Flow:
         self.size = 0
         self.used = None
         self.any_ethertype = False
-        self.ended = False
+        self.ended = False  # its last-used time, which is its final line, has been read
         self.unknown = False
 
     def keep(self, line):
@@ -213,7 +213,7 @@ class _Flow:
             return stats is not None
         if label.startswith(b"tcp"):
             return True
-        if _TIME.match(rest):
+        if _TIME.match(rest):  # the only label left is "lastusedtime"
             self.used = int(rest)
             self.ended = True
             return True
@@ -244,10 +244,11 @@ class _Flow:
         return _ACTION.match(text) is not None
 
     def _read_match(self, rest):
+        """Store the input port, tunnel source and EtherType of a 5.x "FlowMatch[...]". Returns False if it is not understood."""
         match = _MATCH.match(rest)
         if not match:
             return False
-        # FlowMatch prints them in one order; what follows the EtherType is not summed, so it is not looked at.
+        # The fields have a fixed order, and none after the EtherType is summed, so stop there.
         values, offset, fields = {}, 0, match.group(1)
         while offset < len(fields):
             field = _FIELD.match(fields, offset)

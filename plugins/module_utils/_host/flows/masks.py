@@ -65,13 +65,14 @@ class Mask:
         return _LAYERS.get(self._printed("EtherType", "type", "EtherType"))
 
     def _admits(self, key, field, match_field, wanted):
+        """Whether `wanted` equals the flow's value in every bit that the mask compares. True if the dump shows no value."""
         printed, bits = self._printed(key, field, match_field), self._bits(key, field)
         if printed is None or bits == _NO_BIT:
             return True
         return (_number(printed) ^ _number(wanted)) & bits == 0
 
     def _printed(self, key, field, match_field):
-        """A value of the first packet; None if the dump leaves it out."""
+        """A value of the flow's first packet: `match_field` in 5.x, `field` of `key` before. None if the dump leaves it out."""
         if self._flow["match"]:
             return self._flow["match"].get(match_field)
         return self._keys.get(key, {}).get(field)

@@ -152,7 +152,7 @@ class Matching:
         return any(admits(mask, side, value) for side in sides)
 
     def is_shown_by(self, view):
-        """Whether the packet that created the flow had the wanted values. Of other flows that match, that is only possible."""
+        """Whether the dump shows the wanted values for this flow, as opposed to a mask that merely lets them through."""
         return all(shows(view, value) for _name, value, shows in self.wanted)
 
     def _search_terms(self, layout):

@@ -157,7 +157,7 @@ def last_line(data):
 
 
 def show(argv, seconds):
-    """Run a command with short output. Returns its output, or its error message if it failed, and its exit code."""
+    """Run a command with short output. Returns (exit code or None if it was killed, output, the message to report if it failed)."""
     command = Command(argv, seconds)
     try:
         output = command.read(_MAX_SHOW_BYTES)
@@ -214,7 +214,7 @@ class _Decompressed:
         while True:
             data = self._left or self._packed.read(1 << 16)
             if not data:
-                # An unpacker that is done leaves what follows; one that is not takes it.
+                # Test for the end of the gzip stream with an extra byte, which only a finished stream leaves in unused_data.
                 self._unpacker.decompress(b"\0")
                 if not self._unpacker.unused_data:
                     raise IOError("it ends early")

@@ -94,7 +94,7 @@ class _Run:
         self.top = Top(0 if match else top)
         self.unknown = Unknown()
         self.reader = Reader(self._add_flow, self.unknown)
-        self.fast_flows = 0  # flows that did not pass through a reader of lines
+        self.fast_flows = 0  # flows that bypassed the line reader
         self.matches = []  # flows that show the wanted values
         self.wildcard_matches = []  # flows whose mask only lets them through
         self.by_wildcard = 0
@@ -121,7 +121,7 @@ class _Run:
             self._count(data, start, end)
 
     def _read_last_region(self, data, start, end):
-        """The dump may end in the middle of a line, which then shows that it was cut off."""
+        """Read the end of the dump line by line, and note whether it was cut off inside a flow."""
         after_last_newline = data.rfind(b"\n", start, end) + 1 or start
         self._read_lines(data[start:after_last_newline])
         unfinished_line = data[after_last_newline:end]
@@ -134,7 +134,7 @@ class _Run:
             start, end = end, data.find(b"\n", end) + 1
 
     def _add_flow(self, row, text):
-        """A flow from a reader of lines."""
+        """Count a flow from the line reader, subject to any filter. `text` is None if the flow was too long to keep."""
         if not self.match:
             self.tally.add(row)
             self.top.offer(row.size, text)
@@ -214,7 +214,7 @@ class _Run:
         return line_count, has_top_flow
 
     def _note_last_used_lines(self, data, start, end):
-        """Tell the line reader if flows that it did not see end with their time of last use."""
+        """Tell the line reader whether this dump's flows end with a last-used time. It needs that to recognise a truncated last flow."""
         if not self.reader.always_ends:
             self.reader.always_ends = self.layout != layouts.OLD or layouts.USED_LINE.search(data, start, end) is not None
 
@@ -268,7 +268,7 @@ class _Run:
         layout = layouts.MASKED if self.masked else self.layout or self.reader.layout
         complete, note = _completeness(announced, seen, self.ends_between_flows)
         if self.match and not complete and self.ends_between_flows:
-            # There a flow is counted by its first two lines.
+            # With a filter, flows are counted by their first two lines, so a damaged flow also looks like a missing one.
             note = note.replace("ends early", "ends early or is damaged")
         result = self.tally.result(keep)
         result.update(

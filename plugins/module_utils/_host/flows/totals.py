@@ -72,7 +72,7 @@ class Sums:
 
 def _rank(entry):
     key, total = entry
-    # Keys of one kind are of one type, but for the missing one and names among numbers.
+    # Most bytes first, then most flows, then by key. The type comes before the key, because None, names and numbers cannot be compared.
     return -total.size, -total.flows, str(type(key)), key if key is not None else 0
 
 

@@ -46,12 +46,12 @@ _BYTES = {str(value): value & 0xFF for value in range(-0x80, 0x100)}
 
 
 def unsigned8(text):
-    """-1 is 255."""
+    """An 8-bit number, printed signed or unsigned: -1 is 255."""
     return _BYTES[text] if text in _BYTES else _ranged(text, -0x80, 0xFF) & 0xFF
 
 
 def unsigned16(text):
-    """-32512 is 0x8100."""
+    """A 16-bit number, printed signed or unsigned: -32512 is 0x8100."""
     return _ranged(text, -0x8000, 0xFFFF) & 0xFFFF
 
 
@@ -82,7 +82,7 @@ def hexadecimal16(text):
 
 
 def four_digits(text):
-    """0800 is 0x0800."""
+    """Four hexadecimal digits without a prefix: 0800 is 0x0800."""
     if len(text) != 4:
         raise ValueError("not four digits")
     return _hexadecimal("0x" + text)
@@ -124,7 +124,7 @@ def mac(text):
 
 
 def flag_names(text):
-    """SYN|ACK: the names."""
+    """The TCP flag names in a text such as SYN|ACK."""
     names = text.split("|") if text else []
     for name in names:
         if name not in _FLAG_BITS:
@@ -144,12 +144,12 @@ def flag_bits(names):
 
 
 def protocol(text):
-    """tcp is 6, -1 is 255."""
+    """An IP protocol number, from its name or a signed byte: tcp is 6, -1 is 255."""
     return _PROTOCOLS[text] if text in _PROTOCOLS else unsigned8(text)
 
 
 def fragment(text):
-    """One of FlowMatch's words."""
+    """A fragment type of FlowMatch, unchanged."""
     if text not in ("None", "First", "Later"):
         raise ValueError("not a fragment type")
     return text

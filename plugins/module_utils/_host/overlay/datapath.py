@@ -159,7 +159,7 @@ def _sent_packets(first: Listing, second: Listing) -> int | None:
 
 
 def _counted_ports(sample: Listing) -> list[Port]:
-    """5.x can list a port without its counters."""
+    """The ports that have counters; 5.x can list a port without them."""
     return [port for port in sample["ports"] if any(port.get(counter) is not None for counter in PORT_COUNTERS)]
 
 

@@ -159,6 +159,7 @@ def _add_port(datapath: Listing, first: Line, pending: deque[Line], scan: Scan) 
 
 
 def _is_unclosed(text: str) -> bool:
+    """Whether a port's text still lacks its end: the brace that closes its counters, or "null" in their place."""
     return "null" not in text[-5:] and "}" not in text
 
 

@@ -162,7 +162,7 @@ def _counters_only(readings: list[Section]) -> PathFlows:
 
 
 def _counter_growth(first: Section, second: Section) -> list[Counters]:
-    """Leaves out interfaces that appeared, vanished or were reset between the readings."""
+    """The growth of each interface's counters. Leaves out interfaces that appeared, vanished or were reset between the readings."""
     before = _counters_by_link(first.text)
     after = _counters_by_link(second.text)
     counters = []
@@ -174,7 +174,7 @@ def _counter_growth(first: Section, second: Section) -> list[Counters]:
 
 
 def _counters_by_link(reading: str) -> dict[str, dict[str, int]]:
-    """Lines with the same interface and counter are added up."""
+    """The counters by interface and name. Lines with the same interface and counter are added up."""
     links: dict[str, dict[str, int]] = {}
     for link, name, count in _COUNTER_LINE.findall(reading):
         counters = links.setdefault(link, dict.fromkeys(_COUNTER_NAMES, 0))
@@ -309,7 +309,7 @@ def _without_packet_fields(traffic: Traffic) -> Traffic:
 
 
 def _keys_by_name(keys: Iterable[_FlowKey]) -> dict[str, _FlowKey]:
-    """Includes the keys inside a VLAN tag."""
+    """Flow keys or masks by name, including those inside a VLAN tag."""
     by_name: dict[str, _FlowKey] = {}
     for key in keys:
         if key["key"] == "Encap":
@@ -320,7 +320,7 @@ def _keys_by_name(keys: Iterable[_FlowKey]) -> dict[str, _FlowKey]:
 
 
 def _masks_by_name(flow: _Flow) -> dict[str, _FlowKey]:
-    """A flow has its masks either in a list of their own or beside each key."""
+    """A flow's masks by key name. 5.x prints them in a list of their own, older releases below each key."""
     if flow["mask"]:
         return _keys_by_name(flow["mask"])
     return _keys_by_name(mask for mask in flow["masks_per_key"] or [] if mask)

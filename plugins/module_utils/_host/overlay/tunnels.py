@@ -123,7 +123,7 @@ def build(evidence: Evidence) -> Tunnels:
 
 
 def _whole_text(evidence: Evidence, round_number: int) -> str:
-    """Raises Missing if the output was cut, because a peer that is missing would seem to have had no flows."""
+    """The command's output. Raises Missing if it was cut off, because a missing peer would seem to have had no flows."""
     text = evidence.text(_COMMAND, round_number)
     output = evidence.output(_COMMAND, round_number)
     if output and (output.truncated or output.state not in FINISHED):
@@ -132,7 +132,7 @@ def _whole_text(evidence: Evidence, round_number: int) -> str:
 
 
 def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
-    """Raises Missing unless all flows were summed, or NotApplicable for a record without flow totals."""
+    """One round's flow totals. Raises Missing unless all flows were summed, or NotApplicable for a record without flow totals."""
     text = _whole_text(evidence, round_number)
     section = next((section for section in sections(text) if section.name == "tunnels"), None)
     if section is None and evidence.gaps:
@@ -185,7 +185,7 @@ def _idle_s(totals: Totals, sampled_ms: int) -> float | None:
 
 
 def _growth(before: Totals, after: Totals, first_sample_ms: int) -> Growth:
-    """Growth between the samples. Flows end one by one, so all that is left of a fallen total may be old."""
+    """A lower bound of the traffic between the samples. A fallen total counts as no growth, because what is left of it may be old."""
     intact = after["flows"] >= before["flows"] and after["packets"] >= before["packets"] and after["bytes"] >= before["bytes"]
     idle_before_s = _idle_s(before, first_sample_ms)
     if not _was_used(before, after):
@@ -214,7 +214,7 @@ def _was_used(before: Totals, after: Totals) -> bool:
 
 
 def _newly_dropped(before: int, after: int) -> int:
-    """The flow for an unknown tunnel key lives only five seconds, so a total that has fallen belongs to new flows."""
+    """The drops between the samples. A fallen total counts in full, because the flow for an unknown tunnel key lives only 5 seconds."""
     return after if after < before else after - before
 
 

@@ -135,7 +135,7 @@ def records(text: str) -> tuple[list[dict[str, Any]], list[Unread]]:
 
 
 def _is_too_deep(record: dict[str, Any]) -> bool:
-    """Real objects nest a few levels. One that was barely decoded would overflow the stack of a caller that prints it."""
+    """Whether an object nests deeper than any real one. It could overflow the stack of a caller that prints it."""
     level: list[Any] = [record]
     for _depth in range(_MAX_DEPTH):
         contents = (container.values() if isinstance(container, dict) else container for container in level)

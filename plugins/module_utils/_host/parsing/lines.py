@@ -133,7 +133,7 @@ def each_line(text: str, read: Callable[[str], T | None]) -> Parsed[list[T]]:
 
 def list_outcome(text: str, records: list[T], not_read: list[Unread]) -> Parsed[list[T]]:
     """The result for a JSON list. An empty list is valid if nothing was left unread."""
-    return outcome(text, records, bool(records) or not not_read, not_read)
+    return outcome(text, records, understood=bool(records) or not not_read, not_read=not_read)
 
 
 def outcome(text: str, data: T, understood: bool, not_read: list[Unread], error: str | None = None, truncated: bool = False) -> Parsed[T]:

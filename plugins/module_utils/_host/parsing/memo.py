@@ -28,8 +28,8 @@ class _Memo(Dict[str, T]):
 
 
 def memoised(read: Callable[[str], T]) -> Callable[[str], T]:
-    """A pure function of one text that remembers its results. Callers share them, and must not change them.
+    """Cache the results of a pure function of one text. Callers share them, and must not change them.
 
-    Unlike functools.lru_cache it is bounded by the length of the texts, which hosts decide.
+    Unlike functools.lru_cache it is bounded by the length of the texts, which comes from untrusted hosts.
     """
     return update_wrapper(partial(_Memo(read).__getitem__), read)

@@ -71,7 +71,7 @@ def without_codes(text: str) -> str:
 
 
 def placed(parsed: Parsed[T], part: Section) -> Parsed[T]:
-    """The same outcome with the unread lines counted from the start of the whole text."""
+    """A section's parse result, with its unread lines renumbered from the start of the whole text."""
     if not parsed.unread:
         return parsed
     moved = [Unread(line.line + part.first_line - 1, line.column, line.text) for line in parsed.unread]

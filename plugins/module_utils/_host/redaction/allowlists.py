@@ -82,7 +82,7 @@ class _Lines:
 
     def __init__(self, names: Sequence[str]) -> None:
         self.names = names
-        self.in_allowed = False
+        self.in_allowed = False  # the current setting is on the allowlist
         self.hidden = ""  # the masked value so far, which the next line may continue
         self.indent = 0  # of that value's name
         self.awaits_hidden = False  # the last setting is not allowed, and its value may follow below it
@@ -91,6 +91,7 @@ class _Lines:
         return "\n".join(map(self._mask_line, text.split("\n")))
 
     def _mask_line(self, line: str) -> str:
+        """The line as it may be recorded. A line that must be hidden entirely becomes an empty comment, "#"."""
         comment = _COMMENT.match(line)
         if comment is not None:
             return comment.group()
@@ -123,7 +124,7 @@ class _Lines:
         if is_in_quotes or self.hidden.rstrip().endswith("\\"):
             return True
         is_indented = len(line) - len(line.lstrip()) > self.indent
-        if self.hidden[0] in "|>":
+        if self.hidden[0] in "|>":  # a YAML block scalar
             return is_indented
         is_tuning = setting is not None and bool(setting.group(3)) and _is_harmless(setting.group(2), setting.group(3))
         return is_indented and not is_tuning and not _OBJECT.fullmatch(line) and not _WORDLESS.fullmatch(line)
@@ -139,6 +140,7 @@ class _Lines:
         return before_value + HIDDEN
 
     def _belongs_to_allowed(self, line: str) -> bool:
+        """Whether a line that is no assignment may stay: it starts with an allowed name, or continues the allowed value above it."""
         if _STATEMENT.match(line) or _NAME_BEFORE_BREAK.fullmatch(line):
             return _is_allowed(line.split(maxsplit=1)[0], self.names)
         if _ODD_SETTING.search(_INLINE_SETTING.sub("", _without_trailer(line))) or _OBJECT.fullmatch(line):
@@ -170,7 +172,7 @@ def _is_harmless(name: str, value: str) -> bool:
 
 
 def _without_trailer(line: str) -> str:
-    """Without the text of a trailing comment, or a shell command after a quoted value."""
+    """The line without the text of a trailing comment, or a shell command that follows the value."""
     for match in _TRAILER.finditer(line):
         if match["rest"]:
             return line[: match.end()]
@@ -222,7 +224,7 @@ _XML_TOKEN = re.compile(
     re.DOTALL,
 )
 _ATTRIBUTE = re.compile(r"""([\w:.-]+)(\s*=\s*)("[^"]*"|'[^']*')""")
-_ALWAYS = ("param-name", "name", "level")
+_ALWAYS_ALLOWED = ("param-name", "name", "level")
 
 
 class _Xml:
@@ -259,7 +261,8 @@ class _Xml:
 
     def _mask_attribute(self, attribute: re.Match[str]) -> str:
         name, equals, value = attribute.groups()
-        if (self.element if name == "value" else name) in _ALWAYS:
+        setting_name = self.element if name == "value" else name  # <level value="INFO"/> sets "level"
+        if setting_name in _ALWAYS_ALLOWED:
             return attribute.group()
         return f'{name}{equals}"{HIDDEN}"' + "\n" * value.count("\n")
 
@@ -267,6 +270,6 @@ class _Xml:
         if self.element == "param-name":
             self.parameter += text.strip()
         name = self.parameter if self.element == "param-value" else self.element
-        if name in _ALWAYS or _is_allowed(name, self.names):
+        if name in _ALWAYS_ALLOWED or _is_allowed(name, self.names):
             return text
         return re.sub(r"\S[^\r\n]*", HIDDEN, text)

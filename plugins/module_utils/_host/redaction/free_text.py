@@ -38,7 +38,7 @@ class Context(NamedTuple):
 
 _TokenTest = Callable[["re.Match[str]"], bool]
 
-_ALONE = Context()
+_NO_CONTEXT = Context()
 _LONGEST_WORD = 200
 _BASIC = frozenset(map(stem, BASIC.split()))
 _STEMS = _BASIC.union(WORDS.split())
@@ -136,7 +136,7 @@ _DRIVER = re.compile(r" [a-z][a-z0-9_]{1,15} [0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}
 
 # The text before a value: an assignment, a quote, user:value, a list or an option.
 _BEFORE_VALUE = re.compile(r"""(?:[=>] *|['"`:,@]|\s--?[A-Za-z][\w-]* +)$""")
-# Shells quote their input as if it were the subject.
+# The word before one of these errors is the shell's input, which may be a secret.
 _SHELL_ERROR = re.compile(r": (?:(?:command )?not found|No such file or directory|Permission denied)")
 _FUNCTION = re.compile(r"_*[a-z][a-z0-9]*(?:_+[a-z][a-z0-9]*)+|[a-z]+(?:[A-Z][a-z]+)+")
 _GARBAGE_COLLECTOR = re.compile(r"(?:ParNew|DefNew|(?:Concurrent)?MarkSweep(?:Compact)?|Metaspace)\b|(?:Scavenge|Shenandoah \w+) GC\b")
@@ -188,13 +188,13 @@ _CHATTER = re.compile(r"(?:^| )-[DX]\w|^\++ |^\w+ ?= ?|\b(?:DEBUG|INFO|WARN|WARN
 _DENIED_FILE = re.compile(r'\b((?:path|name)=")([^"\n]*)')
 
 
-def log(text: str, context: Context = _ALONE) -> str:
-    """A log or error message with only known words."""
+def log(text: str, context: Context = _NO_CONTEXT) -> str:
+    """Mask the unknown words of a log or error message."""
     return "\n".join(_mask_message(line, context, _is_program_subject) for line in text.split("\n"))
 
 
 def _mask_message(line: str, context: Context, is_subject: _TokenTest) -> str:
-    """A line of a log with only known words. It also keeps its subject, unless it may quote a secret."""
+    """Mask a log line's unknown words. Names that `is_subject` accepts, such as functions, stay unless the line may quote a secret."""
     head = _HEAD.match(line)
     start = head.end() if head else 0
     if line.startswith("[") and (driver := _DRIVER.match(line, start)):
@@ -217,12 +217,12 @@ def _vocabulary_for(line: str, start: int) -> Callable[[str], bool]:
 
 
 def comment(text: str) -> str:
-    """Text that a person wrote, with only basic words."""
+    """Mask all but the basic words of a text that a person wrote."""
     return _keep_only(_is_basic, text)
 
 
 def remarks(text: str) -> str:
-    """A tool's output with only basic words in its comments and descriptions."""
+    """Mask all but the basic words in the comments and descriptions of a tool's output."""
     if not any(word in text for word in _REMARK_WORDS):
         return text
     return _REMARK.sub(lambda match: match["key"] + comment(match["text"]), text)
@@ -257,7 +257,7 @@ def routing(text: str) -> str:
 
 
 def kernel(text: str, context: Context) -> str:
-    """The kernel's log. Messages that facts recognise have a fixed form, and stay."""
+    """Mask unknown words in the kernel's log. Known messages have a fixed form, so only their file names are checked."""
 
     def mask_line(line: str) -> str:
         if kernel_log.signature(line[:4096]):
@@ -270,12 +270,12 @@ def kernel(text: str, context: Context) -> str:
 
 
 def denials(text: str) -> str:
-    """SELinux and AppArmor events with only ordinary file names."""
-    return _DENIED_FILE.sub(lambda match: match[1] + _mask_path(match[2], _ALONE), text)
+    """Mask the file names in SELinux and AppArmor events that look like secrets."""
+    return _DENIED_FILE.sub(lambda match: match[1] + _mask_path(match[2], _NO_CONTEXT), text)
 
 
 def tool(text: str, context: Context) -> str:
-    """The output of a tool that mixes messages into its tables. The messages are treated like a log."""
+    """Redact the messages that a tool mixes into its tables like a log. The tables stay unchanged."""
 
     def mask_line(line: str) -> str:
         is_message = _CHATTER.search(line) or _LOGIN.search(line) or errors.error_message(line)
@@ -284,7 +284,7 @@ def tool(text: str, context: Context) -> str:
     return "\n".join(map(mask_line, text.split("\n")))
 
 
-def _keep_only(is_known: Callable[[str], bool], text: str, context: Context = _ALONE, is_subject: _TokenTest | None = None) -> str:
+def _keep_only(is_known: Callable[[str], bool], text: str, context: Context = _NO_CONTEXT, is_subject: _TokenTest | None = None) -> str:
     """Mask the unknown words of a text, and the odd names in its paths."""
 
     def mask_token(token: re.Match[str]) -> str:
@@ -314,7 +314,7 @@ def _may_stay(token: re.Match[str], is_known: Callable[[str], bool], context: Co
         return True
     if _fills_slot(token):
         return not context.is_secret(word)
-    # An ordinary word or a number occurs in other output by chance.
+    # Keep a name that the host's other output shows anyway. Ordinary words and numbers don't count: they occur there by chance.
     return not _is_word(word) and context.is_name(word)
 
 

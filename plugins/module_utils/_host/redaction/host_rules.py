@@ -69,7 +69,7 @@ _INLINE_VALUES = ('""".*', rf'"{_IN_QUOTES}"', "'.*'", r"\[.*]", "[\"'].*", "[^,
 
 
 def _continued_values() -> list[str]:
-    """Rules for the further lines of a secret. The hold space has its lines so far, and each pattern ends with the current line."""
+    """Rules that mark the continuation lines of a secret. Each pattern sees its earlier lines (sed's hold space) plus the current one."""
     line = r"\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$"
     deeper = rf"\n\1{_BLANK}\{{1,\}}"
     indented = rf"^\({_BLANK}*\)[^[:blank:]].*"

@@ -39,7 +39,7 @@ _TEXT_FILTERS: Mapping[Redaction, Callable[[str], str]] = {
     "bgp_sessions": free_text.sessions,
     "config": free_text.remarks,
     "denials": free_text.denials,
-    "fields": str,  # the host chose them, and a name that looks like a comment is none
+    "fields": str,  # unchanged: the host already selected the fields, and a name in them may look like a comment
     "firewall": free_text.firewall,
     "mounts": allowlists.without_logins,
     "processes": free_text.remarks,
@@ -82,10 +82,10 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
         by_id = {command.id: command for command in commands}
         end = time.process_time() + deadline_s
         outputs = list(outputs)
-        turns = [_turn(output, by_id[output.item]) for output in outputs]
+        ranks = [_scrub_rank(output, by_id[output.item]) for output in outputs]
         clean = {}
         others: list[str] = []
-        for position in sorted(range(len(outputs)), key=turns.__getitem__):
+        for position in sorted(range(len(outputs)), key=ranks.__getitem__):
             output = outputs[position]
             command = by_id[output.item]
             try:
@@ -144,7 +144,7 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
         return free_text.Context(is_name, is_secret)
 
 
-def _turn(output: Output, command: Command) -> int:
+def _scrub_rank(output: Output, command: Command) -> int:
     """The sort key for scrubbing: ordinary outputs by length, then those with errors, then logs, then huge ones."""
     if command.redact in _LOGS:
         return _HUGE

@@ -235,7 +235,7 @@ def _triggered_lines(lowered: str) -> Iterator[tuple[int, int]]:
 
 
 def _reach(lowered: str, start: int, end: int) -> int:
-    """How far a secret that is announced in this line can extend."""
+    """The offset up to which to search for a secret whose keyword is in the line lowered[start:end]. It may be on a later line."""
     reach = end
     value_may_follow = lowered[start:end].rstrip().rstrip("+-").endswith((":", "|", ">", "="))
     if value_may_follow:
@@ -466,6 +466,7 @@ class Pseudonymiser:
         return _Replacement(start, end, self._replace_value(kind, match[kind]))
 
     def _replace_value(self, kind: str, value: str) -> str | None:
+        """The text that replaces a value, or None for a false match. `kind` is the name of the pattern's group that captured it."""
         if kind == "pem":
             return self._replace_lines(value)
         if _is_false_match(kind, value):

@@ -122,7 +122,7 @@ def has_event_log(log: logs.Log) -> bool:
 
 
 def is_in_last_hour(time_s: float | None, now_s: float | None) -> bool:
-    """False if either time is unknown."""
+    """Whether a time is at most an hour ago; False if either time is unknown."""
     return time_s is not None and now_s is not None and now_s - time_s <= HOUR_S
 
 
@@ -148,7 +148,7 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
         loggers=_loggers(records),
         newest=[_message(record, now) for record in notable[-_NEWEST_MESSAGES:]],
         last_burst=[_message(record, now) for record in _last_burst(errors)],
-        messages=messages.group(_occurrence(record, now) for record in with_minions if _is_notable(record) or _has_no_levels(record)),
+        messages=messages.group(_occurrence(record, now) for record in with_minions if _is_notable(record) or _is_routing_record(record)),
     )
 
 
@@ -181,7 +181,7 @@ def _reaches_back_s(log: logs.Log) -> float | None:
 
 
 def _is_console_copy(file: str, log: logs.Log) -> bool:
-    """Tomcat's console repeats the API's own log, among a dump of every request. However fast it fills, that log still tells."""
+    """Whether this is Tomcat's console and the API's log was read too. The console repeats that log, but fills much faster."""
     return file.endswith("/catalina.out") and any(other.endswith("/midonet-api.log") for other in log["files"])
 
 
@@ -217,7 +217,7 @@ def _is_notable(record: logs.Record) -> bool:
     return record["level"] in _PROBLEM_LEVELS or record["signature"] is not None
 
 
-def _has_no_levels(record: logs.Record) -> bool:
+def _is_routing_record(record: logs.Record) -> bool:
     """Whether it is from a routing daemon's log, of which the collector keeps only the lines that sound like trouble."""
     return record["level"] is None and (record["logger"] or "").isupper()
 
@@ -228,6 +228,7 @@ def _occurrence(record: logs.Record, now: int | None) -> messages.Occurrence:
 
 
 def _last_burst(errors: list[logs.Record]) -> list[logs.Record]:
+    """The first few distinct errors in the minute up to the last error, oldest first."""
     dated = sorted((error for error in errors if error["time_s"] is not None), key=lambda error: error["time_s"] or 0)
     first_by_message: dict[str, logs.Record] = {}
     for error in dated:

@@ -92,7 +92,7 @@ _OLD_TOMCAT = re.compile(
 )
 _OLD_TOMCAT_MESSAGE = re.compile(rf"{_LEVEL}: (?P<message>.*)")
 _LOG4J_OWN = re.compile(r"log4j:(?P<level>WARN|ERROR) (?P<message>.*)")
-# Any other layout, as the collector tells records: a line that begins with a time or a level and has a level in its head.
+# In any other layout, a record begins with a time or a level and has a level near its start. The collector uses the same rule.
 _BEGINS = re.compile(r" ?\[?(?:[0-9]{2}|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|[A-Z][a-z]{2} [ 0-9][0-9] [0-9]{2}:)")
 _HAS_LEVEL = re.compile(r"(?:^|(?<=[ :\[|]))(?P<level>TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE)(?=[\] :|])")
 _HAS_TIME = re.compile(
@@ -109,7 +109,7 @@ _STACK_KEPT = 5
 
 
 def _of_roles(*roles: str) -> tuple[signatures.Signature, ...]:
-    """Errors of the operating system and the JVM come first: they say more than the sentence that a service puts before them."""
+    """The known messages of these roles. Those of the OS and the JVM come first: they are more specific than a service's wrapper text."""
     return sum((signatures.SIGNATURES[role] for role in ("underlay", *roles)), ())
 
 
@@ -193,7 +193,7 @@ def _record(line: str, file: str | None, clock: logtime.Now | None) -> Record | 
 
 @memoised
 def _undated(rest: str) -> Record | None:
-    """The record of a line without its timestamp. A service in trouble repeats itself."""
+    """Parse a line without its timestamp, so that the result can be cached: a service in trouble repeats its messages."""
     return _any_record("2000-01-01 00:00:00.000 " + rest, None, None)
 
 

@@ -70,7 +70,7 @@ def _is_recent(occurrence: Occurrence) -> bool:
 
 
 def _name(occurrence: Occurrence) -> str:
-    """What all occurrences of a message share. One sentence can introduce quite different exceptions."""
+    """The name that groups an unknown message: its first words plus the exception class, as one text can precede different exceptions."""
     exception_class = innermost_exception(occurrence.stack, occurrence.message).partition(":")[0]
     return f"{_pattern(occurrence.message)} {exception_class}".strip() or "#"
 
@@ -106,6 +106,7 @@ def _is_ongoing(ages_s: Sequence[float]) -> bool:
 
 
 def _count_occasions(ages_s: Iterable[float]) -> int:
+    """Count the entries, taking each burst of a few seconds as one."""
     occasions: list[float] = []
     for age_s in sorted(ages_s):
         if not occasions or age_s - occasions[-1] >= _BURST_S:

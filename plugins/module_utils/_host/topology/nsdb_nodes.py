@@ -26,7 +26,7 @@ Node = Dict[str, Any]
 
 
 class Part(NamedTuple):
-    """What a reading covers that starts from the ports of one question."""
+    """The scope of a partial read of NSDB, which starts from the ports that one query is about."""
 
     whole: frozenset[str]  # the kinds of which it has every node
     absent: frozenset[str]  # IDs that it asked for, and that do not exist
@@ -52,7 +52,7 @@ _NOTHING = Tree(None, None, None, None, {}, [], {})
 
 
 def parse(text: str) -> Parsed[Tree]:
-    """A truncated text gives the nodes of its complete lines."""
+    """The header and the nodes by kind. A truncated text gives the nodes of its complete lines."""
     parts = {section.name: section for section in sections(text)}
     about = _decode(parts.pop("reading").text) if "reading" in parts else None
     if not isinstance(about, dict):
@@ -74,7 +74,7 @@ def parse(text: str) -> Parsed[Tree]:
 
 
 def _part(about: Node) -> Part:
-    """Words stand in objects, such as {"type": "Host"}, because redaction keeps a word only under a key that it knows."""
+    """Read the header's "part". Words are wrapped, as in {"type": "Host"}, because redaction only keeps text under known keys."""
 
     def words(list_key: str, word_key: str) -> frozenset[str]:
         return frozenset(filter(None, (get_str(entry, word_key) for entry in get_objects(about, list_key))))

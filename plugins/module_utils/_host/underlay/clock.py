@@ -183,7 +183,8 @@ def is_own_clock(source: str) -> bool:
 def _skew_s(evidence: Evidence, measured_s: float | None, host_time_s: int | None) -> float | None:
     """The measured difference to the controller, plus the jump of a clock that was set after the measurement.
 
-    The collector counts from the time at which it started, and `date` ran at some point during its command.
+    A command's start time is counted from the collector's start, so it ignores jumps. The clock jumped if the time that `date`
+    printed lies outside the command's run time.
     """
     output = evidence.output(_DATE)
     if measured_s is None or output is None or host_time_s is None:
@@ -243,7 +244,7 @@ def _is_refusal(parsed: Parsed[Any]) -> bool:
 
 
 def _status(daemon: Daemon | None, synced: bool, stratum: int | None = None) -> SyncStatus:
-    """A status that names no source."""
+    """A SyncStatus without a source or an offset."""
     return SyncStatus(daemon=daemon, synced=synced, source=None, stratum=stratum, offset_s=None)
 
 

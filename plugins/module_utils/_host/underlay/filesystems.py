@@ -136,7 +136,7 @@ def _is_heading(line: str) -> bool:
 
 
 def _is_certainly_heading(line: str) -> bool:
-    """Any line of five words could be a heading in some language, so one without rows must look more familiar."""
+    """A stricter test than _is_heading(), for output without rows: any five words could be a heading in some language."""
     return "%" in line or line.startswith("Filesystem")
 
 

@@ -213,7 +213,7 @@ def _stopping_rules(firewall: Firewall) -> list[Rule]:
 
 
 def _iptables(evidence: Evidence, listing: Section) -> PacketFilter:
-    """Parse either format. Raises Missing if there are rules that iptables cannot show, and no others."""
+    """Parse the output of iptables-save or `iptables -L`. Raises Missing if it lists nothing but warns of rules that it cannot show."""
     parse = parse_iptables_list if _IPTABLES_LIST.search(listing.text) else parse_iptables_save
     iptables = evidence.take(_RULES, placed(parse(listing.text), listing), empty_is_known=False)
     if iptables["hidden"]:

@@ -139,7 +139,7 @@ class BrokenObject(TypedDict):
 
 
 _GONE = "No such file or directory"
-# Errors about the object itself, which root gets too. Others, such as a refusal or a lack of memory, are about the one who asks.
+# Errors about the object itself, which root gets too. Others, such as a refusal or a lack of memory, are about the calling process.
 _DAMAGE = (
     "Invalid argument|Input/output error|Structure needs cleaning|Bad message|Stale file handle|Transport endpoint is not connected"
     "|Too many levels of symbolic links"
@@ -162,11 +162,12 @@ def _find_broken_object(evidence: Evidence) -> BrokenObject | None:
 
 
 def _broken_object(name: str, errors: list[re.Match[str]]) -> BrokenObject | None:
+    """The broken object behind these errors, one per command. None if it vanished, may be transient, or belongs to no service."""
     messages = [error["error"] for error in errors]
     if _GONE in messages:
         return None
     if errors[0]["namespace"]:
-        # A namespace is only a file for a moment while it is being created or deleted.
+        # A namespace is briefly unusable while it is being created or deleted, so two commands must have failed on it.
         return BrokenObject(kind="namespace", name=name, service="bgp", error=messages[0]) if len(errors) > 1 else None
     service = service_of(f"{name}/")
     if service is None:

@@ -166,7 +166,7 @@ def _new_link(name: str, index: int | None, flags: list[str]) -> Link:
 
 
 def _has_carrier(flags: list[str]) -> bool | None:
-    """None while the interface is down, when the kernel does not look."""
+    """Whether the interface has a carrier; None while it is administratively down, because the kernel then does not check."""
     if "LOWER_UP" in flags:
         return True
     return False if "UP" in flags else None

@@ -70,7 +70,7 @@ def _policy(selector: re.Match[str]) -> Policy:
 
 
 def _read_detail(policy: Policy, line: str) -> bool:
-    """Returns False if the line is not recognised."""
+    """Read a line below a policy's selector. Returns False if the line is not recognised."""
     if heading := _DIRECTION.fullmatch(line):
         policy["direction"], blocks, priority = heading.groups()
         policy["priority"] = int(priority)

@@ -154,7 +154,7 @@ def _add_chain_or_rule(data: PacketFilter, table: str, line: str) -> bool:
 
 
 def _new_chain(table: str, name: str, policy: str, packets: int | None, size: int | None) -> Chain:
-    """A chain of a table; the kernel's own have a hook."""
+    """Build a Chain. Only built-in chains have a hook and a priority."""
     builtin = name in _HOOKS_OF_TABLE.get(table, _HOOKS)
     return Chain(
         name=_qualified_name(table, name),
@@ -235,6 +235,7 @@ def _end_of_extension(words: Sequence[str], index: int) -> int:
 
 
 def _extension_match(name: str, options: Sequence[str]) -> Match:
+    """The condition for "-m NAME". Only rpfilter is understood; any other gets the field None, which means that it may or may not hold."""
     if name != "rpfilter":
         return match(None, [name])
     route = "missing" if "--invert" in options else "exists"

@@ -153,7 +153,7 @@ def build(evidence: Evidence) -> Kernel:
 
 
 def _holds_nftables_rules(module: Module) -> bool:
-    """Merely running iptables-nft loads nf_tables, so being loaded says nothing about rules."""
+    """Whether this is nf_tables and more than other modules hold it, as rules do. Merely running iptables-nft loads it without rules."""
     if module["name"] != "nf_tables":
         return False
     return module["references"] is None or module["references"] > len(module["used_by"])
@@ -188,7 +188,7 @@ def _matches_running_kernel(evidence: Evidence, ovs_file: ModuleFile | None) -> 
 
 
 def _releases_of(module_file: ModuleFile) -> set[str]:
-    """The kernel releases that a module's version magic and its directory name."""
+    """The kernel releases that appear in a module's vermagic and in its path."""
     releases = set()
     if module_file["vermagic"]:
         releases.add(module_file["vermagic"].split()[0])

@@ -238,7 +238,7 @@ def _skip(pattern: re.Pattern[str], line: str, offset: int) -> int:
 
 
 def _read_date(line: str, offset: int, now: logtime.Now | None) -> tuple[float | None, int] | None:
-    """The date at this offset in seconds since the epoch, if they can be known, and the offset after it."""
+    """Read the date at this offset: (seconds since the epoch or None if unknown, the offset after it). None if there is no date."""
     if spelled := _DATE.match(line, offset):
         return logtime.local(spelled.group(1), now), spelled.end()
     if iso := _ISO.match(line, offset):
@@ -349,7 +349,7 @@ def _is_foreign(event: Message, foreign_names: set[str]) -> bool:
 def _occurrence(event: Message, now: float | None) -> _messages.Occurrence:
     age = age_s(event["epoch_s"], now)
     signature = None if event["signature"] in (_ANY_DATAPATH_MESSAGE, _UNLISTED) else event["signature"]
-    return _messages.Occurrence(age and max(0.0, age), None, signature, event["message"])
+    return _messages.Occurrence(age_s=age and max(0.0, age), level=None, signature=signature, message=event["message"])
 
 
 def _group(messages: list[Message]) -> list[list[Message]]:

@@ -159,7 +159,7 @@ class _RulesetReader:
         return True
 
     def _read_in_object(self, line: str) -> None:
-        """Keep the elements of a set or map when its last line has come."""
+        """Collect a line of a set, map or other object. At the closing brace, store the elements if it is a set or map."""
         self._object_lines.append(line)
         if not line.endswith("}"):
             return
@@ -448,7 +448,7 @@ class _RuleReader:
         return values
 
     def _named_set_values(self, name: str) -> list[str]:
-        """No values, which makes a match undecidable, for a set that is unknown or too large."""
+        """The values of a named set: ["none"] if it is empty, and [] if it is unknown or too large, which makes the match undecidable."""
         elements = self._sets.get(name)
         if elements is None or len(elements) > _MAX_ELEMENTS:
             return []

@@ -125,7 +125,7 @@ def parse_one(text: str) -> Parsed[PingRun]:
 
 
 def _read_line(ping: PingRun, line: str) -> bool:
-    """Returns False if the line is not recognised."""
+    """Read one line of output into `ping`. Returns False if the line is not recognised."""
     if _ROUTINE.fullmatch(line):
         return True
     if head := _HEAD.fullmatch(line):
@@ -142,7 +142,7 @@ def _read_line(ping: PingRun, line: str) -> bool:
 
 
 def _read_error(ping: PingRun, line: str) -> bool:
-    """Returns False if the line is not an error message."""
+    """Store the error and any path MTU that a line reports. Returns False if the line is not an error message."""
     error = next((name for pattern, name in _ERRORS if pattern.fullmatch(line)), None)
     if error is None:
         return False

@@ -291,7 +291,7 @@ def _ipv4_route(words: list[str], heading: list[str]) -> ListedRoute | None:
     address, gateway, netmask, flags = words[:4]
     if not _NETSTAT_FLAGS.fullmatch(flags):
         return None
-    # Without -n the default route has a name; those of other networks lead nowhere.
+    # Without -n, networks are printed by name. Only "default" can be translated; other names are rejected below.
     if address == "default":
         address = "0.0.0.0"
     try:

@@ -189,7 +189,7 @@ def _proxy_arp(evidence: Evidence, files: dict[str, str]) -> ProxyArp | None:
 
 
 def _proxy_entries(evidence: Evidence) -> list[ProxyEntry] | None:
-    """The collector leaves the section out if there are none."""
+    """The proxy ARP entries; None if they could not be parsed. The collector omits their section if there are none."""
     section = evidence.sections(RESOURCES).get("proxied")
     if section is None:
         return []
@@ -233,7 +233,7 @@ def _discards(before: dict[str, int], after: dict[str, int]) -> list[Discard]:
 
 
 def _passed(counter: str, growth: dict[str, int]) -> int:
-    """The traffic to compare a counter with."""
+    """How many packets of a discard counter's protocol and direction got through. `growth` has the deltas of the kernel's counters."""
     is_outgoing = _OUTGOING.search(counter) is not None
     if counter.startswith("Udp"):
         return growth.get("UdpOutDatagrams" if is_outgoing else "UdpInDatagrams", 0)

@@ -295,7 +295,7 @@ def parse_timedatectl(text: str) -> Parsed[SystemdStatus]:
 
 
 def _continues(field: str, line: Line) -> bool:
-    """Only warnings and DST changes span several lines."""
+    """Whether a line continues the field above it. Only warnings and DST changes span several lines."""
     if not line.text[0].isspace():
         return False
     if "DST" in field:

@@ -79,7 +79,7 @@ class Series(TypedDict):
 
 
 class _Reading(NamedTuple):
-    """A run of samples, judged. The state is "up", "unknown", or what was wrong."""
+    """A run of samples with its state, which is "up", "unknown", or what was wrong."""
 
     start: float
     end: float
@@ -126,12 +126,13 @@ def _as_sampled(name: str, runs: Sequence[Run]) -> _Judged:
 
 
 def _judge_zookeeper(_name: str, runs: Sequence[Run]) -> _Judged:
-    """A server that does not answer is at fault itself. One that answers without serving has lost the others."""
+    """Two series: "zookeeper" is bad while the server is silent, "quorum" while it answers without serving (it lost its peers)."""
     yield "zookeeper", "", [_reading(run, "up" if run.value == "not_serving" else run.value) for run in runs]
     yield "quorum", "", [_reading(run, "up" if run.value == "silent" else run.value) for run in runs]
 
 
 def _judge_links(_name: str, runs: Sequence[Run]) -> _Judged:
+    """One series per interface, from words LINK=CARRIER/CARRIER_CHANGES. A changed count reveals a flap between two samples."""
     readings: dict[str, list[_Reading]] = {}
     last_value: dict[str, str] = {}
     for run in runs:
@@ -146,12 +147,12 @@ def _judge_links(_name: str, runs: Sequence[Run]) -> _Judged:
 
 
 def _judge_sessions(_name: str, runs: Sequence[Run]) -> _Judged:
-    """The host is connected to ZooKeeper while any of its connections lasts, so that short-lived clients do not count."""
+    """One series for the connection to ZooKeeper. It is up while any connection lasts, so short-lived clients do not disturb it."""
     yield "session", "", _connection_readings(runs, None)
 
 
 def _judge_bgp(_name: str, runs: Sequence[Run]) -> _Judged:
-    """A peer counts if a connection to it was seen twice. Attempts that the peer turns down are shorter."""
+    """One series per BGP peer with a connection that was seen in two samples. Attempts that a peer rejects are shorter."""
     sightings: dict[tuple[str, str], int] = {}
     for run in runs:
         for connection in _pairs(run):
@@ -161,7 +162,7 @@ def _judge_bgp(_name: str, runs: Sequence[Run]) -> _Judged:
 
 
 def _connection_readings(runs: Sequence[Run], peer: str | None) -> list[_Reading]:
-    """When there was no connection, or none of the earlier ones was left. peer: the remote address, or None for any."""
+    """Readings that are down without a connection, or when all connections were replaced. peer: the remote address, or None for any."""
     readings: list[_Reading] = []
     earlier: frozenset[tuple[str, str]] = frozenset()
     for run in runs:
@@ -200,6 +201,7 @@ _JUDGES = {
 
 
 def _series(kind: str, name: str, readings: Sequence[_Reading], skew_s: float) -> Series:
+    """Merge consecutive bad readings into episodes, and convert times to the controller's clock."""
     known = [reading for reading in readings if reading.state != "unknown"]
     episodes: list[Episode] = []
     was_bad = False

@@ -129,7 +129,7 @@ def _domain(row: Mapping[str, Any]) -> Domain:
 
 
 def _state(row: Mapping[str, Any]) -> tuple[State, str | None]:
-    """The state and its reason. A file counts only as far as the process list agrees with it."""
+    """A domain's state and the reason for it. libvirt's status file is only trusted where the process list agrees with it."""
     status = _text(row, "status")
     process = _text(row, "process")
     if status == "broken":

@@ -156,12 +156,15 @@ def _is_tls_only(config: Config | None, running: bool | None, has_replied: bool)
 
 
 def _requires_authentication(evidence: Evidence, config: Config | None, log: log_summary.Log | None) -> bool | None:
-    """No four-letter word shows this, and a session of our own would spoil the average latency of a quiet server."""
+    """Whether clients must authenticate, according to the command line, recent refusals in the log, or zoo.cfg.
+
+    No four-letter word shows this, and a session of our own would spoil the average latency of a quiet server.
+    """
     processes = [process for process in daemons.read_processes(evidence) or () if identify_program(process["command"]) == "zookeeper"]
     arguments = {argument for process in processes for argument in process["command"].split()}
     if any(f"-Dzookeeper.{switch}=true" in arguments for switch in zoo_cfg.AUTHENTICATION_SWITCHES):
         return True
-    # The restart that ends the refusals leaves them in the log.
+    # Ignore refusals from before the last restart, which may have turned authentication off.
     within_s = min([_RECENT_S, *(process["age_s"] for process in processes if process["age_s"] is not None)])
     if log and _has_refused_a_client(log, within_s):
         return True

@@ -96,7 +96,7 @@ _MNTR_COUNTS = {
 
 
 def _refusal(text: str) -> Status | None:
-    """The status of a server that refuses a word; None if the text is no refusal. A whitelist shows nothing about its state."""
+    """The status that a refusal implies: not serving, or all None if the word is not whitelisted. None if the text is no refusal."""
     message = strip_ansi(text).strip()
     if _NOT_SERVING.fullmatch(message):
         return {**blank(Status), "serving": False}
@@ -128,6 +128,7 @@ def parse_isro(text: str) -> Parsed[Status]:
 
 
 def _one_word_result(text: str, data: T, understood: bool) -> Parsed[T]:
+    """The parse result for a one-word reply. One that was not understood becomes a tool error or unread lines."""
     scan = Scan(text)
     if not understood:
         for line, stripped in nonblank(text):
@@ -163,7 +164,7 @@ def parse_srvr(text: str) -> Parsed[Status]:
 
 
 def _read_srvr_line(line: str, status: Status) -> bool:
-    """Returns False if the line is not recognised."""
+    """Read one line of srvr into `status`. Returns False if the line is not recognised."""
     label, _colon, value = line.partition(":")
     value = value.strip()
     if label in _SRVR_COUNTS and maybe_integer(value) is not None:
@@ -216,7 +217,7 @@ def parse_mntr(text: str) -> Parsed[Status]:
 
 
 def _read_mntr_value(name: str, value: str, status: Status) -> bool:
-    """Returns False if the value is invalid."""
+    """Store one value of mntr if `status` has a field for it. Returns False if the value is invalid."""
     if name == "zk_server_state":
         status["mode"] = _MODES.get(value)
         return value in _MODES

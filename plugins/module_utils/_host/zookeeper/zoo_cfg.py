@@ -92,7 +92,7 @@ def read_settings(scan: Scan) -> dict[str, str]:
 
 
 def _add_setting(settings: dict[str, str], line: str) -> bool:
-    """Returns False if the line is not a setting, or names a server with an invalid address."""
+    """Store the setting on a line. Returns False if the line is not a setting, or names a server with an invalid address."""
     setting = _SETTING.fullmatch(line)
     if setting is None:
         return False

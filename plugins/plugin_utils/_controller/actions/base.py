@@ -84,7 +84,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         return False
 
     def _ending(self, result: dict[str, Any]) -> dict[str, Any]:
-        """Exit code 4 belongs to our playbooks. In the user's, the task fails like any other, so that `rescue` works."""
+        """Adapt an error's result to the task. In a user's playbook it fails normally, so that `rescue` works; ours exit with 4."""
         if self.is_in_users_playbook():
             return errors.as_failure(result)
         # A task that runs once for all hosts cannot end with 4: it passes its problem to the next task, which can.

@@ -125,6 +125,7 @@ class ActionModule(HostAction):
         return bool(self._task.args.get("role"))
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Run one round, unless `topology`, `guests` or `watch` selects another job. With `look`, save to that second look's record."""
         if arguments.get("problem"):
             raise UserError(str(arguments["problem"]))
         if arguments.get("host"):
@@ -173,7 +174,7 @@ class ActionModule(HostAction):
         self._record.write_answer(host.name, host.groups, round_number, **vars(answer))
 
     def _list_guests(self, host: TaskHost) -> dict[str, Any]:
-        """Return the servers that the run's question may mean. Nothing is saved, because most hosts have no part in the answer."""
+        """Return the host's VMs that may match the names given to locate or trace. Nothing is saved: most hosts are not involved."""
         commands = host.commands(LIBVIRT_COMMAND)
         answer = host.run(commands)
         found = lookup.answer_of(self._record, host.name, answer.outputs)
@@ -220,7 +221,7 @@ class ActionModule(HostAction):
         neutron.Listing(self._record).make(on_controller, on_host if "api" in host.groups else None)
 
     def _read_api(self, host: TaskHost, progress: readers.Progress) -> None:
-        """Read and save what round 1 has left out. An API that failed then is not asked again."""
+        """Fetch and save the API lists that round 1 skipped. An API that failed in round 1 is not asked again."""
         earlier = {} if host.name in progress.outdated else self._record.outputs(host.name)
         brief_listing = earlier.pop((readers.LISTING_COMMAND, 1), None)
         if brief_listing and brief_listing.state != "ok":
@@ -233,7 +234,7 @@ class ActionModule(HostAction):
             self.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
 
     def _read_nsdb(self, host: TaskHost, with_copies: bool) -> tuple[Output, ...]:
-        """Read and save the part that the run's question needs, and the whole if there is no question or that is not enough."""
+        """Read and save NSDB. locate and trace first read only the part around their VMs, and all of it if that is not enough."""
         whole = host.commands(readers.NSDB_COMMAND)
         playbook = current_run().playbook
         if playbook.question:
@@ -303,7 +304,7 @@ class ActionModule(HostAction):
         if named_ids:
             return [command for command in commands if command.id in named_ids and common.runs_on(command, host.groups)]
         commands = select(commands, host.groups, round_number, params=params)
-        if not host.options.replay:  # which costs the API nothing, and older records have these on every API host
+        if not host.options.replay:  # a replay keeps the details: they cost the API nothing, and older records have them on each API host
             commands = readers.without_api_details(commands)
         is_of_current_run = "record" not in arguments or arguments.get("look")
         return adapt_to_playbook(commands, current_run().playbook) if is_of_current_run else commands
@@ -318,7 +319,7 @@ def list_neutron_on_controller(command: Command, options: HostOptions) -> Output
 
 
 def _replayed_look(source: str, number: int) -> str:
-    """The part of a replayed record that answers at this look: that look, or else the last thing that it has."""
+    """The path to replay look `number` from: that look of the record `source`, else its last look, else `source` itself."""
     looks = common.open_record(source).looks()[:number] if source else []
     return str(looks[-1].path) if looks else source
 

@@ -40,7 +40,7 @@ from .errors import UserError, one_line
 _CREATE = "connectivity.create"
 _REMOVE = "connectivity.remove"
 _PLAN_FILE = "plan/connectivity.json"
-_UNAVAILABLE = 69
+_UNAVAILABLE = 69  # exit codes, as in sysexits.h
 _NO_ACCESS = 77
 _TRY_THE_CONTROLLER = (_UNAVAILABLE, _NO_ACCESS)
 # Endpoints expire before their ports, or the end of a late test would look like lost packets.
@@ -128,7 +128,10 @@ class ActionModule(FleetAction):
         return {"changed": True}
 
     def _create_objects(self, plan: Plan, common_params: Mapping[str, Any]) -> tuple[Output, bool]:
-        """The output of objects.py, and whether it ran on the controller."""
+        """Create the test's virtual topology with objects.py. Returns its output, and whether it ran on the controller.
+
+        The controller takes over if the API host is missing or has no access. Once objects.py prints "creating", it is not run again.
+        """
         external, hosts = plan.external_parameter(), plan.hosts_parameter()
         obstacle = t("connectivity.no_api_host")
         if plan.api_host:
@@ -157,7 +160,7 @@ class ActionModule(FleetAction):
                     yield Member(host, zone, record.planned(host).labels.get("rack") or plan.agents[host].subnets.get(address, ""))
 
     def _pair(self) -> dict[str, Any]:
-        """Only hosts whose agent answers are paired, so that a dead one costs no other host its test."""
+        """Choose and save each host's peers. Only hosts with a working agent are paired, so that a dead one spoils no other test."""
         progress = self._record.read_json(_PLAN_FILE) or {}
         members = [Member(*fields) for fields in progress.get("members", ())]
         if not members:
@@ -228,7 +231,7 @@ class ActionModule(FleetAction):
         return output
 
     def _run_on_controller(self, plan: Plan, action: str, *arguments: str) -> Output:
-        """Run objects.py here, with the inventory plugin's credentials. Only the next test removes what a killed run leaves this way."""
+        """Run objects.py here, with the inventory plugin's credentials. If the run is killed, its objects stay until the next test."""
         command_id = f"connectivity.{action}"
         if self._host.options.replay:
             return Output(command_id, state="not_run", reason=t("connectivity.replay"))

@@ -98,7 +98,7 @@ class ActionModule(FleetAction):
 
 
 def after_recheck(verdict: RunResult, changed: Changes, criteria: Criteria) -> RunResult:
-    """A recheck that could not check a cause is incomplete, however healthy the rest is."""
+    """Add the recheck's summary to the verdict. An otherwise healthy run is incomplete if an earlier cause could not be checked."""
     if verdict.outcome in (HEALTHY, UNEXPLAINED) and changed.has_unchecked:
         has_unexplained = verdict.outcome == UNEXPLAINED
         is_exceeded = exceeded(INCOMPLETE, criteria.threshold, criteria.accept_incomplete, has_unexplained)
@@ -107,7 +107,7 @@ def after_recheck(verdict: RunResult, changed: Changes, criteria: Criteria) -> R
 
 
 def _host_to_blame(diagnosis: Mapping[str, Any], play_hosts: Collection[str]) -> str:
-    """The first host of the play that sets the exit code, which Ansible marks as failed."""
+    """The host that Ansible will mark as failed: localhost if it is in the play, else the play's first affected host."""
     candidates = ("localhost", *_affected_hosts(diagnosis))
     return next((host for host in candidates if host in play_hosts), "localhost")
 

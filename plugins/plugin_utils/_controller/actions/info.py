@@ -350,7 +350,7 @@ class QueryRun:
             self._commands = [command for command in commands if _runs_by_default(command, self._host.groups)]
 
     def ask_first_round(self) -> collect.HostAnswer:
-        """Run all commands that need no parameters. The API only stands in for NSDB."""
+        """Run the commands that need no parameters. The topology is fetched from the API only if NSDB could not be read."""
         commands = [command for command in self._commands if not command.needs and not self._answer_on_controller(command)]
         tries_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
         fallback = [command for command in commands if tries_nsdb and command.id in self._instead_of_nsdb]
@@ -365,7 +365,7 @@ class QueryRun:
         self._run([command for command in waiting if set(command.needs) <= set(params)], 2, params)
 
     def _answer_on_controller(self, command: Command) -> bool:
-        """If the command lists Neutron, try that here. Returns whether the host is spared it."""
+        """Run the command on the controller if it is the Neutron listing. Returns True if that worked, so the host need not run it."""
         if command.id != readers.NEUTRON_COMMAND or self._host.options.replay:
             return False
         output = collect.list_neutron_on_controller(command, self._host.options)
@@ -408,7 +408,7 @@ def _read_only_commands(query: InfoQuery, options: HostOptions) -> list[Command]
 
 
 def _commands_instead_of_nsdb(query: InfoQuery) -> set[str]:
-    """Ids of the query's commands that have nothing to add to a reading of NSDB."""
+    """IDs of the query's commands that are needed only if NSDB cannot be read."""
     other_subsystems = tuple(name for name in query.subsystems if name != "topology")
     needed_anyway = commands_of(replace(query, subsystems=other_subsystems))
     return commands_of(query) - needed_anyway - {readers.NSDB_COMMAND, readers.NEUTRON_COMMAND}

@@ -51,7 +51,7 @@ class Inventory:
         )
 
     def hosts_of_play(self, fallback: Sequence[str] = ()) -> Hosts:
-        """A host that is in none of the five groups gets those in `fallback`, or is left out."""
+        """The play's hosts with their groups. A host in none of the five groups gets the groups in `fallback`, or is left out."""
         hosts = {}
         for host in sorted(common.play_hosts(self._vars)):
             groups = [group for group, members in self.members.items() if host in members] or list(fallback)
@@ -67,7 +67,7 @@ class Inventory:
         return {name: host for name, host in hosts.items() if name in self.batch or layers.REDUNDANT_GROUPS.intersection(host.groups)}
 
     def left_out(self, asked: Collection[str], groups: Collection[str] = layers.GROUPS) -> list[str]:
-        """The other members of these groups, sorted."""
+        """The members of these groups that are not in `asked`, sorted."""
         members = {host for group in groups for host in self.members[group]}
         return sorted(members.difference(asked))
 

@@ -82,7 +82,7 @@ class ActionModule(FleetAction):
         }
 
     def _note_checks_of_other_roles(self, checks: Iterable[Check], role: str) -> None:
-        """An operator's check is never left out silently."""
+        """Print a note for each custom check that belongs to another role, so that none is skipped silently."""
         ours = {check.id for check in collection_checks()}
         for check in checks:
             if check.id not in ours and check.role != role:
@@ -95,7 +95,7 @@ class ActionModule(FleetAction):
 
 
 def _causes_first(findings: Iterable[Finding], diagnosis: Mapping[str, Any]) -> list[Finding]:
-    """A failed host's message names only its first finding, which should be a cause. The rest is sorted by check."""
+    """Sort the findings by check, root causes first, because a failed host's message names only its first finding."""
     causes = {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]}
     return sorted(findings, key=lambda finding: (finding.check not in causes, finding.check))
 
@@ -111,7 +111,7 @@ def _count_phrases(counts: Mapping[str, int]) -> list[str]:
 
 
 def _how_to_ask(inventory: Inventory, asked: Sequence[str], groups: Sequence[str]) -> str:
-    """The remedy for unknown findings if members of these groups were not asked, or else API hosts, which most roles read too."""
+    """Advice to include the unasked hosts of these groups, or else the unasked API hosts, which most roles need; "" if there are none."""
     left_out = inventory.left_out(asked, groups) or inventory.left_out(asked, ["api"])
     if not left_out:
         return ""

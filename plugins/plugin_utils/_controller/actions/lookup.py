@@ -60,7 +60,7 @@ def begin(record: Record, asked: Iterable[str], is_replay: bool, note: Note) -> 
 
 
 def answer_of(record: Record, host: str, outputs: Iterable[Output]) -> dict[str, Any]:
-    """A compute host's task result: its servers whose UUID, name or project's name occurs in what is sought."""
+    """A compute host's task result. servers: its VMs that may match the names saved by _seek(); listed: libvirt's list was complete."""
     servers, is_complete = servers_on(host, {(output.item, output.round): output for output in outputs})
     sought = " ".join(record.read_json(_SOUGHT_FILE) or ())
 
@@ -87,7 +87,7 @@ def finish(record: Record, task_vars: Mapping[str, Any], note: Note) -> None:
 
 
 def seek_unplugged(record: Record, ports: Iterable[ResolvedEndpoint]) -> list[str]:
-    """The hosts that must list their guests, if a port of a server is not in use: it is stopped, or runs elsewhere. Raises RecordError."""
+    """Search for VMs with an inactive or unbound port, which are stopped or run elsewhere. Returns hosts to ask. Raises RecordError."""
     servers = {port["server"] for port in ports if port["server"] and (port["active"] is False or not port["host_id"])}
     return _seek(record, sorted(servers)) if servers else []
 
@@ -106,7 +106,7 @@ def finish_unplugged(record: Record, topology: Topology, server_id: str, task_va
 
 
 def ask_for_states(record: Record, servers: Iterable[str | None], note: Note) -> None:
-    """Save what Nova is doing with the first of these servers, if there are credentials. Raises RecordError."""
+    """Save Nova's state of these servers (UUIDs, at most _MOST_STATES), if there are credentials. Raises RecordError."""
     cloud = chosen_cloud()
     uuids = list(dict.fromkeys(filter(None, servers)))[:_MOST_STATES]
     if not uuids or not has_openstack_settings(cloud):
@@ -168,7 +168,7 @@ def directory_for_module(record_path: str, asked: Iterable[str] | None, note: No
 
 
 def _ask_nova(names: Collection[str] | None, note: Note) -> tuple[list[Server], list[str]]:
-    """The servers, and the gaps as in Lookup."""
+    """The servers that may match these names (None: all), and a list with the reason if Nova could not be asked."""
     cloud = chosen_cloud()
     if not has_openstack_settings(cloud):
         return [], [t("lookup.no_credentials")]

@@ -36,7 +36,7 @@ class Listing:
         self._file = private_file(f"neutron-{hashlib.sha256(bytes(record.path)).hexdigest()}.json")
 
     def make(self, on_controller: Ask, on_host: Ask | None) -> None:
-        """on_host: None unless the host of this attempt is an API host."""
+        """Fetch and store the lists. on_host is the fallback if the controller fails; None unless this attempt runs on an API host."""
         self._file.write_text(json.dumps(asdict(_list_anywhere(on_controller, on_host))), encoding="utf-8")
 
     def has_succeeded(self) -> bool:
@@ -97,5 +97,5 @@ def has_lists(output: Output) -> bool:
 
 
 def _failure(reason: str) -> Output:
-    """As the command reports one."""
+    """An output without lists, in the form that the command uses on a host: exit code 0, and the reason on standard error."""
     return Output(NEUTRON_COMMAND, exit_code=0, stderr=f"{reason}\n")

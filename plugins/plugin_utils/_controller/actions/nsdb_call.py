@@ -37,6 +37,7 @@ _PROGRESS_S = 10
 def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callable[[str], None]) -> Answer:
     """Run any commands. If one of them reads NSDB, its output is unpacked, and `say` gets its progress. Raises the errors of `call`."""
     answer = _unpacked(call(commands, deadline_s))
+    # The output of a reader that only counted the objects, and stopped for lack of time.
     count = next((output for output in answer.outputs if (output.item, output.exit_code) == (NSDB_COMMAND, _NEEDS_MORE_TIME)), None)
     if count is None:
         return answer

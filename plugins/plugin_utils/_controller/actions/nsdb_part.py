@@ -31,5 +31,5 @@ def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool =
 
 
 def has_part(outputs: Iterable[Output]) -> bool:
-    """Whether the reader printed a part. An old release or a replay gives the whole, which would take seconds to load."""
+    """Whether only a part of NSDB was read. An old release or a replay returns all of it, which would take seconds to load."""
     return any("part" in nsdb_journal.header_of(output) for output in outputs if output.item == NSDB_COMMAND)

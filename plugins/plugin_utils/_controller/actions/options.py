@@ -228,7 +228,7 @@ def read(kind: type[SomeOptions], task_vars: Mapping[str, Any], template: Templa
 
 
 def read_one(name: str, task_vars: Mapping[str, Any], template: Template, like: str = "") -> Any:
-    """The value of one option; None if it is not set. like: the option whose type another variable has. Raises UserError."""
+    """The value of one option; None if it is not set. like: validate `name` as if it were this option. Raises UserError."""
     value = _evaluate(name, task_vars, template) if name in task_vars else None
     return None if value is None else _convert(name, value, OPTIONS[like or name])
 
@@ -249,7 +249,7 @@ def _convert(name: str, value: Any, kind: Any) -> Any:
 
 
 def _expected(kind: Any, value: Any) -> str:
-    """The description of a type. If it allows only certain words, these follow, and the one that the value may have meant."""
+    """The end of the error "NAME=VALUE is not …": the type's description, and for a choice the valid words and the closest one."""
     parts = list(_parts_of(kind))
     description = next(part.description for part in parts if isinstance(part, Meta) and part.description)
     words = [part for part in parts if isinstance(part, str)]

@@ -74,13 +74,15 @@ class ActionModule(FleetAction):
         record = common.open_record(arguments.get("record"))
         names = options.question(playbook_named("locate" if options.vm else "trace"))
         topology = _topology(record)
-        is_first_step = arguments.get("state", "find") == "find" and not arguments.get("searched")
+        is_find = arguments.get("state", "find") == "find"
+        # If locate finds an unused port, the compute hosts list their guests, and find runs again with `searched`.
+        is_first_step = is_find and not arguments.get("searched")
         if is_first_step and not readers.Progress.of(record).is_final:
             lookup.ask_for_states(record, _servers_meant(topology, names), self.note)
             topology = _topology(record)
         endpoints, choices = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
-        if arguments.get("state", "find") == "find":
+        if is_find:
             if arguments.get("searched"):
                 lookup.finish_unplugged(record, topology, str(endpoints[0]["server"]), task_vars)
             elif options.vm and (searched := lookup.seek_unplugged(record, endpoints)):
@@ -145,7 +147,7 @@ class ActionModule(FleetAction):
         ports_with_hosts: Sequence[tuple[ResolvedEndpoint, str | None]],
         options: Options,
     ) -> dict[str, Any]:
-        """Show where a server is, whether it works, and whose move it is."""
+        """Show where a VM is, whether it works, and who has to act."""
         diagnosis = pipeline.diagnose(record)
         evidence = _port_evidence(record, ports_with_hosts)
         ticket = answer_ticket(topology, diagnosis, evidence, options.service)
@@ -175,7 +177,7 @@ class ActionModule(FleetAction):
         options: Options,
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
-        facts = {host: facts_of(record, host) for host in record.hosts() if _has_told_of_itself(record, host)}
+        facts = {host: facts_of(record, host) for host in record.hosts() if _has_host_evidence(record, host)}
         start, goal = endpoints_with_hosts
         endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
         source, destination = endpoints
@@ -222,7 +224,7 @@ def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str |
 
 
 def _servers_meant(topology: Topology, names: Sequence[str]) -> Iterator[str | None]:
-    """Their UUIDs. A server without a port, such as one in ERROR, is known only to Nova."""
+    """The UUIDs of the servers that these names refer to. A server without a port, such as one in ERROR, is known only to Nova."""
     for name in names:
         try:
             yield resolve_server(topology, name)[0]["server"]
@@ -281,7 +283,7 @@ def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Mapping[str, Any]
     return notes
 
 
-def _has_told_of_itself(record: Record, host: str) -> bool:
+def _has_host_evidence(record: Record, host: str) -> bool:
     """Whether a host has answered, and with more than the topology."""
     files = set(record.evidence_files(record.directory(host)))
     return record.host(host).state in ANSWERED and bool(files - {_TOPOLOGY_FILE})
@@ -335,7 +337,7 @@ def _findings_of(groups: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
 
 
 def _result(record: Record, diagnosis: Mapping[str, Any], outcome: str, summary: str, options: Options, **more: Any) -> dict[str, Any]:
-    """As diagnose returns it, for the task that sets the exit code."""
+    """The task result, with the keys of the diagnose action's result that decide the exit code."""
     return {
         "record": str(record.path),
         "outcome": outcome,

@@ -31,7 +31,7 @@ class Progress:
     """
 
     def __init__(self, hosts: int, deadline_s: float, output: int = 1, watches: bool = False) -> None:
-        """watches: the hosts answer only at the end, so that the line says who is being watched, and comes less often in a log."""
+        """output: a file descriptor. watches: the hosts answer only at the end, so count those being watched, and log less often."""
         self._hosts = hosts
         self._watches = watches
         self._deadline_s = deadline_s

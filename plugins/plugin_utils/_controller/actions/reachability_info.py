@@ -106,7 +106,7 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
 
 
 def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: Sequence[Inquiry] | None) -> Directory:
-    """Of the servers in these questions, or with None of all servers. Raises UserError."""
+    """Look up the names of the servers in these inquiries, or of all servers if that is None. Raises UserError."""
     replay, record = (public.read_one(name, task_vars, action.template) for name in ("midonet_replay", "midonet_record"))
     asked = None if inquiries is None else [name for inquiry in inquiries for name in inquiry.names]
     return lookup.directory_for_module(replay or record or "", asked, Display().warning)
@@ -114,7 +114,7 @@ def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: S
 
 @without_garbage_collection()
 def _whole_matrix(topology: Topology, dest: str | None, date: str) -> access.Matrix:
-    """Raises UserError if it cannot be computed, or the files cannot be written."""
+    """Compute who can reach whom, and write it to the directory `dest` if one is given. Raises UserError if either fails."""
     try:
         matrix = access.matrix(topology)
     except NotComputed as error:

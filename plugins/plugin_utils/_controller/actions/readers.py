@@ -102,7 +102,7 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
 
 
 def attempts_again(record: Record, available: Collection[str]) -> list[Attempt]:
-    """For a second look: NSDB is not tried again if the API had to stand in."""
+    """The attempts for a second look. NSDB is skipped if the first reading had to fall back to the API."""
     has_read_api = Progress.of(record).source == "api"
     return [attempt for attempt in _attempts(record, available) if attempt["source"] == "api" or not has_read_api]
 
@@ -126,7 +126,7 @@ def without_api_details(commands: Iterable[Command]) -> list[Command]:
 
 
 def _brief(listing: Command) -> Command:
-    """The API of a large cloud needs many seconds to list its ports and chains."""
+    """The listing command in its brief mode, because the API of a large cloud needs many seconds to list its ports and chains."""
     return replace(listing, commands={generation: f"brief=yes\n{text}" for generation, text in listing.commands.items()})
 
 

@@ -171,7 +171,7 @@ class ActionModule(FleetAction):
         return {**result, "ansible_facts": {"midonet_run": facts}}
 
     def _find_maintenance(self, record: Record, task_vars: Mapping[str, Any]) -> None:
-        """Ask Nova, and note names that match no host. They are no error, because a slice has only a part of the inventory."""
+        """Ask Nova for disabled hosts. A maintenance pattern without a match only gets a note, as a slice has a partial inventory."""
         known = task_vars.get("groups", {}).get("all", ())
         for pattern in record.run.maintenance:
             if not fnfilter(known, pattern):
@@ -180,7 +180,7 @@ class ActionModule(FleetAction):
             lookup.ask_for_maintenance(record, self.note)
 
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
-        """Entries of the manifest. The recheck command that the report suggests must repeat a connectivity test."""
+        """The manifest entries for the run's command line. is_tested: it has a connectivity test, which a recheck must repeat."""
         given = command_line_options(settings.extra_vars)
         entries = {"given": given, "in_worker": is_in_worker()}
         if not is_tested or self._task.check_mode:
@@ -387,7 +387,7 @@ class ActionModule(FleetAction):
         record.update_manifest({"wait": structs.replace(state, up_s=up_s, attempts=state.attempts + 1)})
 
         left_s = state.limit_s - elapsed_s
-        # What broke in the topology while the run waited for something else must not end as healthy.
+        # Read the topology once more before ending as healthy: it may have broken during the wait.
         if not hosts and state.asked_without_topology:
             return self._ask_again(record, state.asked_without_topology, reads_topology=True)
         if not hosts or left_s <= 0:
@@ -496,7 +496,7 @@ def _diagnosis_so_far(record: Record) -> dict[str, Any]:
 
 
 def _is_replay(task_vars: Mapping[str, Any]) -> bool:
-    """The option is not evaluated, because it may use variables that the implicit localhost lacks."""
+    """Whether midonet_replay is set. It is not templated, because it may use variables that the implicit localhost lacks."""
     return bool(task_vars.get("midonet_replay"))
 
 

@@ -44,7 +44,7 @@ def last_healthy(directory: Path) -> str:
             verdict = json.loads(content)["verdict"]
             if verdict["outcome"] in ("healthy", "unexplained") and verdict["scope"] == "":
                 return str(file.parent)
-    # After a long outage, an earlier run still knows it.
+    # After a long outage, none of these is healthy, but the newest manifest still names the last record that was.
     with contextlib.suppress(RecordError, OSError, IndexError):
         remembered = directory / Path(Record.open(newest[0].parent).run.last_healthy).name
         if remembered in records_in(directory):

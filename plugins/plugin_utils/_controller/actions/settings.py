@@ -98,7 +98,7 @@ class Settings:
         return public.variable_of(field) in self.extra_vars and getattr(self.options, field) != getattr(Options(), field)
 
     def refuse_unused(self, playbook: Playbook, fields: Sequence[str], ending: str = "") -> None:
-        """Raise UserError if one of these options is asked for, and the playbook would ignore it. ending: of that message."""
+        """Raise UserError if -e sets one of these options and the playbook would ignore it. `ending` is appended to the message."""
         for field in fields:
             if self.is_asked_for(field) and field not in playbook.options:
                 takers = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
@@ -157,7 +157,7 @@ class Settings:
         return files
 
     def criteria(self) -> Criteria:
-        """This run's own."""
+        """The criteria from this run's options and files, ignoring any record."""
         return Criteria(
             limits=self._limits({}),
             waivers=self.waivers(),

@@ -54,7 +54,7 @@ def validate_options(playbook: Playbook, options: Options, extra_vars: Mapping[s
 
 
 def share_of(playbook: Playbook, hosts: Hosts) -> tuple[Hosts, dict[str, Any]]:
-    """Those of its hosts that split or gather asks, and the "plan" of its manifest."""
+    """The hosts that this job asks (split: only the servers; gather: all of `hosts`), and the "plan" entry of its manifest."""
     if not playbook.splits:
         _servers, plan = fetched_plan()
         return hosts, {"id": plan.id}
@@ -66,7 +66,7 @@ def share_of(playbook: Playbook, hosts: Hosts) -> tuple[Hosts, dict[str, Any]]:
 
 
 def slice_of(hosts: Hosts, number: int, count: int) -> Hosts:
-    """Of the hosts that are no servers, every `count`th from the `number`th on."""
+    """Slice `number` of `count`, counted from 1. ZooKeeper, Cassandra and API hosts are in no slice."""
     others = [name for name, entry in hosts.items() if SERVERS.isdisjoint(entry.groups)]
     return {name: hosts[name] for name in others[number - 1 :: count]}
 
@@ -118,7 +118,7 @@ def files_to_store(record: Record) -> list[Path]:
 
 
 def _archive_name(record: Record) -> str:
-    """AWX does not tell a slice its number. It is named after its hosts, so that running it again replaces it."""
+    """The archive's file name. AWX does not tell a slice its number, so a slice is named after its hosts and a rerun replaces it."""
     if record.run.is_slice:
         digest = hashlib.sha256(json.dumps(record.hosts()).encode()).hexdigest()
         return f"slice-{digest[:12]}.tar.gz"

@@ -26,6 +26,11 @@ class ActionModule(BaseAction):
         return "findings" in self._task.args
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the task result that sets the exit code. `problem` is an earlier task's error, which is raised here.
+
+        There are three modes: a role used alone passes `findings` and gets a verdict for this host; a run that only gathers
+        passes its `kind`; any other run passes `diagnosed`, the result of the diagnosis.
+        """
         if arguments.get("problem"):
             raise errors.UserError(str(arguments["problem"]))
         record = str(arguments.get("record") or "")
@@ -86,7 +91,7 @@ def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -
 
 
 def _refusals_for_maintenance(host: str, arguments: Mapping[str, Any]) -> list[str]:
-    """A member that is out of service may be stopped at any moment, even if it works now."""
+    """A failure message for each other member of the host's groups that is out of service, and so may be stopped at any moment."""
     members = arguments.get("members") or {}
     by_group = arguments.get("out_of_service") or {}
     others = {other for group, hosts in by_group.items() if host in members.get(group, ()) for other in hosts} - {host}
@@ -94,7 +99,7 @@ def _refusals_for_maintenance(host: str, arguments: Mapping[str, Any]) -> list[s
 
 
 def _refusals_for_unasked(host: str, arguments: Mapping[str, Any]) -> list[str]:
-    """A host may be the last working member of a group whose other members were not asked."""
+    """A failure message for each of the host's groups with members of unknown state: the host may be the last one that works."""
     if arguments.get("accept_incomplete"):
         return []
     members = arguments.get("members") or {}
@@ -124,6 +129,7 @@ def _other_members(members: Mapping[str, list[str]], host: str) -> set[str]:
 
 
 def _is_gap(finding: Mapping[str, Any]) -> bool:
+    """Whether a check gave no result although a function of the cloud depends on it."""
     return finding["status"] in ("unknown", "error") and bool(finding.get("needed_for"))
 
 

@@ -75,7 +75,7 @@ def reason(diagnosis: Mapping[str, Any]) -> str:
 
 
 def summary(times: Mapping[str, int | None]) -> str:
-    """ "zookeeper after 4 s, api after 21 s; not up: gateway"."""
+    """When each group came up, such as "zookeeper after 4 s, api after 21 s; not up: gateway"."""
     up = sorted((seconds, group) for group, seconds in times.items() if seconds is not None)
     parts = [", ".join(t("wait.up_after", group=group, seconds=seconds) for seconds, group in up)]
     down = [group for group, seconds in times.items() if seconds is None]

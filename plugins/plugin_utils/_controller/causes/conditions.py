@@ -102,7 +102,10 @@ def all_hold(conditions: Iterable[Condition], finding: Finding, fleet: Fleet) ->
 
 
 def observers(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
-    """Map each host to the hosts that failed to reach it, unless one of the probing checks got through. An ARP entry outlives its host."""
+    """Map each host to the hosts that failed to reach it. A host that answered a probe is left out.
+
+    A passing ARP check does not count as an answer, because an ARP entry outlives its host.
+    """
     if not any(_has_failures(check, fleet) for check in rule.witnesses):
         return {}
     missed_by: dict[str, set[str]] = {}

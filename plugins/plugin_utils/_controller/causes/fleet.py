@@ -91,7 +91,7 @@ class Fleet:
         return host in self._failed[check]
 
     def unanimous(self, check: str, host: str) -> bool:
-        """Whether the check has no passing finding on the host. Unknown findings and servers that are not serving are ignored."""
+        """Whether the check failed or warned on the host and never passed there. Reaching a server that is not serving is no pass."""
         tally = self._tally_on(check, host)
         if tally is None or tally.failed == 0:
             return False
@@ -124,7 +124,7 @@ class Fleet:
         return self._shares[check]
 
     def centres(self, finding: Finding) -> tuple[str, ...]:
-        """The end of a failed pair that fails in the same way with more hosts than the other end does; both ends in a tie."""
+        """The hosts to blame. Of a pair, the end that fails this way with more hosts, or both in a tie; otherwise hosts_of()."""
         ends = (finding.subject.host, finding.subject.peer)
         if not all(ends):
             return self.hosts_of(finding)

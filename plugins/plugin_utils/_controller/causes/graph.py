@@ -168,7 +168,7 @@ class Graph:
                 self._add_hub(Hub(edge, tuple(explained)), warnings)
 
     def _publish(self, edge: Edge, causes: Sequence[int]) -> dict[Key, _Causes]:
-        """The causes that meet the edge's conditions, by key."""
+        """Index the causes that meet the edge's conditions by their join keys (joins.py)."""
         published: dict[Key, _Causes] = defaultdict(lambda: _Causes([], []))
         for node in self._meeting(edge.on_cause, causes):
             for key in self._keys_of(cause_keys, node, edge):

@@ -125,7 +125,7 @@ def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
 
 
 def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, is_client_check: bool) -> Grouped:
-    """An address or name with which several hosts fail and none succeeds. That of a known server is left to group_connections()."""
+    """Group by a configured address or name that fails on several hosts and works on none. group_connections() handles known servers."""
     check = roots[0].check
     if not fleet.traits[check].configured_in:
         return Grouped([], list(roots))
@@ -140,7 +140,7 @@ def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, is_client_check: boo
 
 
 def _group_by_object(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
-    """The same object on several hosts."""
+    """Group the roots that are about the same object on several hosts."""
     by_object = group_by(roots, lambda root: _object_name(root, fleet))
     rest = by_object.pop("", [])
     groups = []
@@ -160,7 +160,7 @@ def _object_name(root: Finding, fleet: Fleet) -> str:
 
 
 def _group_by_host(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]:
-    """The same failure several times on one host."""
+    """Group each host's roots. A root without a host becomes a group of its own."""
     groups = []
     for host, findings in group_by(roots, attrgetter("subject.host")).items():
         if host and len(findings) > 1:
@@ -171,7 +171,7 @@ def _group_by_host(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]
 
 
 def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
-    """Exactly the hosts that share a label fail, and others pass."""
+    """Merge the single-host groups that share a label value, if all checked hosts with that value fail, but not the whole fleet."""
     unmerged = {group.hosts[0]: group for group in groups if group.is_on_one_host}
     if len(unmerged) < 2:
         return groups
@@ -189,7 +189,7 @@ def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet) -> lis
 
 
 def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
-    """Exactly the hosts with the same configured value fail, and others pass."""
+    """Merge the single-host groups that share the value of a setting, if no healthy host has that value."""
     merged = groups
     for name in fleet.traits[check].settings:
         healthy = _healthy_values(check, name, groups, fleet)
@@ -204,7 +204,7 @@ def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet) -> lis
 
 
 def _healthy_values(check: str, name: str, groups: Iterable[FindingGroup], fleet: Fleet) -> set[str]:
-    """The values that passing hosts have, and those that the failed findings call common."""
+    """The values of the setting `name` on passing hosts, and the majority's value, which failed findings have as common_<field>."""
     values = {_value_text(finding, name) for finding in fleet.of_check(check) if finding.status in PASSED}
     holder, dot, field = name.rpartition(".")
     values.update(_value_text(finding, f"{holder}{dot}common_{field}") for finding in findings_of(groups))

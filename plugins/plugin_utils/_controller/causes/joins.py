@@ -174,6 +174,7 @@ def effect_keys(finding: Finding, join: str, matches: Iterable[Match], fleet: Fl
 
 
 def _match_cause(values: tuple[Hashable, ...], or_missing: bool) -> list[Key]:
+    """A cause's key suffixes. One equals a suffix of _match_effect() if they share a value or, with or_missing, if either has none."""
     if not or_missing:
         return _tagged("value", values)
     if not values:

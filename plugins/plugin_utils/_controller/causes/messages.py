@@ -34,7 +34,7 @@ def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], fleet: Fle
     blamed = _first_position_by_host([cause.findings if cause.fails else () for cause in causes], fleet)
     position_of_host = _first_position_by_host(map(_failed_symptoms, causes), fleet) | blamed
     peculiar = chain.from_iterable(_peculiar_to(position_of_host, message) for message in messages)
-    # A host that only suffers from a fault elsewhere has nothing to add with its old errors.
+    # Old errors (status info) are quoted only from blamed hosts, not from those that suffer from a fault elsewhere.
     unplaced = {id(finding): finding for finding in peculiar if finding.status != "info" or finding.subject.host in blamed}
 
     quoted = [_take_symptoms(cause, unplaced) for cause in causes]
@@ -53,7 +53,7 @@ def _take_symptoms(cause: Cause, findings_by_id: dict[int, Finding]) -> list[Fin
 
 
 def _quotes(findings: Iterable[Finding], blamed: Collection[str]) -> tuple[Message, ...]:
-    """The messages of the hosts at fault come before their echoes."""
+    """Group the findings by message. Messages that a blamed host logs come before those that only other hosts log (echoes)."""
 
     def is_echo(message: Message) -> bool:
         return not any(finding.subject.host in blamed for finding in message)
@@ -62,7 +62,7 @@ def _quotes(findings: Iterable[Finding], blamed: Collection[str]) -> tuple[Messa
 
 
 def _peculiar_to(hosts: Collection[str], message: Message) -> list[Finding]:
-    """The message's findings on these hosts; none if another host logs it as persistently."""
+    """The message's findings on these hosts. Empty if any other host also logs it with its worst status."""
     worst = message[0].status
     if any(finding.status == worst and finding.subject.host not in hosts for finding in message):
         return []
@@ -74,6 +74,7 @@ def _failed_symptoms(cause: Cause) -> list[Finding]:
 
 
 def _first_position_by_host(findings_by_cause: Iterable[Iterable[Finding]], fleet: Fleet) -> dict[str, int]:
+    """For each failing host, the index of the first cause whose findings involve it."""
     positions: dict[str, int] = {}
     for position, findings in enumerate(findings_by_cause):
         for finding in findings:
@@ -83,9 +84,10 @@ def _first_position_by_host(findings_by_cause: Iterable[Iterable[Finding]], flee
 
 
 def failing_hosts(finding: Finding, fleet: Fleet) -> tuple[str, ...]:
-    """The hosts that a finding shows to be in trouble. A host is not, just because a bad peer does not answer it."""
+    """The hosts that a finding shows to be failing. Of a pair, that is the end that fails with more hosts, or both in a tie."""
     return fleet.centres(finding) if finding.subject.host else ()
 
 
 def _rank(finding: Finding) -> tuple[object, ...]:
+    """A sort key: the worst status first, and then messages with an exception before those without."""
     return _MOST_URGENT_FIRST.index(finding.status), not finding.values.get("exception"), order(finding)

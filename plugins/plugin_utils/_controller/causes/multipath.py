@@ -28,9 +28,10 @@ def merge_scattered(groups: list[FindingGroup], fleet: Fleet) -> list[FindingGro
     """The groups, with those that one bad path would explain merged into one."""
     per_path = [group for group in groups if all(_is_per_path(root, fleet) for root in group.findings)]
     between_hosts = [group for group in per_path if all(map(has_peer, group.findings))]
-    scattered = [group for group in between_hosts if _has_working_path(group) or not _is_total(group, fleet)]
+    scattered = [group for group in between_hosts if _has_working_path(group) or not _is_separate_fault(group, fleet)]
     if not _is_pattern(scattered):
         return groups
+    # The title quotes the first root: preferably a failure, and one whose hosts answered on another path.
     roots = sorted(findings_of(scattered), key=lambda root: (root.status != "fail", not root.values.get(_OTHER_PATH)))
     pairs = pairs_of(roots)
     whole = merge(scattered, "multipath", _location(pairs, fleet))
@@ -42,6 +43,7 @@ def merge_scattered(groups: list[FindingGroup], fleet: Fleet) -> list[FindingGro
 
 
 def _is_per_path(root: Finding, fleet: Fleet) -> bool:
+    """Whether one bad path can produce this failure. The trait is either a boolean or the values that the finding must have."""
     per_path = fleet.traits[root.check].per_path
     if per_path and isinstance(per_path, dict):
         return agrees(root, per_path, fleet)
@@ -52,11 +54,11 @@ def _has_working_path(group: FindingGroup) -> bool:
     return any(root.values.get(_OTHER_PATH) is True for root in group.findings)
 
 
-def _is_total(group: FindingGroup, fleet: Fleet) -> bool:
-    """Whether the group is a fault of its own: a boundary, or a host or server with which every probe fails or that loses at random."""
+def _is_separate_fault(group: FindingGroup, fleet: Fleet) -> bool:
+    """Whether the group is a separate fault: a boundary, or a host or server that fails every probe or loses packets at random."""
     if _is_one_pair(group):
         return False
-    if group.rule not in ("host", "server") or all(map(_is_random_loss, group.findings)):
+    if group.rule not in ("host", "server") or all(map(_is_random_loss, group.findings)):  # with random loss, pairs pass by chance
         return True
     [host] = group.hosts
     first = group.findings[0]
@@ -67,7 +69,7 @@ def _is_total(group: FindingGroup, fleet: Fleet) -> bool:
 
 
 def _is_random_loss(root: Finding) -> bool:
-    """A bad path loses a whole flow, which is half of a pair's pings. Where fewer are lost, other pairs pass by chance."""
+    """Whether less than half of a pair's pings are lost. A bad path would lose a whole flow, which is half of them."""
     ratio = root.values.get(_LOSS)
     return isinstance(ratio, float) and ratio < 0.5
 
@@ -77,7 +79,7 @@ def _is_one_pair(group: FindingGroup) -> bool:
 
 
 def _is_pattern(groups: Sequence[FindingGroup]) -> bool:
-    """Whether a pair answers one probe and not another, or too many pairs fail for independent faults."""
+    """Whether the groups point to a bad path: a pair answers one probe but not another, or too many pairs fail for independent faults."""
     if any(map(_has_working_path, groups)):
         return True
     single_pairs = pairs_of(findings_of(filter(_is_one_pair, groups)))

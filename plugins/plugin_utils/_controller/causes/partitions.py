@@ -132,7 +132,7 @@ def probing_checks(fleet: Fleet) -> list[str]:
 
 
 def _probes(fleet: Fleet, quiet: bool = True) -> Iterator[Finding]:
-    """Completed probes from one host to another."""
+    """The completed probes from one host to another. With quiet=False, passed ones may be left out, which is faster."""
     for check in probing_checks(fleet):
         for finding in fleet.of_check(check, quiet):
             if has_peer(finding) and finding.status in EVALUATED:
@@ -145,7 +145,7 @@ def _is_lost(finding: Finding, fleet: Fleet) -> bool:
 
 
 def _failures_across(hosts: frozenset[str], fleet: Fleet) -> Iterator[Finding]:
-    """Failures between the two sides, the clearest first. A server's report counts if its peers are on both sides."""
+    """The failures between `hosts` and the rest, the clearest first. One without a peer counts if its check ran on both sides."""
     for check in probing_checks(fleet):
         evaluated = fleet.evaluated_hosts(check)
         is_on_both_sides = 0 < len(hosts.intersection(evaluated)) < len(evaluated)

@@ -143,7 +143,7 @@ def _group_by_boundary(roots: list[Finding], has_failed: Mapping[Pair, bool], la
 
 
 def _values_cut_off(members: Mapping[str, set[str]], has_failed: Mapping[Pair, bool]) -> Iterator[str]:
-    """The values of a label whose hosts fail with all other hosts. `members` has the hosts of each value."""
+    """The label values (racks, say) whose hosts fail every probe across their boundary. members: the hosts by label value."""
     if all(has_failed.values()):
         return  # no boundary stands out if nothing passes anywhere
     value_of: dict[str, str] = {}

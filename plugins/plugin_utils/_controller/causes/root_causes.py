@@ -122,7 +122,7 @@ class _Analysis:
         return self._with_messages(self._ranked(shown), self._ranked(waived))
 
     def _with_messages(self, shown: Sequence[Cause], waived: tuple[Cause, ...]) -> RootCauses:
-        """A waived cause quotes nothing, because that would accept whatever its host logs."""
+        """Build the result, with log messages attached to the causes. A waived cause gets none: that would waive all its host logs."""
         logged = chain.from_iterable(self.fleet.of_check(check, quiet=False) for check in self.traits.having("from_log"))
         causes = with_quotes(shown, by_message(logged), self.fleet)
         quoted = [finding for cause in causes for message in cause.quotes for finding in message]
@@ -179,10 +179,10 @@ class _Analysis:
         return [host for host in (finding.subject.host, finding.subject.peer) if host in self.isolated]
 
     def _add_echoes(self, outage_checks: Collection[str]) -> None:
-        """Where something was measured not to work on a host, that explains the losses that it logs, and what others log about it."""
+        """Make unexplained log messages (echoes) symptoms of a failure of `outage_checks` on the host that they are about."""
         echoes: dict[str, list[int]] = {}
         for node in self.graph.roots():
-            if self.graph.links[node]:  # what explains a failure is its reason, not its echo
+            if self.graph.links[node]:  # a message that explains other findings stays a root
                 continue
             for host in self._hosts_echoed_by(self.nodes[node]):
                 echoes.setdefault(host, []).append(node)
@@ -196,6 +196,7 @@ class _Analysis:
                 self.graph.add_effects([node], echoes.pop(host), f"It is logged while {host} fails.")
 
     def _hosts_echoed_by(self, finding: Finding) -> list[str]:
+        """The hosts whose outage would explain a log message: the host that it names and, for a failure, the host that logs it."""
         if not self.traits[finding.check].from_log:
             return []
         other_host = finding.values.get(OTHER_HOST, "")
@@ -300,9 +301,9 @@ class _Analysis:
     # ---- causes
 
     def _ranked(self, groups: Sequence[FindingGroup]) -> tuple[Cause, ...]:
-        return tuple(sorted(map(self._with_proof, map(self._cause, groups)), key=self._urgency))
+        return tuple(sorted(map(self._with_unproven_flag, map(self._cause, groups)), key=self._urgency))
 
-    def _with_proof(self, cause: Cause) -> Cause:
+    def _with_unproven_flag(self, cause: Cause) -> Cause:
         return replace(cause, unproven=all(self._is_unproven(root, cause.symptoms) for root in cause.findings))
 
     def _cause(self, group: FindingGroup) -> Cause:

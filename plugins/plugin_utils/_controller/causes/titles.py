@@ -18,7 +18,7 @@ _MAX_NAMES = 4
 
 
 def title(group: FindingGroup, traits: ByCheck[Traits], observers: Mapping[str, Mapping[str, Iterable[str]]]) -> str:
-    """One sentence for an operator.
+    """The cause's title, worded for the rule that grouped it (grouping.py). "" is a single root, "set" a failed group of servers.
 
     observers  check that needs confirmation → host → the hosts that cannot reach it
     """
@@ -63,7 +63,7 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
 
 
 def _title_of_pattern(group: FindingGroup) -> str:
-    """What the pattern of the findings means; most wordings quote the first of them."""
+    """The text title.<rule> for the rule that grouped the findings. Most of these texts quote the first finding."""
     pairs = pairs_of(finding for finding in group.findings if finding.subject.peer)
     counts = {"hosts": len(group.hosts), "pairs": len(pairs), "n": len(group.findings) - 1}
     return t(f"title.{group.rule}", shared=group.shared, example=_with_host(group.findings[0]), **counts)
@@ -112,7 +112,7 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
 
 
 def _path_sentence(section: str, group: FindingGroup) -> str:
-    """The sentence for a failure of a whole path, if its check has one."""
+    """The check's text for a failed path from a section of en.yml (path_title or path_fix). Empty if it has none, or only warns."""
     first = group.findings[0]
     if first.status != "fail" or first.check not in catalogue()[section]:
         return ""

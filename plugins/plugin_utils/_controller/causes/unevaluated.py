@@ -63,7 +63,7 @@ def _links_from_unevaluated(
 
 
 def _publish_unevaluated(edge: Edge, causes: Sequence[Finding], fleet: Fleet, passing: _Passing) -> dict[Key, list[Finding]]:
-    """The unevaluated causes that nothing rules out, by key."""
+    """Index the unevaluated causes by their join keys (joins.py), leaving out those that are ruled out."""
     published: dict[Key, list[Finding]] = defaultdict(list)
     for cause in causes:
         may_apply = all(_may_hold(condition, cause, fleet) for condition in edge.on_cause)
@@ -143,7 +143,7 @@ class _Passing:
 
 
 def _may_hold(condition: Condition, finding: Finding, fleet: Fleet) -> bool:
-    """Whether a condition on a cause could hold if it had failed."""
+    """Whether a condition on an unevaluated cause could hold if it had failed. Tests that depend on its result count as met."""
     if isinstance(condition, AnyOf):
         return any(_may_hold(test, finding, fleet) for test in condition.tests)
     if isinstance(condition, HostCondition):

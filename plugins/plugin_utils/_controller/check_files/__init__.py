@@ -67,7 +67,7 @@ def _construct_mapping(loader: _Loader, node: yaml.MappingNode) -> LocatedMappin
 
 
 def _construct(loader: _Loader, node: yaml.Node) -> Any:
-    """Most nodes are strings, for which PyYAML's general method is slow."""
+    """The value of a YAML node. Most nodes are strings, which bypass PyYAML's slow general method."""
     if isinstance(node, yaml.ScalarNode) and node.tag == yaml.resolver.BaseResolver.DEFAULT_SCALAR_TAG:
         return node.value
     return loader.construct_object(node, deep=True)
@@ -96,7 +96,10 @@ def role_files() -> dict[Path, Any]:
 
 
 def read_check_file(path: Path, error_type: type[FileError] = FileError) -> Content:
-    """A check's `report` gets its defaults from the file, and from the role that its ID begins with. Raises error_type with one line."""
+    """Read and validate a check file. Raises error_type with one line.
+
+    A check's `report` gets its defaults from the file, and from the role that its ID begins with.
+    """
     document = _with_sections(role_files().get(path) or read_yaml(path, error_type))
     if not isinstance(document, dict) or "checks" not in document:
         raise error_type(f'{path}: has no list "checks"')
@@ -113,7 +116,7 @@ def read_check_file(path: Path, error_type: type[FileError] = FileError) -> Cont
 
 
 def _with_sections(entry: Any) -> Any:
-    """A check or file in today's form. Older ones, which records keep, have the keys of sections at the top, and `depends_on`."""
+    """Upgrade a check or file from an older record: move top-level keys into `causes` and `report`, and drop `depends_on`."""
     if not isinstance(entry, dict):
         return entry
     sections: dict[str, dict[str, Any]] = {}

@@ -70,7 +70,7 @@ class FailureMode(Strict, frozen=True):
     """How a check's subject fails, in the terms of causes/twins/factors.yml.
 
     over     the uses of the interfaces that its traffic takes
-    reasons  the values of a finding that say why it fails, each with the contents that leave this open
+    reasons  the fields of a finding that say why it fails, each with the values that are too vague to count as a reason
     """
 
     modes: list[_NetworkMode | _ServiceMode]

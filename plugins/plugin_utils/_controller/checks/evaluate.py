@@ -129,7 +129,7 @@ class Evaluator:
             self._hosts.append(Context(facts, {"fleet": fleet, "facts": facts, "host": host.get("name", "")}, host))
 
     def evaluate(self, check: Check) -> Evaluation:
-        """In the order of the hosts. Facts never make this raise: a subject on which the check crashes has the status error."""
+        """Evaluate one check, in the order of the hosts. Bad facts never raise: a subject on which it crashes gets the status error."""
         findings = []
         quiet = []
         for context in self._contexts(check):
@@ -219,7 +219,7 @@ def _entries(check: Check, context: Context) -> list[Any] | _NoEntries:
 
 
 def _names_beside(entry: Any, context: Context) -> Mapping[str, Any]:
-    """An entry's own field "host" goes before the name of the host whose facts hold it."""
+    """The names that expressions can use besides the entry's fields. An entry's own field "host" overrides the context's host."""
     if context.host and isinstance(entry, dict) and "host" in entry:
         return {**context.names, "host": entry["host"]}
     return context.names
@@ -228,7 +228,7 @@ def _names_beside(entry: Any, context: Context) -> Mapping[str, Any]:
 def _decide(check: Check, context: Context, frame: Frame) -> tuple[Status, str] | None:
     """The status, with a reason if it is skipped or unknown; None if the entry is no subject of the check.
 
-    A worse condition that cannot be decided hides no decided one.
+    The worst condition that holds decides, even if a worse one is null. If none holds and one is null, the status is unknown.
     """
     is_subject = check.where.run(frame) if check.where else True
     if is_subject is False:
@@ -275,13 +275,13 @@ def _crashed(error: Exception) -> str:
 def _escalate(findings: Sequence[Finding], quiet: Iterable[Verdict]) -> None:
     """Turn warnings with a CONSEQUENCE into failures if they are true of all subjects (fails_when_all).
 
-    A subject that could not be checked is an exception: it may be the one that still works.
+    Otherwise their CONSEQUENCE is removed. That includes a run with an unchecked subject, which may be the one that still works.
     """
-    adding_up = [finding for finding in findings if CONSEQUENCE in finding.values]
+    candidates = [finding for finding in findings if CONSEQUENCE in finding.values]
     others = [finding for finding in findings if CONSEQUENCE not in finding.values]
-    has_exception = any(finding.status != "fail" for finding in others) or any(verdict.status == "pass" for verdict in quiet)
-    for finding in adding_up:
-        if has_exception:
+    one_may_work = any(finding.status != "fail" for finding in others) or any(verdict.status == "pass" for verdict in quiet)
+    for finding in candidates:
+        if one_may_work:
             del finding.values[CONSEQUENCE]
         else:
             finding.status = "fail"
@@ -324,6 +324,7 @@ def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
 
 
 def _read_kept_fields(finding: Finding, check: Check, frame: Frame) -> None:
+    """Read the fields under `keeps`. Reading records them in the frame, from which the finding gets its values."""
     if finding.status in ("fail", "warn", "info") or finding.is_doubt:
         for kept in check.keeps:
             kept.run(frame)
@@ -339,7 +340,7 @@ def _overrule_by_observed_traffic(finding: Finding, frame: Frame) -> None:
 
 
 def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
-    """Mark a finding that is part of one failure if it is true of all subjects."""
+    """Record CONSEQUENCE for a warning or failure that meets the check's fails_when_all. _escalate() looks for that value."""
     escalation = check.escalation
     if escalation is None or finding.status not in ("warn", "fail"):
         return
@@ -348,7 +349,7 @@ def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
 
 
 def _with_last_error(verdict: Verdict, finding: Finding) -> Finding:
-    """A failure with the last error in the service's own log, and with the remedy for that."""
+    """Add the last error in the service's own log to a failure, and prefer that error's remedy."""
     host = finding.subject.host
     error = _entry_of_service(verdict, "last_words")
     if error is None:
@@ -371,7 +372,7 @@ def _with_last_error(verdict: Verdict, finding: Finding) -> Finding:
 
 
 def _with_obstacle(verdict: Verdict, finding: Finding) -> Finding:
-    """A failure with the first stage at which its service fails. That is the present state, so its remedy overrules the log's."""
+    """Add to a failure the first stage at which its service fails. That is the present state, so its remedy overrules the log's."""
     blocked = _entry_of_service(verdict, "obstacles")
     if blocked is None:
         return finding
@@ -416,7 +417,7 @@ def _evidence(verdict: Verdict) -> tuple[Evidence, ...]:
 
 
 def _evidence_of_section(context: Context, host: str, section: str) -> tuple[Evidence, ...]:
-    """A section names the commands that were read on an entry's own host ("evidence"), and those of other hosts ("shared")."""
+    """The commands that a section of the facts came from: those on the entry's own host ("evidence") and on other hosts ("shared")."""
     if (host, section) not in context.evidence:
         about = context.about(section)
         evidence: list[Evidence] = []

@@ -218,7 +218,7 @@ def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Typed:
 
 
 def _hint_for(unknown_name: str, scope: Scope) -> str:
-    """A view holds its source, so the field may be one level further in: "interface.mtu" for "mtu"."""
+    """A "did you mean" hint. It prefers a field one level down ("interface.mtu" for "mtu"), because fleet entries nest their sources."""
     for holder, shape in scope.names.items():
         if unknown_name in shape.fields():
             return f' (did you mean "{holder}.{unknown_name}"?)'

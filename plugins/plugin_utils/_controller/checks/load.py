@@ -182,7 +182,7 @@ class _Compiler:
         )
 
     def _kept_fields(self) -> tuple[Expression, ...]:
-        """Those under keeps and rests_on, and those by which a failure breaks a function."""
+        """Compile the fields that a finding must keep among its values: those under keeps, rests_on and report.breaks."""
         key_of_field = dict.fromkeys(self.definition.keeps, "keeps") | dict.fromkeys(self.definition.rests_on or (), "rests_on")
         for values in self.definition.report.broken_functions.values():
             key_of_field.update(dict.fromkeys(values, "report.breaks"))
@@ -253,7 +253,7 @@ class _Compiler:
         return Naming(self.definition.subject.kind, self._subject_part("name"), self._subject_part("peer"), self._subject_part("key"))
 
     def _subject_part(self, part: str) -> Expression | None:
-        """The peer and the key default to the entry's fields of these names."""
+        """Compile the subject's "name", "peer" or "key"; None if unset. The last two default to the entry's fields of these names."""
         has_default = part != "name" and part in self.scope.names
         default = part if has_default else ""
         text = getattr(self.definition.subject, part) or default
@@ -266,7 +266,7 @@ class _Compiler:
             raise self._error(key, str(error), error.column, text) from None
 
     def _templates(self, key: str, texts: Sentences | SentencesByStatus, statuses: list[Status]) -> dict[str, Template]:
-        """By status. The file has either one text for all statuses, or a mapping."""
+        """Compile the message or remedy for each status. The file has either one text for all statuses, or a mapping."""
         if not isinstance(texts, dict):
             return dict.fromkeys(statuses, self._template(key, texts))
         for status in texts:

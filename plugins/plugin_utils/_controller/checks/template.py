@@ -82,7 +82,7 @@ class Template:
 
 
 def _safe_to_paste(value: str, in_command: bool) -> str:
-    """Values come from hosts and tenants: they must not start a command, or be more than one word of it."""
+    """Replace a value's backticks, which would mark a command, and shell-quote it inside one. Values come from hosts and tenants."""
     value = value.replace("`", "'")
     return shlex.quote(value) if in_command else value
 

@@ -35,7 +35,10 @@ class CannotTest(Exception):
 
 @dataclass(frozen=True)
 class Agent:
-    """subnets: by each of the host's addresses, its network."""
+    """A host in the test, with an endpoint on each of the test networks (sides) "a" and "b".
+
+    number: the offset of its test addresses from the gateway's. subnets: the network of each of the host's own addresses.
+    """
 
     host_id: str
     number: int
@@ -78,6 +81,7 @@ class Plan:
         return f"{self.agents[port.host].host_id}@{port.bridge}@{port.router}@{port.address}" if port else NONE
 
     def endpoints_parameter(self, host: str) -> list[str]:
+        """SIDE@ADDRESS@PREFIX_LENGTH@GATEWAY for each of the host's endpoints. Side "x" is the external network."""
         endpoints = [f"{side}@{self.agents[host].address(side)}@{_PREFIX_LENGTH}@{gateway}" for side, gateway in _GATEWAYS.items()]
         port = self.external
         if port and port.host == host:
@@ -111,6 +115,7 @@ def _can_use_api(host: Host) -> bool:
 
 
 def _obstacle(fleet: Fleet, host: Host) -> str:
+    """Why the host cannot take part in the test; empty if it can."""
     if host.info["answer"] not in ANSWERED:
         return t("connectivity.silent")
     if host.info["uid"]:
@@ -133,14 +138,14 @@ def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPo
     bridge = bridge_of[str(gateway.peer_id)]
     if any(port.address == address and bridge_of.get(port.peer_id or "") == bridge for port in ports):
         raise CannotTest(t("connectivity.address_of_router", address=address))
-    # From a gateway, the packets would not cross a tunnel as those of VMs do.
+    # Prefer a running agent, then a host that is not a gateway: from a gateway, packets would not cross a tunnel as those of VMs do.
     host = min(usable, key=lambda host: (not host.agent["running"], host.is_in("gateway")))
     prefix_length = ip.parse_network(str(gateway.network)).prefixlen
     return ExternalPort(host.name, str(bridge), gateway.device_id, address, prefix_length, str(gateway.address))
 
 
 def _external_gateway(ports: list[Port], bridge_ports: Container[str], address: str) -> Port:
-    """Tenants may use the same addresses, so only a network behind a router with an uplink counts as external."""
+    """The router port that is the gateway for `address`. Only routers with an uplink count, because tenants may use the same range."""
     edge_routers = {port.device_id for port in filter(_is_uplink, ports)}
     for port in ports:
         if port.device_id in edge_routers and port.peer_id in bridge_ports and _is_gateway_of(port, address):
@@ -198,5 +203,6 @@ def _pairs(members: Sequence[Member]) -> Iterator[tuple[str, str]]:
 
 
 def _across(one: Sequence[str], other: Sequence[str]) -> Iterator[tuple[str, str]]:
+    """Pair the hosts of two racks. A host of the smaller one gets at most _MOST_PEERS_PER_RACK peers; any surplus stays unpaired."""
     smaller, larger = sorted((one, other), key=len)
     return zip(list(smaller) * _MOST_PEERS_PER_RACK, larger, strict=False)

@@ -73,7 +73,7 @@ def watched(hosts: Iterable[Host], topology: Topology) -> list[dict[str, Any]]:
 
 
 def plan_slice(hosts: Iterable[Host], topology: Topology) -> dict[str, dict[str, Any]]:
-    """The parameters of the second round by host, for hosts that may be only a slice of the fleet that NSDB lists."""
+    """The parameters of the second round by host, when these hosts may be one slice (batch) of a fleet collected in several runs."""
     fleet = index_hosts(hosts, topology)
     registered = fleet.topology.hosts.values()
     sliced = any(agent.alive and agent.id not in fleet.by_id for agent in registered)

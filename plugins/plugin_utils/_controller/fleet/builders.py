@@ -106,7 +106,7 @@ class FleetFacts(dict[str, Any]):
         return value, source
 
     def _value(self, name: str) -> Any:
-        """What a builder's parameter of this name is given."""
+        """The fleet, fact or intermediate result of this name. Runs its builder on first use, after the builders that it depends on."""
         if name == "fleet":
             return self._fleet
         if name not in self._built:

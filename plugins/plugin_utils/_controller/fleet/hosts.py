@@ -98,7 +98,7 @@ class Host:
 
     @property
     def asked_at(self) -> float | None:
-        """In seconds since 1970, by the controller's clock."""
+        """When the host's clock was sampled, in seconds since 1970 by the controller's clock."""
         if self.clock["epoch_s"] is None or self.clock["skew_s"] is None:
             return None
         return float(self.clock["epoch_s"] - self.clock["skew_s"])
@@ -142,12 +142,12 @@ class Host:
 
     @cached_property
     def macs(self) -> list[str]:
-        """Of the interfaces other than taps and lo."""
+        """The MAC addresses of all interfaces except taps and lo."""
         return [link["mac"] for name, link in (self.links or {}).items() if link["mac"] and name != "lo"]
 
     @cached_property
     def addresses(self) -> list[Address]:
-        """Without IPv6's link-local and loopback addresses."""
+        """The host's IP addresses, except IPv6 link-local and loopback addresses."""
         return [assigned for assigned in self.facts["addresses"] or () if not assigned["address"].startswith(("fe80:", "::1"))]
 
     @cached_property

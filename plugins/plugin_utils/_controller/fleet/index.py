@@ -101,7 +101,7 @@ class Fleet:
         return set(command_ids).isdisjoint(cut)
 
     def knows_hosts(self, *command_ids: str) -> bool:
-        """Like is_complete(), for what a part has too: hosts, zones, uplinks, and the ports of the hosts that its run asks."""
+        """Whether NSDB's hosts, zones and uplinks, and the ports of this run's hosts, are all known. A finished partial read has them."""
         return self.is_complete(*command_ids) or self.topology.is_finished_part
 
     def knows_zones(self, *command_ids: str) -> bool:
@@ -117,7 +117,7 @@ class Fleet:
         return self.is_complete(*command_ids) and not routers.malformed and all(router.ports.is_whole for router in routers.values())
 
     def shared(self, command_id: str) -> list[Entry]:
-        """The evidence of the topology, which applies to the whole fleet."""
+        """The host and command to cite as evidence for the topology: command_id, or the command that replaced it. Empty without a host."""
         if not self.topology.origin.host:
             return []
         evidence = self.topology.origin.command_ids

@@ -69,7 +69,7 @@ def _last_errors(fleet: Fleet, host: Host) -> Iterator[LastError]:
 
 
 def _minions_errors(host: Host, service: Service) -> list[_LoggedError]:
-    """Why the agent gave up on its second process. Its own last error is then only about shutting down."""
+    """The errors that made the agent give up on its helper process (minions). The agent's own last error is then just the shutdown."""
     records = host.agent["minions_errors"] if service == "agent" else None
     return [_LoggedError(record["message"], record["age_s"], record["exception"]) for record in records or ()]
 

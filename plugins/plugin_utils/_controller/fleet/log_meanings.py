@@ -116,7 +116,7 @@ def _has_all_bgp_sessions(_fleet: Fleet, host: Host) -> bool:
 
 
 def _has_disk_space(_fleet: Fleet, host: Host) -> bool:
-    """Images on loop devices are always full."""
+    """Whether all file systems are known to have free space and inodes. Loop devices are ignored: their images are always full."""
     disks = [disk for disk in host.facts["filesystems"] or () if not disk["device"].startswith("/dev/loop")]
     fullest = max((max(disk["used_ratio"] or 0, disk["inodes_used_ratio"] or 0) for disk in disks), default=1)
     return fullest < _FULL_RATIO

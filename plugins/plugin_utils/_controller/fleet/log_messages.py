@@ -79,7 +79,10 @@ def build_log_messages(fleet: Fleet) -> Built[Iterable[LogMessage]]:
 
 
 def _mark_lost_metadata(fleet: Fleet, entries: list[LogMessage]) -> None:
-    """VMs ask for metadata only now and then, so its failures need not repeat. It is lost if every host that was asked has a fresh one."""
+    """Set the weight of fresh metadata failures to "lost", unless another host got metadata requests without such a failure.
+
+    VMs ask for metadata only now and then, so these failures count even if they don't repeat.
+    """
     refusals = [entry for entry in entries if _is_fresh_refusal(fleet, entry)]
     refusing = {refusal.host for refusal in refusals}
     works_elsewhere = any(metadata.new_packets(host) for host in fleet.agents if host.name not in refusing)
@@ -131,7 +134,8 @@ def _read(host: Host, service: str) -> tuple[list[MessageGroup], str]:
         kernel_log = host.facts["kernel_log"]
         if kernel_log is None:
             return [], host.why("kernel_log")
-        return kernel_log["datapath"] if service == "datapath" else without_own_check(kernel_log["messages"]), ""
+        messages = kernel_log["datapath"] if service == "datapath" else without_own_check(kernel_log["messages"])
+        return messages, ""
     subsystem: Facts | None = cast(Facts, host.facts)[service]
     if subsystem is None:
         return [], host.why(service)
@@ -160,7 +164,7 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
 
 
 def _is_of_running_process(host: Host, service: str, group: MessageGroup) -> bool:
-    """What a process logged before it ended is left to last_errors.py."""
+    """Whether the message may come from the process that is running now. last_errors.py handles those of ended processes."""
     if service not in PROGRAMS:
         return True
     if cast(Facts, host.facts)[service].get("running") is False:
@@ -182,6 +186,7 @@ def _meaning_on(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> 
 
 
 def _weight(group: MessageGroup, meaning: Meaning) -> Weight:
+    """How seriously to take a message; LogMessage.weight explains the values."""
     if group["ongoing"] and meaning.routine:
         return "context"
     if group["ongoing"]:

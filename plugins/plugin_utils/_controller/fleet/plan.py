@@ -93,12 +93,12 @@ def _server_probes(fleet: Fleet, host: Host) -> RoundTwo:
 
 
 def _zookeeper_servers(host: Host) -> list[str]:
-    """Those in the host's own configuration, or else those that it is connected to. Another host's list may be wrong."""
+    """The ZooKeeper servers that the host is configured with, or else connected to. Another host's list may be wrong."""
     return host.servers("zookeeper") or sorted({session["server"] for session in host.nsdb["sessions"] or ()})
 
 
 def _api_addresses(fleet: Fleet) -> Iterator[str]:
-    """An address of each API server. Of its networks, agents certainly share the one that leads to ZooKeeper."""
+    """One address of each API server, preferably on its network towards ZooKeeper, which the agents must reach too."""
     for host in fleet.in_group("api"):
         zookeeper_address = next(map(host_of, _zookeeper_servers(host)), "")
         address = egress(host, zookeeper_address).source or _first_address(host)

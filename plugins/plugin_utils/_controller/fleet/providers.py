@@ -97,11 +97,12 @@ def _gateways(fleet: Fleet) -> list[str] | None:
 
 
 def _exits(fleet: Fleet) -> list[Port]:
+    """The virtual ports by which traffic leaves the cloud."""
     return [port for port in fleet.topology.ports.values() if port.is_uplink or _is_physical_on_external(fleet.topology.neutron, port)]
 
 
 def _is_physical_on_external(neutron: NeutronObjects, port: Port) -> bool:
-    """A bound port that is not Neutron's leads to a physical network."""
+    """Whether the port connects an external network to a physical one: it is bound, but Neutron did not create it."""
     return port.is_bound and port.device_id in neutron.external_networks and neutron.ports.lacks(port.id)
 
 
@@ -109,7 +110,7 @@ def _is_physical_on_external(neutron: NeutronObjects, port: Port) -> bool:
 
 
 def unvouched(fleet: Fleet, group: str, left_out: Sequence[str]) -> Sequence[str]:
-    """The members of a redundant group that the run did not ask, and that no other member vouches for.
+    """The members of a redundancy group that the run did not ask, and that no other member reports as working.
 
     left_out: the group's hosts in the inventory that were not asked. The cloud itself may know of further members.
     """
@@ -133,7 +134,7 @@ def _all_voters_serve(fleet: Fleet) -> bool:
 
 
 def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
-    """The address of a host that was not asked is unknown, so the ring vouches for all of them or for none."""
+    """The unasked Cassandra nodes that may be down. The addresses of left_out are unknown, so it is returned whole or not at all."""
     ring, _about = build_ring(fleet)
     if len(ring) < len(fleet.in_group("cassandra")) + len(left_out):
         return left_out

@@ -84,15 +84,15 @@ def _services(host: Host) -> list[Service]:
 
 
 def _not_installed(fleet: Fleet, host: Host, service: Service) -> Obstacle | None:
-    """The package that a stopped service lacks, although other hosts have it."""
+    """An obstacle if a stopped service lacks its package, although other hosts have it."""
     state = host.agent if service == "agent" else host.api
     if service not in _PACKAGES or state["running"] is not False:
         return None
     if host.agent["packages"] is None or not host.is_complete("agent", "agent.packages") or _package(host, service):
         return None
     # A cloud that was built from source has no packages anywhere.
-    twins = fleet.agents[:_TWINS] if service == "agent" else fleet.hosts
-    package = next(filter(None, (_package(twin, service) for twin in twins)), None)
+    other_hosts = fleet.agents[:_TWINS] if service == "agent" else fleet.hosts
+    package = next(filter(None, (_package(other, service) for other in other_hosts)), None)
     return _obstacle("installed", host, "agent.packages", package=package) if package else None
 
 
@@ -101,7 +101,7 @@ def _package(host: Host, service: Service) -> str | None:
 
 
 def _not_listening(host: Host, service: Service) -> Obstacle | None:
-    """Another program has the client port, or the server runs and has not opened it."""
+    """An obstacle if another program holds the client port, or if the server runs but has not opened it."""
     if service not in _CLIENT_PORTS or not host.facts[service] or not host.sockets("tcp") or not host.is_complete("sockets"):
         return None
     port = _CLIENT_PORTS[service](host)
@@ -116,7 +116,7 @@ def _not_listening(host: Host, service: Service) -> Obstacle | None:
 
 
 def _answers(host: Host, service: Service) -> bool:
-    """A server in a container, or on another port, answers without a socket where it is expected."""
+    """Whether the server responds locally. In a container or on another port, it does so without the expected socket."""
     answers = {"api": host.api["answers"], "cassandra": host.cassandra["native_answers"], "zookeeper": host.zookeeper["ruok"] != "refused"}
     return bool(answers[service])
 
@@ -126,7 +126,7 @@ def _sockets(host: Host, port: int) -> list[NamespaceSocket]:
 
 
 def _intruder(host: Host, service: Service, sockets: list[NamespaceSocket]) -> str | None:
-    """Another program that has the server's port. On one address only, it may be the server's load balancer."""
+    """Another program that holds the server's port, as "name (PID n)". One on an unrelated address may be a load balancer: ignored."""
     own_pids = {process["pid"] for process in host.processes if process["program"] in PROGRAMS[service]}
     # An API that runs may be behind a proxy, on a port that is not collected.
     if service == "api" and own_pids:

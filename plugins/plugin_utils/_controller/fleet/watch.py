@@ -41,7 +41,7 @@ class Watched(PairEntry, kw_only=True):
 
 @dataclass
 class _Track:
-    """A series with its place in the fleet."""
+    """The samples of one watched thing, with the host that took them and the peer they concern, if any."""
 
     host: str
     peer: str
@@ -54,7 +54,7 @@ class _Track:
 
     @property
     def outages(self) -> list[Episode]:
-        """The episodes that mean something: none if it never worked, and no single lost ping."""
+        """The episodes (runs of bad samples) that count as outages: not single lost pings, and none if no sample was ever good."""
         if self.series["bad_samples"] == self.series["samples"]:
             return []
         least = _PINGS_IN_A_ROW if self.kind in _BETWEEN_HOSTS else 1
@@ -120,12 +120,13 @@ def _track(fleet: Fleet, host: Host, series: Series) -> _Track:
 
 
 def _probes_of(host: Host) -> list[Probe]:
-    """Those of a connectivity test that went to other hosts."""
+    """The host's connectivity test probes that went to other hosts."""
     test = host.facts["connectivity"]
     return [probe for probe in (test and test["probes"]) or () if probe["flows"]]
 
 
 def _passed_the_test(host: Host, series: Series) -> bool:
+    """Whether this tunnel answered in the connectivity test without loss. After a loss, FIRST_BATCH would not be the last batch."""
     key = "udp_ms" if series["kind"] == "tunnel" else "full_size_ms"
     lossless = (probe for probe in _probes_of(host) if probe["address"] == series["name"] and probe["flows"] == FIRST_BATCH)
     return any(probe["times"].get(key) is not None for probe in lossless)
@@ -175,6 +176,7 @@ def _other_end(path: _Track, end: str) -> str:
 
 
 def _host_track(host: str, paths_by_end: Mapping[str, Sequence[_Track]]) -> _Track:
+    """A track of the path outages that are this host's fault. It has no episodes unless most outages on its paths are."""
     paths = paths_by_end[host]
     outages = [(_other_end(path, host), outage) for path in paths for outage in path.outages]
     own_outages = [outage for partner, outage in outages if _is_centre(host, partner, outage, paths_by_end)]
@@ -189,7 +191,10 @@ def _host_track(host: str, paths_by_end: Mapping[str, Sequence[_Track]]) -> _Tra
 
 
 def _is_centre(host: str, partner: str, outage: Episode, paths_by_end: Mapping[str, Sequence[_Track]]) -> bool:
-    """Whether an outage between the two is the host's: it lost several others at once, and either all, or the partner lost only it."""
+    """Whether a path's outage is the fault of the host rather than of its partner at the other end.
+
+    The host must have lost several partners at once. If it lost all, the partner must have lost fewer; otherwise, only the host.
+    """
     lost_by_host = _lost_partners(host, outage, paths_by_end)
     if len(lost_by_host) < 2:
         return False
@@ -275,7 +280,7 @@ def _period_s(episodes: Sequence[Episode], series: Series) -> int:
 
 
 def _pattern(episodes: Sequence[Episode], series: Series, watched_s: int) -> str:
-    """ "for about 3 s every 30 s (4 times in 120 s, first at 03:14:07 UTC)"."""
+    """The episodes in words, such as "for about 3 s every 30 s (4 times in 120 s, first at 03:14:07 UTC)"."""
     if not episodes:
         return ""
     seconds = round(statistics.median(map(_duration_s, episodes)))
@@ -293,7 +298,7 @@ def _pattern(episodes: Sequence[Episode], series: Series, watched_s: int) -> str
 
 
 def _clock_time(epoch_s: float) -> str:
-    """ "03:14:07 UTC"."""
+    """The time of day, such as "03:14:07 UTC"."""
     return datetime.fromtimestamp(min(max(epoch_s, 0), _LAST_SECOND), timezone.utc).strftime("%H:%M:%S UTC")
 
 

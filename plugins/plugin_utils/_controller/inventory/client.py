@@ -81,7 +81,7 @@ class Client:
         return token
 
     def objects(self, path: str, *media_types: str) -> list[dict[str, Any]]:
-        """A list. Media types are tried newest first and one at a time, because 5.x rejects a list of them."""
+        """GET a list of objects. Media types are tried newest first and one at a time, because 5.x rejects a list of them."""
         for media_type in media_types:
             try:
                 listed = self._decoded(path, self.text(path, f"application/vnd.org.midonet.collection.{media_type}+json"))
@@ -124,7 +124,7 @@ class Client:
 
 
 def _blames_keystone(refusal: HTTPError) -> bool:
-    """Without Keystone the API answers 401, as for a wrong password."""
+    """Whether the response body says that Keystone is unreachable. The status is 401, the same as for a wrong password."""
     try:
         body = refusal.read(_LONGEST_REFUSAL).decode(errors="replace")
     except (OSError, HTTPException):

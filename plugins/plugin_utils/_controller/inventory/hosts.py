@@ -32,11 +32,11 @@ class Host(TypedDict):
 
 
 def discover(client: Client, resolve: Resolve) -> list[Host]:
-    """Agents first, then the servers that are none of them. Raises ApiError."""
+    """All hosts of the cloud: those with an agent first, then the other API, ZooKeeper and Cassandra servers. Raises ApiError."""
     agents = client.objects("/hosts", "Host-v3", "Host-v2")
     ports = client.objects("/ports", "Port-v3", "Port-v2")
-    near = next(iter(resolve(client.server)), None)
-    hosts = _agents(agents, ports, near)
+    api_address = next(iter(resolve(client.server)), None)
+    hosts = _agents(agents, ports, api_address)
     servers = {"api": [client.server], **_configured_servers(client, hosts)}
     for group, names in servers.items():
         for name in names:
@@ -44,7 +44,7 @@ def discover(client: Client, resolve: Resolve) -> list[Host]:
     return hosts
 
 
-def _agents(agents: Iterable[Mapping[str, Any]], ports: list[dict[str, Any]], near: str | None) -> list[Host]:
+def _agents(agents: Iterable[Mapping[str, Any]], ports: list[dict[str, Any]], api_address: str | None) -> list[Host]:
     with_uplink = {str(port.get("hostId")) for port in ports if _is_uplink(port)}
     with_vms = {str(port.get("hostId")) for port in ports if "Bridge" in str(port.get("type"))}
     hosts: dict[str, Host] = {}
@@ -58,13 +58,13 @@ def _agents(agents: Iterable[Mapping[str, Any]], ports: list[dict[str, Any]], ne
         if host_id in with_vms or not groups:
             groups.append("compute")
         addresses = _usable(agent.get("addresses"))
-        address = max(addresses, key=lambda own: _shared_bits(own, near), default=None)
+        address = max(addresses, key=lambda own: _shared_bits(own, api_address), default=None)
         hosts[name] = Host(name=name, groups=groups, address=address, id=host_id, alive=agent.get("alive") is True, addresses=addresses)
     return sorted(hosts.values(), key=lambda host: host["name"])
 
 
 def _is_uplink(port: Mapping[str, Any]) -> bool:
-    """The port of a service container is a bound router port too."""
+    """Whether it is a router port that is bound to a host, other than the port of a service container."""
     return "Router" in str(port.get("type")) and bool(port.get("hostId")) and not port.get("serviceContainerId")
 
 
@@ -79,7 +79,7 @@ def _usable(listed: object) -> list[str]:
 
 
 def _shared_bits(address: str, other: str | None) -> int:
-    """The address that is most like the API's is most likely on the management network."""
+    """How many leading bits two IPv4 addresses share. The address closest to the API's is probably on the management network."""
     number, other_number = ip.ipv4(address), ip.ipv4(other or "")
     if number is None or other_number is None:
         return 0
@@ -101,7 +101,7 @@ def _configured_servers(client: Client, hosts: list[Host]) -> dict[str, list[str
 
 
 def _setting(settings: str, section: str, key: str) -> str:
-    """The text is laid out like JSON, with four spaces for each level, but it has HOCON's ${references} for some values."""
+    """The string value of section.key, or "". The text looks like JSON indented by four, but HOCON's ${references} make it invalid."""
     _before, _heading, rest = settings.partition(f'\n    "{section}" : {{')
     block = rest.partition("\n    }")[0]
     match = re.search(rf'^ {{8}}"{key}" : "([^"]*)"', block, re.MULTILINE)
@@ -109,7 +109,7 @@ def _setting(settings: str, section: str, key: str) -> str:
 
 
 def _server_names(setting: str) -> list[str]:
-    """Of "a:2181,b:2181". Loopback is the default of a setting that nobody has made."""
+    """The host names in a setting such as "a:2181,b:2181". Loopback is left out, because it is only the default."""
     names = [server.strip().partition(":")[0] for server in setting.split(",")]
     is_loopback = re.compile(r"localhost|127\.[\d.]+").fullmatch
     return [name for name in dict.fromkeys(names) if _PLAIN_NAME.fullmatch(name) and not is_loopback(name)]

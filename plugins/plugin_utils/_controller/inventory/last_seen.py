@@ -37,7 +37,7 @@ def save(api_url: str, hosts: list[Host]) -> None:
 
 
 def load(api_url: str) -> LastSeen | None:
-    """None if nothing was saved, or the file is damaged. Whether an agent is alive is no longer known."""
+    """The saved hosts, with `alive` reset to unknown; None if nothing was saved, or the file is damaged."""
     try:
         saved = json.loads(_file(api_url).read_text("utf-8"))
         hosts = msgspec.convert(saved["hosts"], list[Host])

@@ -40,7 +40,7 @@ class Settings:
 
 
 class _KeystoneDown(Outage):
-    """As the controller sees it."""
+    """Keystone does not answer the controller, or returns a server error."""
 
 
 class _Login(NamedTuple):
@@ -98,7 +98,7 @@ def has_openstack_settings(cloud: str) -> bool:
 
 
 def _keystone_token(settings: Settings) -> str:
-    """MidoNet's own login knows only one domain. The API accepts the token of an administrator of any domain."""
+    """A token directly from Keystone. This works for an administrator of any domain; MidoNet's own login knows only one."""
     _region, token = log_in_to_keystone(settings.cloud, settings.timeout_s)
     return token
 
@@ -177,7 +177,7 @@ def _address_of(region: Any) -> str:
 
 
 def _choose_cloud(wanted: str, known: list[str]) -> str:
-    """openstacksdk calls the settings in OS_* "envvars"."""
+    """The cloud to log in to: `wanted`, else "envvars" (openstacksdk's name for OS_*), else the only entry of clouds.yaml."""
     if wanted and wanted not in known:
         raise Refused(f"clouds.yaml has no cloud {wanted}")
     if wanted or "OS_AUTH_URL" in os.environ:

@@ -17,7 +17,7 @@ from .servers import Server, ServerState
 
 
 class ComputeHosts(NamedTuple):
-    """By Nova's names."""
+    """Compute hosts that are out of service, under the names that Nova uses."""
 
     disabled: list[str]  # by an operator
     idle: list[str]  # none of their servers should run
@@ -29,7 +29,10 @@ _AT_REST = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETE
 
 
 def compute_hosts(cloud: str, is_declared: Callable[[str], bool], deadline_s: float) -> ComputeHosts:
-    """Servers are listed only for hosts that are disabled or declared. Raises ApiError, whose text has no secret."""
+    """The disabled and the idle hosts. Raises ApiError, whose text has no secret.
+
+    is_declared  whether the user put a host in maintenance; only those and the disabled hosts are checked for being idle
+    """
 
     def ask(connection: Any) -> ComputeHosts:
         services = _get(connection, "/os-services", binary="nova-compute")["services"]
@@ -47,7 +50,7 @@ def _was_disabled_by_operator(service: Mapping[str, Any]) -> bool:
 
 
 def _is_idle(connection: Any, host: str) -> bool:
-    """An empty list proves nothing, because Nova leaves out the cells that it cannot reach."""
+    """Whether all of the host's servers are stopped. An empty list gives False, because Nova omits the cells that it cannot reach."""
     page = _get(connection, "/servers/detail", all_tenants="1", host=host)
     is_whole = bool(page["servers"]) and not page.get("servers_links")
     return is_whole and all(server["status"] in _AT_REST for server in page["servers"])
@@ -65,7 +68,7 @@ def server_states(cloud: str, servers: Collection[str], deadline_s: float) -> di
 
 
 def _states(connection: Any, servers: Collection[str]) -> Iterator[tuple[str, ServerState]]:
-    """One request for each, because Nova's list can lack the fault (docs/behaviour.md)."""
+    """(UUID, state) of each server that exists. Each takes a request, because Nova's list can lack the fault (docs/behaviour.md)."""
     for uuid in servers:
         response = connection.compute.get(f"/servers/{quote(uuid, safe='')}")
         if response.status_code == HTTPStatus.NOT_FOUND:
@@ -114,6 +117,6 @@ def _queries(name: str, projects: Mapping[str, str]) -> Iterator[dict[str, str]]
 
 
 def _pattern(name: str) -> str:
-    """Nova gives the name to its database as a regular expression. This one needs no escapes, and matches either case."""
+    """A regex for Nova's name filter, which its database evaluates. It matches either case, and uses wildcards to avoid escapes."""
     loose = re.sub(r"[^a-z0-9_-]+", ".+", name)
     return "^" + "".join(f"[{char}{char.upper()}]" if char.isalpha() else char for char in loose) + "$"

@@ -59,7 +59,7 @@ def address(ip: str) -> Endpoint:
 
 
 def split_place(name: str) -> tuple[str, str]:
-    """The two parts of ADDRESS@PLACE. Any other name is a place without an address."""
+    """Split ADDRESS@PLACE into (address, place). Any other name gives ("", name)."""
     ip, _at, place = name.partition("@")
     return (ip, place) if place and is_ipv4_address(ip) else ("", name)
 

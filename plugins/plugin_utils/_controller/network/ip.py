@@ -58,7 +58,7 @@ def address_or_none(text: str | None) -> IPAddress | None:
 
 
 def _without_zone(text: str) -> str:
-    """Java and ss write fe80::1%eth0, which netaddr rejects."""
+    """Strip the zone from an IPv6 address: Java and ss write fe80::1%eth0, which netaddr rejects."""
     address, _percent, zone = text.partition("%")
     return address if zone and ":" in address else text
 
@@ -236,7 +236,7 @@ def is_loopback(text: str) -> bool:
 
 @lru_cache(maxsize=256)
 def is_local(text: str) -> bool:
-    """Whether an address means the host that uses it: loopback, or every address."""
+    """Whether it is a loopback or wildcard address (0.0.0.0, ::), and so refers to the host that uses it."""
     address = address_or_none(text)
     return address is not None and (address.is_loopback() or int(address) == 0)
 

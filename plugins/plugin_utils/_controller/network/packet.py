@@ -151,7 +151,7 @@ def first_packet(source_mac: str, destination_mac: str, source: str, destination
 
 
 def is_multicast_mac(mac: str) -> bool:
-    """True of the broadcast address too. Raises MalformedAddress."""
+    """Whether the group bit of a MAC address is set, as it is for broadcast too. Raises MalformedAddress."""
     return bool(mac_number(mac) >> 40 & 1)
 
 

@@ -165,6 +165,7 @@ class _AddressAliases:
         self._fixed_after: set[tuple[int, str]] = set()
 
     def note_network(self, address: str, length: str) -> None:
+        """Register an address's first octet and, for a /8 to /23, the bits that its network and broadcast addresses must keep."""
         first, second, third, last = map(int, address.split("."))
         self._first_octets[first] = first
         prefix_length = int(length) if length else _implied_prefix_length(second, third, last)
@@ -256,7 +257,7 @@ def _middle_bits(second_octet: int, third_octet: int) -> str:
 
 
 def _implied_prefix_length(second: int, third: int, last: int) -> int:
-    """Without a prefix length, trailing zero octets are the host part."""
+    """Guess the prefix length of an address from its last three octets: trailing zero octets are the host part."""
     if third or last:
         return 24
     return 16 if second else 8

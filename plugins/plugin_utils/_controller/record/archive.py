@@ -93,7 +93,7 @@ def _extract_record(archive: Path, stream: tarfile.TarFile, target: Directory, b
 
 
 def _locate(name: str) -> _Location | None:
-    """None for a path that is no file of a record."""
+    """Split the path of an archive member into its record and its file; None if it is not a file to extract."""
     parts = tuple(part for part in PurePosixPath(name).parts if part not in ("/", "."))
     if ".." in parts:
         return None
@@ -106,7 +106,7 @@ def _locate(name: str) -> _Location | None:
 
 
 def _split(parts: tuple[str, ...], depth: int) -> _Location:
-    """depth: of the file in its record. A look is a record too, and belongs to the one around it."""
+    """Take the last `depth` parts as the file's path. looks/<number>/ before them is included, as it belongs to the outer record."""
     if parts[:-depth][-2:] in [(LOOKS, number) for number in LOOK_NUMBERS]:
         depth += 2
     return _Location(parts[:-depth], parts[-depth:])

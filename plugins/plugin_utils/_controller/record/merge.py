@@ -86,7 +86,7 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, wit
             if host not in without:
                 _copy_answer(answers[host], merged, numbers, rewrite)
         _copy_error_logs(records, merged, rewrite)
-        # A look speaks only about the answers that it followed.
+        # Second looks are valid only for the original set of answers, so only a full copy keeps them.
         is_copy = len(records) == 1 and not without
         for look in records[0].looks() if is_copy and target.parent.name != LOOKS else ():
             merge({str(look.path): look}, target / LOOKS / look.path.name, rewrite)
@@ -187,7 +187,7 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
 
 
 def _hosts_in_nova(answers: Mapping[str, _Answer]) -> NovaHosts:
-    """As it was when each host gave the answer that is kept."""
+    """The hosts that are disabled or idle in Nova, each according to the record that its answer comes from."""
     return NovaHosts(
         disabled=sorted(host for host, answer in answers.items() if host in answer.record.run.nova.disabled),
         idle=sorted(host for host, answer in answers.items() if host in answer.record.run.nova.idle),

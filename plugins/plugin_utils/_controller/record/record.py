@@ -213,7 +213,7 @@ class Record:
             self._add_problem(problem)
 
     def looks(self) -> list[Record]:
-        """The further looks that the run took, in their order. A symbolic link is none."""
+        """The records of the run's second looks, in order. Symbolic links are not followed."""
         numbers = takewhile(lambda number: self.files.names(LOOKS, number), LOOK_NUMBERS)
         return [Record(self.path / LOOKS / number) for number in numbers]
 
@@ -258,7 +258,7 @@ class Record:
         return bool(rounds) and not any(entry.state in ANSWERED for entry in rounds)
 
     def _host_file(self, directory: str) -> _HostFile:
-        """If it cannot be read, the host's state is guessed from its evidence."""
+        """The parsed host.json. If it cannot be read, the host's state is guessed from its evidence."""
         path = f"hosts/{directory}/host.json"
         content = self.read_json(path)
         if isinstance(content, dict):

@@ -31,7 +31,7 @@ def salvage(content: dict[str, Any], kind: type[T], report: Callable[[str], None
     """
 
     def valid_part(value: Any, value_kind: Any, place: str) -> Any:
-        """UNSET if there is none."""
+        """The value as `value_kind`, without its invalid parts; UNSET if it is unusable. place: its path, for messages."""
         with suppress(msgspec.ValidationError, UnicodeError):
             return msgspec.convert(value, value_kind)
         try:

@@ -31,7 +31,7 @@ _COLUMNS = ("project", "project_id", "server", "server_id", "port_id", "vm", "fl
 
 @dataclass(frozen=True)
 class Account:
-    """unknown_hosts: those that may have further VMs; None if all may."""
+    """The cloud's VMs and redundant hosts. unknown_hosts: those that may have VMs that `vms` lacks; None if any host may."""
 
     vms: Sequence[Vm] = ()
     groups: Sequence[RedundancyGroup] = ()
@@ -65,7 +65,7 @@ class Account:
         return self._by_host.get(host, [])
 
     def has_handed_over(self, host: str) -> bool:
-        """Whether at most its own VMs depend on the host."""
+        """Whether the cloud can do without the host as a server and as a gateway. It may still run VMs."""
         return self._is_dispensable(host) and not self._is_gateway_in_use(host)
 
     def is_spare(self, host: str) -> bool:
@@ -106,6 +106,7 @@ class Account:
         return any(host not in group.down for group in self._gateway_groups(host))
 
     def _holds_way_out(self, host: str) -> bool:
+        """Whether outside traffic depends on the host: it is a gateway that is not down, or no gateway of its group is serving."""
         return self._is_gateway_in_use(host) or not all(group.serving for group in self._gateway_groups(host))
 
     # Failures
@@ -126,7 +127,7 @@ class Account:
         for host in blamed_hosts(of_hosts):
             hurt += self.on_host(host)
             gateways.add(host)
-        if "" in gateways or any(map(self._holds_way_out, gateways)):
+        if "" in gateways or any(map(self._holds_way_out, gateways)):  # "" is a failure of the gateways as a whole
             hurt += self._with_way_out
         return list({vm.port: vm for vm in hurt}.values())
 
@@ -152,7 +153,7 @@ class Account:
         return self.details[finding.check].impact
 
     def _named_by(self, finding: Finding) -> list[Vm] | None:
-        """None if the finding is about a whole host."""
+        """The VMs that a finding names by port or tap; all running VMs for a fleet-wide one. None if it is about a whole host."""
         subject = finding.subject
         if subject.kind == "fleet":
             return self._running
@@ -165,7 +166,7 @@ class Account:
         return [] if is_other_port or not subject.host else None
 
     def impact(self, cause: Cause) -> Impact:
-        """The far ends of probes are a sample, and their symptoms say nothing about who suffers."""
+        """The VMs, networks and projects that a cause affects. Symptoms with a peer are ignored, because probes only sample the hosts."""
         symptoms = [symptom.finding for symptom in cause.symptoms]
         failures = [*cause.findings, *(finding for finding in symptoms if finding.status == "fail" and not finding.subject.peer)]
         vms = sorted(self.behind(failures), key=lambda vm: (natural(vm.host), natural(vm.name)))
@@ -194,7 +195,7 @@ class Account:
         """The VMs of the run by state. hurt, waived: ports. findings: all that did not pass."""
         unchecked = self._unchecked_ports(findings)
         in_flux = _keys_in_flux(findings)
-        graded = {finding.subject.key for finding in findings if finding.status in ("info", "warn")}
+        with_note_or_warning = {finding.subject.key for finding in findings if finding.status in ("info", "warn")}
 
         def state(vm: Vm) -> VmState:
             if vm.port in hurt:
@@ -203,7 +204,7 @@ class Account:
                 return "waived"
             if vm.port in in_flux:
                 return "on_its_way"
-            if vm.attachment == "stopped" or (vm.attachment == "unproven" and vm.port in graded):
+            if vm.attachment == "stopped" or (vm.attachment == "unproven" and vm.port in with_note_or_warning):
                 return "not_running"
             return "fine" if vm.attachment == "plugged" and vm.port not in unchecked else "unknown"
 
@@ -231,7 +232,11 @@ def hosts_at_fault(cause: Mapping[str, Any]) -> set[str]:
 
 
 def blamed_hosts(subjects: Iterable[Subject]) -> set[str]:
-    """Every host fails towards one that is cut off. So of a pair, only the end with more failures is blamed, or both in a tie."""
+    """The hosts at fault for these failed subjects.
+
+    Every host fails towards one that is cut off. So a pair is ignored if one end has a failure of its own.
+    Otherwise the end in more failed pairs is blamed, or both in a tie.
+    """
     pairs = set()
     blamed = set()
     for subject in subjects:

@@ -94,7 +94,7 @@ def comparison(
 
 
 def without_topology(has_earlier: bool, has_later: bool, is_expected: bool) -> ConnectionChanges:
-    """If a side lacks the topology. That is a gap, unless the fleet has no MidoNet or the operator left that layer out."""
+    """The result when a record lacks the topology. It is a gap if is_expected: the fleet has MidoNet, and the layer was not left out."""
     lacking = "after" if has_earlier else "before"
     return not_compared(t(f"connections.no_topology_{lacking if has_earlier or has_later else 'at_all'}"), is_gap=is_expected)
 
@@ -187,6 +187,7 @@ class _Successors:
         self._candidates: dict[tuple[str, str], list[Finding]] = {}
 
     def offer(self, later: Finding, is_new: bool) -> None:
+        """Keep a healthy later finding as a candidate if its subject is new, or if it stands for all healthy subjects of its host."""
         if later.check in self._checks and _is_healthy(later) and (is_new or later.check in self._merging_healthy):
             self._candidates.setdefault((later.check, later.subject.host), []).append(later)
 
@@ -198,7 +199,7 @@ class _Successors:
 
 
 def _is_same_thing(earlier: Subject, later: Subject) -> bool:
-    """Whether the key stayed, or else the name. Without either, the earlier subject was its host's only one."""
+    """Whether two subjects on one host are the same: by key, else by name. Without either, the earlier one was the host's only one."""
     if earlier.peer != later.peer:
         return False
     if earlier.key:
@@ -211,7 +212,7 @@ def _fingerprint(finding: Finding) -> int:
 
 
 def _kind(pair: _Pair) -> str:
-    """The kind of change; empty if no problem appeared, changed or disappeared."""
+    """The kind of change; empty if there is none. "untold" is an earlier problem that could not be checked again."""
     if pair.before is None or not _is_problem(pair.before):
         return "appeared" if _is_problem(pair.after) else ""
     if pair.after is None or not _is_problem(pair.after):
@@ -258,7 +259,7 @@ def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Pair])
     still_named = cause_titles(after.diagnosis)
     for change, cause in zip(earlier, before.diagnosis["causes"], strict=True):
         if _has_become_warning(change) and still_named.keys().isdisjoint(map(entry_key, cause["findings"])):
-            change["known"] = False
+            change["known"] = False  # it only warns now and belongs to no cause, so it counts as gone
     return {
         "new": [cause for cause in later if not cause["known"]],
         "still": [cause for cause in later if cause["known"]],
@@ -272,7 +273,7 @@ def _has_become_warning(change: Mapping[str, Any]) -> bool:
 
 
 def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _Pair], is_later: bool) -> dict[str, Any]:
-    """A cause's findings, and whether the other record has any of them."""
+    """A cause as a CauseChange. known: one of its findings is a problem in the other record too. judged: that record checked them all."""
     roots = [pairs[key] for key in map(entry_key, cause["findings"]) if key in pairs]
     counterparts = [pair.before if is_later else pair.after for pair in roots]
     # A cause is only fixed if all of its findings were checked again.

@@ -48,7 +48,7 @@ class _Comparison(Page):
         gaps = compared["verdict"]["gaps"]
         for gap in gaps:
             self.put(" ?  ", plain(gap), "yellow", most=3)
-        self._reach_of_connections(connections, is_green=not gaps and not compared["verdict"]["exceeded"])
+        self._connection_coverage(connections, is_green=not gaps and not compared["verdict"]["exceeded"])
         has_news = any(causes.values()) or any(compared["findings"].values()) or connections["changes"] or gaps
         if not has_news:
             self.put(" ok ", t("compare.same"), "green")
@@ -56,9 +56,8 @@ class _Comparison(Page):
 
     def _connections(self, changes: Sequence[Mapping[str, Any]]) -> None:
         for kind, (lead, style) in _CONNECTIONS.items():
-            of_kind = sorted(
-                _each_reason_first([change for change in changes if change["kind"] == kind]), key=lambda change: bool(_excuse(change))
-            )
+            of_kind = _each_reason_first([change for change in changes if change["kind"] == kind])
+            of_kind.sort(key=lambda change: bool(_excuse(change)))  # waived and accepted ones last
             if of_kind:
                 self.blank()
             for change in of_kind[:_CAUSES]:
@@ -66,7 +65,7 @@ class _Comparison(Page):
             self.more(lead, of_kind[_CAUSES:], style)
 
     def _connection(self, lead: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
-        """The commands are long, so only the page has them all."""
+        """Add one changed connection. Trace commands are long, so at most the first change gets one; the HTML page has them all."""
         excuse = _excuse(change)
         self.put(lead, plain(change["text"]), "dim" if excuse else style, most=5)
         if excuse:
@@ -74,8 +73,11 @@ class _Comparison(Page):
         elif is_first and change["command"] and change["kind"] != "gained":
             self.line("    ", change["command"], "dim")
 
-    def _reach_of_connections(self, connections: Mapping[str, Any], is_green: bool) -> None:
-        """What their comparison left out. It is of the virtual topology only, so beside other trouble it says nothing about VMs."""
+    def _connection_coverage(self, connections: Mapping[str, Any], is_green: bool) -> None:
+        """Add what the comparison of connections left out, and a line if none changed.
+
+        That line is green only if nothing else is wrong (is_green): an unchanged virtual topology does not prove that VMs work.
+        """
         if connections["not_compared"]:
             if not connections["gaps"]:
                 self.put(" ?  ", connections["not_compared"], "yellow")
@@ -175,7 +177,7 @@ class _Comparison(Page):
 
 
 def _each_reason_first(changes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """One edit makes up to three changes, which must not push another edit off the screen."""
+    """Move the first change of each reason to the front, so that the up to three changes of one edit don't push another off the screen."""
     firsts = {change["reason"]: change for change in reversed(changes)}
     return sorted(changes, key=lambda change: change is not firsts[change["reason"]])
 

@@ -113,7 +113,7 @@ def prove(
 def _proof(
     proof: Proof, findings: Sequence[Mapping[str, Any]], login: str, members: Mapping[str, str], generations: Mapping[str, str | None]
 ) -> str:
-    """The proof of the first of one check's findings."""
+    """The ad-hoc command that shows the first finding: the check's shell command if it can be filled in, else a call of its module."""
     first = findings[0]
     hosts = _hosts_to_ask(proof, findings, members)
     command = _filled_in(_for_generation(proof, generations.get(hosts[0])), first)
@@ -152,7 +152,7 @@ def look_for(cause: Mapping[str, Any], details: CheckDetails) -> str:
 
 
 def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
-    """Empty if a value is missing, or is neither a plain word nor a list of such."""
+    """Fill in the {fields} from the finding. Empty if a value is missing, or is neither a shell-safe word nor a list of them."""
     values = proof_values(finding)
     if isinstance(values.get("full_size_bytes"), int):
         values["payload"] = values["full_size_bytes"] - PING_HEADERS

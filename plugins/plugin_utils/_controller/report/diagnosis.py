@@ -59,7 +59,7 @@ _QUOTED_START = 80  # characters; findings shorten the messages that they quote
 
 
 def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Diagnosis:
-    """Build the diagnosis, with the most important results first. reordered: its own causes, if they are to have another order."""
+    """Build the diagnosis, with the most important results first. reordered: the causes from an earlier call, in the order to use."""
     index = _index_findings(material.findings, material.counts, material.details.having("probes_peer"))
     _adopt_warnings(material.causes, index)
     _drop_waived_symptoms(material, index)
@@ -153,7 +153,7 @@ def _in_flux(index: _FindingIndex) -> list[FindingEntry]:
 
 
 def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
-    """One line for all servers that are on their way; without any, one for the suspicions that came to nothing."""
+    """At most one note: on the VMs in transit (migrating ones first), or else on the findings that a second look did not confirm."""
     transits = sorted((info for info in infos if TRANSIT in info.values), key=lambda info: info.values[TRANSIT] != "migrating")
     servers = list({info.values.get("server_id") or info.subject.key: info.message for info in transits}.values())
     if servers:
@@ -217,7 +217,7 @@ def _index_findings(
 
 
 def _adopt_warnings(causes: Iterable[Cause], index: _FindingIndex) -> None:
-    """Add the clues that explain something, which the analysis has turned into warnings."""
+    """Add to the index's warnings the info findings (clues) that the analysis raised to warnings because they explain something."""
     clues = set(map(finding_key, index.of("info")))
     warnings = index.kept.setdefault("warn", [])
     warnings += [root for root in _roots_of(causes) if root.status == "warn" and finding_key(root) in clues]
@@ -235,7 +235,7 @@ def _drop_waived_symptoms(material: Material, index: _FindingIndex) -> None:
 
 
 def _drop_messages(material: Material, index: _FindingIndex) -> None:
-    """A message that a cause quotes, or that is unexplained, is not shown again as a warning."""
+    """Remove from the index's warnings the log messages that are already shown under a cause or as unexplained."""
     messages = chain(material.unexplained, *(cause.quotes for cause in material.causes))
     index.kept["warn"] = _without(index.of("warn"), chain.from_iterable(messages))
 
@@ -348,10 +348,11 @@ def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCaus
 
 
 def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause]:
-    """Those that hurt the most VMs come first, but a doubtful cause precedes a certain one only if that hurts nobody."""
+    """Rank and number the causes, and add their impact and commands."""
 
     def rank(entry: tuple[Cause, Impact]) -> tuple[int, ...]:
         cause, impact = entry
+        # False sorts first. A merely possible cause thus precedes a certain one only if that is unproven or hurts no VM.
         return cause.unproven, impact["only_capacity"], cause.certainty == "possible", -impact["vm_count"]
 
     with_impact = sorted(((cause, material.account.impact(cause)) for cause in causes), key=rank)
@@ -375,6 +376,7 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
 
 
 def _vms_by_state(material: Material, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
+    """The VMs by VmState. One that is not plugged in is "waived" if a waived finding or a host that is out of service accounts for it."""
     account = material.account
     hurt = {port for cause in causes for port in hurt_ports(cause)}
     accepted = [finding for finding in chain(index.waived, _symptoms_of(material.waived)) if not finding.subject.peer]

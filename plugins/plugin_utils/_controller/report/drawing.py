@@ -24,7 +24,7 @@ _DEEPEST = 8  # devices below each other; the next begins a tree of its own
 
 
 class Mark(NamedTuple):
-    """off: it carries no traffic, which may be what its owner wants."""
+    """A note on a node. The status "off" means that it carries no traffic, which its owner may intend."""
 
     status: Literal["fail", "off"]
     text: str
@@ -58,7 +58,7 @@ class Node(NamedTuple):
 
 
 class Drawing(NamedTuple):
-    """project: its ID; empty for what has none. is_partial: the project may have more than was read."""
+    """One project's trees. project: its ID; empty for objects without one. is_partial: the project may have more than was read."""
 
     project: str
     title: str
@@ -93,7 +93,7 @@ class Drawings:
         self._way_out = self._parents(topology.uplinks, among=set(self._devices), deepest=len(self._devices))
 
     def projects(self) -> list[str]:
-        """The IDs of those that have a device or a port."""
+        """The IDs of the projects that have a device or a port."""
         return sorted({*self._devices_by_project, *self._ports_by_project})
 
     def of(self, project: str | None) -> Drawing:
@@ -131,7 +131,7 @@ class Drawings:
     # Which devices, and where
 
     def _devices_to_draw(self, project: str, networks_in_use: Iterable[str]) -> set[str]:
-        """Its own, those that its servers and routers are attached to, and those on their way out."""
+        """The IDs of the project's devices, the networks that its servers and routers use, and the devices from there to the outside."""
         own = self._devices_by_project.get(project, ())
         routers = [device for device in own if isinstance(device, Router)]
         attached = [neighbour for router in routers for neighbour in self._neighbours[router.id] if neighbour in self._topology.bridges]
@@ -156,13 +156,14 @@ class Drawings:
         return parents
 
     def _outermost_first(self, device: str) -> tuple[object, ...]:
+        """A sort key: routers with an uplink, external networks, other routers, other networks, and then the rest; each by name."""
         topology = self._topology
         named = names.device(topology, device)
         is_external = device in topology.neutron.external_networks
         return device not in topology.uplinks, not is_external, named.kind != "router", named.kind != "network", natural(named.name), device
 
     def _parents(self, roots: Iterable[str], among: set[str], deepest: int) -> dict[str, str]:
-        """A breadth-first search."""
+        """The parent of each device that a breadth-first search reaches within `deepest` levels; empty for a root."""
         parents = dict.fromkeys(roots, "")
         pending = deque((root, 1) for root in parents)
         while pending:
@@ -200,7 +201,7 @@ class Drawings:
         return text if vip.admin_up else t("drawing.down", what=text)
 
     def _floating_of_vips(self, router: Router, vips: Sequence[Vip]) -> list[str]:
-        """A project may use an address on several networks."""
+        """The floating IPs of these VIPs. The network must match too, because a project may use an address on several networks."""
         places = {(network, vip.address) for vip in vips for network in self._neighbours[router.id]}
         found = []
         for floating in self._floating_by_project.get(_owner(router), ()) if vips else ():
@@ -219,7 +220,7 @@ class Drawings:
         return Node(kind, port.id, self._name(port), marks, self._addresses(port), details, [address.address for address in floating])
 
     def _name(self, port: Port) -> str:
-        """Without the project, which the drawing's title has."""
+        """The server's name, else the port's name, address, interface or UUID. The project is in the drawing's title."""
         neutron_port = self._topology.neutron.ports.get(port.id)
         port_name = neutron_port.name if neutron_port else None
         candidates = (self._topology.owner(port.id).server_name, port_name, *self._addresses(port), port.interface)
@@ -248,7 +249,7 @@ class Drawings:
         return [Mark(status, f"{self._interface(port)}: {text}") for status, text in dict.fromkeys(marks)]
 
     def _port_state(self, port: Port) -> list[Mark]:
-        """The topology cannot tell a stopped server from a lost tap, so an inactive port is no fault by itself."""
+        """At most one mark for why the port is down. Inactive is only "off": the topology cannot tell a stopped server from a lost tap."""
         host = self._topology.hosts.get(port.host_id or "")
         if host and host.alive is False:
             return [Mark("fail", t("drawing.agent_down", host=names.host(self._topology, host.id)))]
@@ -266,7 +267,7 @@ def _neighbours(device: Device) -> set[str]:
 
 
 def _owner(device: Device) -> str:
-    """The router of a load balancer has no project, but the port of its VIP has."""
+    """The ID of the device's project, or "". A load balancer's router has none, so that of its VIP's port is used."""
     if device.project or not isinstance(device, Router) or not device.balancer_id:
         return device.project or ""
     return next((port.peer.project for port in device.ports.known if port.peer and port.peer.project), "")
@@ -278,5 +279,5 @@ def _member(member: PoolMember) -> str:
 
 
 def _by_name(nodes: Iterable[Node]) -> list[Node]:
-    """What is broken comes first, because a long list is folded."""
+    """Sort by name, but put broken nodes first, because a long list is folded."""
     return sorted(nodes, key=lambda node: (not node.is_broken, natural(node.name), node.id))

@@ -88,7 +88,7 @@ def age_of(cause: Mapping[str, Any]) -> str:
 
 
 def impact_of(cause: Mapping[str, Any]) -> str:
-    """Who lies behind a cause, in one line; empty if nobody is known to."""
+    """One line about the VMs that a cause affects, or that it only costs capacity; empty if neither is known."""
     impact = cause["impact"]
     if impact["only_capacity"]:
         return "; ".join([t("cause.no_impact"), *impact["left"]])

@@ -21,7 +21,7 @@ from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
 
 # The groups that a function needs besides its own hosts.
 _SERVER_GROUPS: Mapping[Function, Sequence[str]] = {"changes": ("api", "zookeeper")}
-# The test only adds evidence, so a run without its role leaves nothing out.
+# The connectivity test only adds evidence, so a run without its role leaves nothing out.
 _OPTIONAL_ROLE = "connectivity"
 _MOST_CAUSES = 4
 
@@ -100,7 +100,7 @@ class Functions:
         return _Assessment("broken", detail, {failure.subject.host for failure in failures} - {""}, causes=numbers)
 
     def _with_victims(self, function: Function, failures: list[Finding]) -> list[Finding]:
-        """Those by which a VM has lost the function; all of them if no host is left to provide it."""
+        """The failures that may cost a VM the function. All count if the run is not limited and every providing host fails."""
         if blamed_hosts(failure.subject for failure in failures) >= self._hosts[function] and not self._material.run.is_limited:
             return failures
 
@@ -141,7 +141,7 @@ class Functions:
         return conditions
 
     def _concerns(self, function: Function, finding: Finding) -> bool:
-        """A check of a host speaks only for the functions that this host provides."""
+        """Whether a finding bears on the function. One whose impact is limited to its host does only if that host provides it."""
         host = finding.subject.host
         return not host or host in self._hosts[function] or self._details[finding.check].impact != "host"
 
@@ -170,7 +170,7 @@ class Functions:
         return [finding for finding in relevant if self._lost_spares.isdisjoint((finding.subject.host, finding.subject.peer))]
 
     def _unaccounted(self) -> _Assessment | None:
-        """A running VM that falls between all checks must not pass."""
+        """The state "unknown" if a VM may be running and no check shows that it is plugged in or broken; otherwise None."""
         vms = [vm for vm in self._unknown_vms if vm.attachment != "plugged"]
         if not vms or self._absent("connections"):
             return None
@@ -199,10 +199,11 @@ class Functions:
         return _Assessment("seen_working", detail, seen_on)
 
     def _witnesses(self, function: Function) -> dict[str, str]:
-        """For each check whose pass shows the function working, by what it does."""
+        """The checks whose pass shows that the function works, each with its kind of evidence in words."""
         return {check: shows[function] for check, shows in self._details.having("shows").items() if function in shows}
 
     def _absent(self, function: Function) -> _Assessment | None:
+        """The assessment if the cloud does not offer the function, or the run lacks the layers or hosts to check it; otherwise None."""
         material = self._material
         if material.providers[function] is None:
             return _Assessment("not_offered", t(f"function_absent.{function}"))
@@ -231,7 +232,7 @@ class Functions:
 
 
 def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
-    """Of a value that is a list, one element is enough."""
+    """Whether the finding has an allowed value for each name. For a list, one allowed element is enough."""
     for name, options in allowed.items():
         value = finding.values.get(name)
         elements = value if isinstance(value, list) else [value]

@@ -125,7 +125,7 @@ def locate_html(
 
 
 def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tuple[str, list[Mapping[str, Any]]]]:
-    """The steps of one direction, with neighbours that have the same value in the field `place` together."""
+    """(name, steps) for each run of steps in one direction that share a device or host. place: "device" or "host"."""
     of_way = (step for step in steps if step["way"] == way)
     return [(name, list(together)) for name, together in groupby(of_way, key=itemgetter(place))]
 
@@ -142,7 +142,7 @@ def render(name: str, details: CheckDetails, scripts: Sequence[str] = (), /, **v
 
 @cache
 def _environment(own_checks: str) -> jinja2.Environment:
-    """It keeps the templates that it has compiled. own_checks: CheckDetails.own as JSON, on which some filters depend."""
+    """The Jinja environment, cached to keep its compiled templates. own_checks: CheckDetails.own as JSON, which some filters need."""
     details = CheckDetails(json.loads(own_checks))
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_TEMPLATES), autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True, lstrip_blocks=True
@@ -187,7 +187,7 @@ def _checks(diagnosis: Mapping[str, Any]) -> list[dict[str, Any]]:
 
 
 def _layers(diagnosis: Mapping[str, Any]) -> dict[str, Counter[str]]:
-    """The counts by the names that the screen and midonet_layers use, with which the IDs of their checks begin."""
+    """The status counts by the first word of the check's ID, which the screen and midonet_layers call its layer."""
     layers: dict[str, Counter[str]] = {}
     for check, counts in diagnosis["counts"]["by_check"].items():
         layers.setdefault(check.partition(".")[0], Counter()).update(counts)

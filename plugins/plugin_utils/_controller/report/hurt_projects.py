@@ -38,7 +38,7 @@ def hurt_projects(topology: Topology, causes: Sequence[Cause]) -> HurtProjects:
 
 
 def _fitting(topology: Topology, projects: Sequence[str]) -> list[str]:
-    """The first that there is room for."""
+    """The projects to draw, in the given order. One that would take the total above _MOST_PORTS is skipped."""
     sizes = Counter(port.project or "" for port in topology.ports.values())
     room = _MOST_PORTS
     fitting = []

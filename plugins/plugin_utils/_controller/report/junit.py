@@ -161,7 +161,7 @@ def _outcome(finding: Finding, causes: Mapping[FindingKey, str], doubts: Mapping
 
 
 def _test_case(check: str, class_name: str, case: _Case) -> TestCase:
-    """junitparser lets through the characters that XML forbids, so every text goes through plain(), which escapes them."""
+    """Build the JUnit test case. Texts go through plain(), because junitparser does not escape the characters that XML forbids."""
     test_case = TestCase(plain(check), plain(class_name))
     kind = case.kind
     element = _ELEMENTS[kind]

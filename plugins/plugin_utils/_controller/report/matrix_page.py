@@ -67,7 +67,7 @@ def matrix_html(topology: Topology, matrix: Matrix, date: str) -> str:
 
 
 def _packed(data: object) -> str:
-    """About a tenth of the JSON's size, and no name can end the element that holds it."""
+    """The data as compressed JSON in base64. That is about a tenth of the size, and no name in it can close the HTML element."""
     return base64.b64encode(zlib.compress(json.dumps(data, separators=(",", ":")).encode())).decode()
 
 
@@ -77,7 +77,7 @@ def _unloadable_devices(topology: Topology) -> dict[str, str]:
 
 
 def _destinations(matrix: Mapping[str, Any], sources: Sequence[str]) -> list[dict[str, Any]]:
-    """Those that these kinds of source reach, with the fields that connections.js reads."""
+    """The destinations that these kinds of source (of _SOURCES) reach, with the fields that connections.js reads."""
     reached = []
     for destination in matrix["destinations"]:
         entries = {source: _two_way(destination[source]) for source in sources}
@@ -87,7 +87,7 @@ def _destinations(matrix: Mapping[str, Any], sources: Sequence[str]) -> list[dic
 
 
 def _two_way(entries: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Fragments and ICMP errors are only in the files."""
+    """Drop the one-way entries, such as fragments and ICMP errors. The data files list them, but the page does not."""
     return [entry for entry in entries if entry["result"] != "one_way"]
 
 

@@ -32,7 +32,7 @@ Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
 def server_screen(ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes, width: int, colour: bool) -> str:
-    """Each port of a server with its stages, and then whose move it is, for a terminal of `width` columns."""
+    """Each port of a server with its stages, and then who must act (the verdict's "move"), for a terminal of `width` columns."""
     page = Page(width, colour)
     for port in ports:
         _machine(page, port)
@@ -51,7 +51,7 @@ def server_screen(ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any]
 
 
 def reason(stage: Mapping[str, Any], is_first: bool) -> str:
-    """A deciding stage as a line below the verdict, which has named the party of the first."""
+    """The line for a stage that decided the verdict. It names who must act, except for the first stage, where the verdict does."""
     if is_first:
         return t("move.because", text=stage["text"])
     return t("move.also", text=stage["text"], party=stage["party"] and t(f"party.{stage['party']}"))

@@ -142,7 +142,7 @@ def _hosts(findings: Iterable[Mapping[str, Any]]) -> set[str]:
 
 
 def _suffering_hosts(cause: Mapping[str, Any]) -> set[str]:
-    """Not the hosts that only happened to probe a faulty one."""
+    """The hosts with a symptom of their own or an affected VM, but not those that only probed a faulty host."""
     own_symptoms = [finding for finding in symptoms_of(cause) if not finding["subject"]["peer"]]
     return _hosts(own_symptoms).union(cause["impact"]["hosts"])
 
@@ -156,7 +156,8 @@ def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
 
     def badness(row: Row) -> tuple[Any, ...]:
         counted = Counter(state for _host, state in row.hosts)
-        return [-counted[state] for state in HOST_STATES[:-1]], natural(row.name)
+        most_bad_hosts_first = [-counted[state] for state in HOST_STATES[:-1]]  # all states but "fine"
+        return most_bad_hosts_first, natural(row.name)
 
     rows = []
     for name, hosts in groups.items():
@@ -229,7 +230,7 @@ def tree(cause: Mapping[str, Any]) -> list[Branch]:
     top: list[Branch] = []
     unplaced = [Branch(place, group, []) for place, group in enumerate(cause["symptoms"], start=1)]
     queue = [({root["check"] for root in cause["findings"]}, top)]
-    for checks, children in queue:
+    for checks, children in queue:  # breadth-first: the queue grows during the loop
         children.extend(branch for branch in unplaced if checks.intersection(branch.group["explained_by"]))
         unplaced = [branch for branch in unplaced if checks.isdisjoint(branch.group["explained_by"])]
         queue.extend(({branch.group["check"]}, branch.children) for branch in children)

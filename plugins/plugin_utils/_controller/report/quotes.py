@@ -50,7 +50,7 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
 
 
 def _one_object_a_line(reading: str) -> str:
-    """The reader of NSDB prints a hundred objects on a line. Each ends with the list "at"."""
+    """Put each NSDB object on its own line. The reader prints a hundred per line, and each ends with the list "at"."""
     return reading.replace('"]},{', '"]},\n{')
 
 
@@ -78,7 +78,10 @@ def key_lines(cause: Mapping[str, Any], quote: Quote, details: CheckDetails) -> 
 
 
 def _pattern(template: str, values: Mapping[str, Any]) -> re.Pattern[str] | None:
-    """A value matches as a whole word, a list by any of its entries, and a missing value never. None for an empty template."""
+    """Compile a pattern with its {fields} filled in; None if it is empty.
+
+    A value matches as a whole word, a list matches by any of its entries, and a missing value never matches.
+    """
 
     def filled(field: re.Match[str]) -> str:
         value = values.get(field[1])

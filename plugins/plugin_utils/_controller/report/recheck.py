@@ -49,7 +49,7 @@ def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
 
 
 def seconds_to_watch(diagnosis: Mapping[str, Any]) -> int:
-    """How long a recheck must watch before the absence of the causes means something; 0 if all of them are states."""
+    """How long a recheck must watch to show that the causes are gone; 0 unless one of them is a rate or a loss."""
     details = CheckDetails.of(diagnosis)
     return max((_seconds_for(cause, diagnosis["timeline"]) for cause in diagnosis["causes"] if _is_rate(cause, details)), default=0)
 
@@ -84,7 +84,7 @@ def changes(compared: Mapping[str, Any], watched_s: int) -> Changes:
 
 
 def _by_outcome(causes: Mapping[str, Any], watched_s: int, details: CheckDetails) -> dict[str, list[Mapping[str, Any]]]:
-    """The compared causes by what became of them. A loss can come back under another check, such as the outages that the watch saw."""
+    """The causes by outcome. A loss that comes back under another check, such as a watch's outages, counts as "still", not "new"."""
     outcomes: dict[str, list[Mapping[str, Any]]] = {name: [] for name in ("fixed", "unseen", "improved", "still", "new", "unsure")}
     outcomes["still"] += causes["still"]
     for cause in causes["new"]:
@@ -97,6 +97,7 @@ def _by_outcome(causes: Mapping[str, Any], watched_s: int, details: CheckDetails
 
 
 def _outcome_of_gone(cause: Mapping[str, Any], watched_s: int, details: CheckDetails) -> str:
+    """One of "fixed", "improved" (now a warning), "unseen" (a rate or loss that the watch did not see) and "unsure" (not checked)."""
     if cause["judged"] and any(finding["after"] == "warn" for finding in cause["findings"]):
         return "improved"
     if not _is_rate(cause, details):

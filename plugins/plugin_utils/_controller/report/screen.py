@@ -73,13 +73,14 @@ class _Screen(Page):
         if not causes:
             self._no_cause(diagnosis)
         has_new = any(cause["is_new"] for cause in causes)
-        unfolded = sum(not (has_new and cause["since"]) for cause in causes)
-        title_lines = _ONLY_TITLE_LINES if unfolded == 1 else _TITLE_LINES
+        # New causes come first. If there are any, those known from earlier runs are shown only briefly.
+        detailed_count = sum(not (has_new and cause["since"]) for cause in causes)
+        title_lines = _ONLY_TITLE_LINES if detailed_count == 1 else _TITLE_LINES
         for number, cause in enumerate(causes[:_SHORT_CAUSES], start=1):
-            if number > unfolded:
+            if number > detailed_count:
                 self._old_cause(cause)
             elif number <= _FULL_CAUSES:
-                self._full_cause(cause, _FACTS.get(unfolded, _FEWEST_FACTS), title_lines)
+                self._full_cause(cause, _FACTS.get(detailed_count, _FEWEST_FACTS), title_lines)
             else:
                 self._short_cause(cause)
         if len(causes) > _SHORT_CAUSES:
@@ -88,10 +89,10 @@ class _Screen(Page):
             self.blank()
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
         self._changes(changes_touching(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())))
-        if not playbook_named(diagnosis["kind"]).is_role:  # one role leaves nearly all of them out
+        if not playbook_named(diagnosis["kind"]).is_role:  # a single role checks hardly any of the functions
             self._functions(diagnosis["functions"], most_lines=1 if causes else 2)
         self.blank()
-        self._marks(diagnosis)
+        self._errors_gaps_and_notes(diagnosis)
         self._foot(diagnosis, report)
         return self.text()
 
@@ -170,7 +171,7 @@ class _Screen(Page):
                 self.put(f"    {name:<23}{state:<14}", detail, style, most_lines)
 
     def _quotes(self, quotes: Sequence[Mapping[str, Any]]) -> None:
-        """Never shortened, because the exception comes last."""
+        """Add log messages. They are never shortened, because the exception comes last."""
         for quote in quotes:
             self.put(f"    {t('word.log')} ", plain(quote["title"]))
 
@@ -192,7 +193,7 @@ class _Screen(Page):
             self.put("    ", line, most=most_lines)
 
     def _advice(self, cause: Mapping[str, Any]) -> None:
-        """Never shortened, however many causes there are."""
+        """Add the command that proves the cause, and the fix. They are never shortened, however many causes there are."""
         if cause["prove"]:
             self.line(f"    {t('word.prove')} ", plain(cause["prove"][0]))
             if cause["look_for"]:
@@ -200,7 +201,7 @@ class _Screen(Page):
         self.fix(cause["remedy"])
 
     def _title(self, cause: Mapping[str, Any], most_lines: int, keep_certainty: bool) -> None:
-        """With keep_certainty, the title is wrapped early if needed, so that the certainty fits on the first line."""
+        """Add a cause's number, title and certainty. The certainty is dropped if it does not fit, unless keep_certainty is set."""
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
         room = self.width - 4
@@ -283,7 +284,7 @@ class _Screen(Page):
         kinds = [(label(group["check"], self._details), group["count"]) for group in groups]
         self.put("      ", _enumerated(kinds, self.width - 6), "dim", most=1)
 
-    def _marks(self, diagnosis: Mapping[str, Any]) -> None:
+    def _errors_gaps_and_notes(self, diagnosis: Mapping[str, Any]) -> None:
         for error in diagnosis["tool_errors"][:_BROKEN]:
             self.put(" !! ", t("screen.error", error=plain(error)), "magenta", most=2)
         self.more(" !! ", diagnosis["tool_errors"][_BROKEN:], "magenta")
@@ -350,10 +351,12 @@ class _Screen(Page):
 
 
 def _title_and_change(cause: Mapping[str, Any]) -> tuple[str, str]:
-    """The last change of the object ends the title, where it would be the first to be cut off."""
+    """(title, the object's last change or ""). The change is removed from the end of the title, where it could be cut off."""
     title = plain(cause["title"])
     changed = plain(cause["findings"][0]["values"].get("changed") or "") if cause["findings"] else ""
-    return title.removesuffix(f"; {changed}") if changed else title, changed
+    if changed:
+        title = title.removesuffix(f"; {changed}")
+    return title, changed
 
 
 def _symptom_count(cause: Mapping[str, Any]) -> str:

@@ -12,7 +12,7 @@ _FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 
 def as_csv(columns: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
-    """Tenants choose names, so a cell that would be a formula gets an apostrophe in front."""
+    """The header and rows as CSV. Tenants choose names, so a cell that would be a formula gets an apostrophe in front."""
     text = io.StringIO()
     writer = csv.writer(text, lineterminator="\n")
     writer.writerow(columns)

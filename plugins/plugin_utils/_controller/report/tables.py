@@ -45,7 +45,7 @@ TABLES: Mapping[str, Sequence[Table]] = {
 
 
 def table_for(module: str, result: Result) -> Table | None:
-    """None for another module, and for a result that no_log or a loop has reshaped."""
+    """The table that fits a module's result. None if the module has no table, or no_log or a loop has reshaped the result."""
     return next((table for table in TABLES.get(module, ()) if table.rows.partition(".")[0] in result), None)
 
 
@@ -102,7 +102,7 @@ def _cell(value: Any, column: str) -> str:
 
 
 def _aligned(rows: Sequence[Sequence[str]]) -> Iterator[str]:
-    """rich's Table takes over a millisecond for a row, and the ports of a fleet make tens of thousands."""
+    """The rows as lines with aligned columns. rich's Table is too slow: over 1 ms per row, and a fleet has tens of thousands of ports."""
     widths = [max(map(cell_len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
         yield "  ".join(map(set_cell_size, row, widths)).rstrip()
@@ -113,7 +113,8 @@ def _gaps(results: Mapping[str, Result]) -> Iterator[str]:
     hosts_by_reason: dict[str, set[str]] = defaultdict(set)
     for host, result in results.items():
         about = result.get("about") or {}
-        for status in [about] if "state" in about else about.values():
+        statuses = [about] if "state" in about else about.values()  # one for the whole result, or one for each part
+        for status in statuses:
             if status["state"] != "known":
                 hosts_by_reason[status["reason"] or status["state"]].add(host)
     for reason, names in sorted(hosts_by_reason.items()):

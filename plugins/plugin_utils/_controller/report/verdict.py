@@ -77,7 +77,7 @@ def _gap_of_findings(findings: Sequence[Finding], unchecked: Iterable[Finding]) 
     first = findings[0]
     names = {finding.subject.host for finding in findings} - {""}
     text = first.reason
-    if first.message != first.reason:
+    if first.message != first.reason:  # if they are equal, the check has worded a whole sentence itself
         checks = {finding.check for finding in unchecked if finding.reason == first.reason}
         text = not_checked(checks, hosts(names), first.reason)
     return {"text": text, "hosts": sorted(names, key=natural), "fix": first.remedy}
@@ -102,7 +102,7 @@ def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
 
 
 def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
-    """A gap for each function that midonet_require names in vain."""
+    """A gap for each function that midonet_require names and that was not seen working."""
     unmet = (function for function in functions if function["required"] and function["state"] != "seen_working")
     return [{"text": t("gap.required", function=described(function)), "hosts": [], "fix": function["fix"]} for function in unmet]
 
@@ -137,7 +137,7 @@ def times(started: str | None, finished: str | None) -> Times:
 
 
 def extent(diagnosis: Mapping[str, Any]) -> str:
-    """What a verdict rests on: the functions by state, and what the run left out. Beside faults or gaps, only the bad news."""
+    """One line with the functions by state and what the run left out. With faults or gaps, only broken and unknown ones are listed."""
     is_green = diagnosis["verdict"]["outcome"] in (HEALTHY, UNEXPLAINED)
     parts = []
     for state in ("seen_working", "configured", "left_out") if is_green else ("broken", "unknown"):

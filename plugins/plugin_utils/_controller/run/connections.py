@@ -38,7 +38,7 @@ class _Reading(NamedTuple):
 
 
 def connection_changes(before: Record, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
-    """By the waivers of the later record. accepts_neutron_changes: those that Neutron's objects account for do not count."""
+    """Compare who can reach whom, with the later record's waivers. accepts_neutron_changes: accept changes that Neutron explains."""
     earlier, later = _reading_of(before), _reading_of(after)
     if earlier.topology is None or later.topology is None:
         return without_topology(earlier.topology is not None, later.topology is not None, earlier.is_expected or later.is_expected)
@@ -70,7 +70,7 @@ def _reading_of(record: Record) -> _Reading:
 
 
 def _what_is_left_out(topology: Topology) -> str | None:
-    """The connections of a malformed object are on neither side, which must not pass for "no change"."""
+    """Why the topology is incomplete, or None. A malformed object counts: its missing connections must not pass for "no change"."""
     broken = names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken())
     return coverage_of(topology).reason or (f"{broken} could not be decoded" if broken else None)
 
@@ -85,7 +85,7 @@ def _gaps(earlier: _Reading, later: _Reading, found: access.Changes) -> Iterator
 
 
 def _stranded(host: str, vms: list[NamedEndpoint], rules: Rules, topology: Topology) -> ConnectionChange:
-    """The VMs of a failed host have not gone: they have lost everything."""
+    """The change that reports a failed host's VMs as having lost all connections, rather than as deleted."""
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     reason = t("connections.host_failed", host=host)
     entry = _describe_change(access.Change("lost", vms, [anywhere], (ALL,), Cause(Edit("", reason), example="")), rules, topology)
@@ -142,7 +142,7 @@ def _listed(things: Iterable[object]) -> str:
 
 
 def _waiver(check: str, change: access.Change, rules: Rules, topology: Topology) -> Waiver | None:
-    """A change is waived if each of its VMs is, with each of its services."""
+    """A waiver for the change, or None unless every combination of its VMs and services is waived."""
     valid = [rule for rule in rules.waivers if not rule.expired(rules.today)]
     covering = None
     for spellings in _subjects(change, topology):
@@ -154,7 +154,7 @@ def _waiver(check: str, change: access.Change, rules: Rules, topology: Topology)
 
 
 def _subjects(change: access.Change, topology: Topology) -> Iterator[list[str]]:
-    """Such as "db1 tcp/5432", by each name of the VM that is connected to, or else of the one that connects to the outside."""
+    """For each VM and service, the spellings that a waiver may use ("db1 tcp/5432"). The VM is the destination, or else the source."""
     for destination in change.destinations:
         vms = [destination] if destination.id else change.sources
         for vm, service in product(vms, destination.services):

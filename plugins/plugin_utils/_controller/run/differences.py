@@ -70,7 +70,7 @@ def _settings_reader(record: Record | None) -> Reader:
 
 
 def _read_settings(record: Record, hosts: Collection[str], host: str, source: str, interfaces: Sequence[str]) -> Sections:
-    """Output that was cut short is left out, because a setting that is missing from it would pass for its default."""
+    """A host's settings from one source. Truncated output is ignored, because a missing setting would pass for its default."""
     if host not in hosts:
         return {}
     if source == link_states.SOURCE:

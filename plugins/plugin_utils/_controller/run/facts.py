@@ -90,7 +90,7 @@ class LoadedFacts:
         return topology_of(self._topology_record)
 
     def after(self, look: Record) -> LoadedFacts:
-        """The facts of a look, with these for the hosts that did not answer it."""
+        """The facts as of a second look. A host that did not list all its links in that look keeps its earlier facts."""
         later = LoadedFacts(look)
         renewed = {host.name: host for host in later.hosts if lists_all_links(host)}
         later.renewed = set(renewed)

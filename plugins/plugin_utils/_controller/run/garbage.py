@@ -11,7 +11,7 @@ from contextlib import contextmanager
 
 @contextmanager
 def without_garbage_collection() -> Iterator[None]:
-    """Only the topology holds cycles, and it lives as long as its task. Looking for some takes an eighth of the time."""
+    """Pause the cycle collector, which takes an eighth of the time. Only the topology has cycles, and it lives as long as its task."""
     was_enabled = gc.isenabled()
     gc.disable()
     try:

@@ -32,8 +32,8 @@ class DiagnosedRun:
         self.hosts = set(record.hosts())
         self.zones = set(diagnosis.get("zones", ()))
         self.roots = [(str(cause["title"]), set(map(entry_key, cause["findings"]))) for cause in diagnosis["causes"]]
-        self.since: dict[FindingKey, str] = {}
-        self.hurt: dict[FindingKey, frozenset[str]] = {}  # hosts, because VMs come and go behind an old cause
+        self.since: dict[FindingKey, str] = {}  # when each failure's cause was first seen
+        self.hurt: dict[FindingKey, frozenset[str]] = {}  # the affected hosts; not VMs, because they come and go behind an old cause
         for cause in diagnosis["causes"]:
             keys = [entry_key(finding) for finding in findings_of(cause) if finding["status"] == "fail"]
             keys += map(entry_key, cause["findings"])
@@ -48,13 +48,13 @@ class DiagnosedRun:
         self._evaluated = {check for check, counts in diagnosis["counts"]["by_check"].items() if any(map(counts.get, EVALUATED))}
 
     def is_of_same_cloud(self, other: DiagnosedRun) -> bool:
-        """Two clouds may call their hosts the same."""
+        """Whether the runs share a tunnel zone. Host names are only the fallback, because two clouds may use the same ones."""
         if self.zones and other.zones:
             return not self.zones.isdisjoint(other.zones)
         return not self.hosts.isdisjoint(other.hosts)
 
     def rules_out(self, key: FindingKey, other: DiagnosedRun) -> bool:
-        """Whether this run would have had the other's failure, and does not."""
+        """Whether this run was able to detect the other run's failure `key`, and did not find it."""
         check, subject = key
         has_looked = check in self._evaluated or self._extent == other._extent
         could_see = {subject.host, subject.peer} <= self._seen_hosts and (check, subject.host) not in self._blind_spots
@@ -95,6 +95,7 @@ def _run_before(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple
 
 
 def _read_unless_narrower(record: Record, scope: str) -> DiagnosedRun | None:
+    """The record's run; None if it is unfinished, has no comparable diagnosis, or was limited to a scope other than `scope`."""
     if "diagnosis.json" not in record.files.names() or not record.run.playbook.has_history or record.run.finished is None:
         return None
     if not record.run.kind or not record.run.finished:
@@ -106,7 +107,7 @@ def _read_unless_narrower(record: Record, scope: str) -> DiagnosedRun | None:
 
 
 def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> NumberedCause:
-    """A cause that the run before could not have seen is neither new nor old."""
+    """Set `is_new` if the cause has appeared or spread, `since` if it is old, and neither if the previous run could not have seen it."""
     roots = set(map(entry_key, cause["findings"]))
     if any(before.rules_out(root, now) for root in roots):
         return {**cause, "is_new": True}
@@ -121,7 +122,7 @@ def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> 
 
 
 def _newest_first(causes: Sequence[NumberedCause]) -> list[NumberedCause]:
-    """Tonight's fault is still above last month's in tonight's second run."""
+    """Causes without an age first, then old ones from newest to oldest. Old causes that only cost capacity come last."""
     recent = [cause for cause in causes if not cause["since"]]
     old = [cause for cause in causes if cause["since"]]
     return recent + sorted(old, key=lambda cause: (not cause["impact"]["only_capacity"], cause["since"]), reverse=True)

@@ -55,14 +55,14 @@ class _AllResults:
         yield from self.quiet_of(check)
 
     def sightings_of(self, hosts: Collection[str]) -> Iterator[Finding]:
-        """The quiet findings of other hosts that tried to reach these."""
+        """The passed or skipped findings of other hosts that probed these hosts."""
         if not hosts:
             return
         for check in self._probing_checks:
             yield from (finding for finding in self.quiet_of(check) if finding.subject.peer in hosts)
 
     def hosts_that_passed(self, check: str) -> set[str]:
-        """A pair counts only if it passed in both directions. An empty name stands for the fleet."""
+        """The hosts on which a check passed; "" stands for the fleet. A pair of hosts counts only if it passed in both directions."""
         passed = set(chain.from_iterable(role_results.passed_pairs(check) for role_results in self._results))
         return {host for host, peer in passed if not peer or (peer, host) in passed}
 
@@ -139,7 +139,7 @@ def _collection_errors(record: Record) -> list[str]:
 
 
 def _not_yet_reported(crashes: Iterable[str], errors: Sequence[str]) -> list[str]:
-    """The crashes at places that no error names."""
+    """The crashes ("PLACE: ERROR") whose place is not already in `errors`."""
     unreported = []
     for crash in crashes:
         place, _colon, _what = crash.partition(": ")

@@ -24,10 +24,13 @@ _WORD = re.compile(r"[\w.-]+")
 
 
 class OutOfService:
-    """Maintenance excuses what hurts no VM. A waiver also accepts the loss of the host's own VMs. Neither covers a group's last members."""
+    """Decides which findings are excused, and so do not count, because a host is in maintenance or waived as a whole.
+
+    Maintenance excuses only what hurts no VM. A waiver also accepts the loss of the host's own VMs. Neither covers a group's last members.
+    """
 
     def __init__(self, overview: HostOverview, rules: Rules, is_guard: bool = False) -> None:
-        """is_guard: a role is asked whether its hosts work, so those that answer keep their own findings."""
+        """is_guard: a role is used alone to verify its hosts, so a host in maintenance that answers keeps its own findings."""
         self._is_guard = is_guard
         self._rules = rules
         self._account = overview.account(rules)
@@ -49,7 +52,7 @@ class OutOfService:
             yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(excused))
 
     def revised(self, findings: Sequence[Finding]) -> Iterator[Finding]:
-        """Excused findings are skipped. One that has a waiver stays, for the report's list of them."""
+        """The findings, with excused ones set to "skipped". Waived ones stay for the report, but lose a waiver that they exceed."""
         excused = self._excused_among(findings)
         for finding in findings:
             is_guarded = self._is_guard and finding.subject.host in self._answering and not finding.subject.peer
@@ -61,7 +64,7 @@ class OutOfService:
                 yield finding
 
     def _exceeds_waiver(self, finding: Finding) -> bool:
-        """A waiver for a whole host does not cover what the rest of the cloud loses by it."""
+        """Whether a failure is waived only with its whole host, although it hurts other hosts' VMs or leaves a group too small."""
         host = finding.subject.host
         if finding.status != "fail" or host not in self._waived or host in self._excused:
             return False
@@ -85,7 +88,8 @@ class OutOfService:
             return False
         if subject.host in self._excused:
             return bool(subject.peer) or all(vm.host in self._excused for vm in self._account.behind([finding]))
-        # A host that sends to it against the topology has a fault of its own.
+        # Other hosts' findings about an excused host are excused too.
+        # The exception: a host that sends traffic there although the topology says otherwise has a fault of its own.
         is_seen_by_neighbour = not self._excused.isdisjoint((subject.peer, finding.values.get(OTHER_HOST)))
         if is_seen_by_neighbour and finding.check not in self._against_topology:
             return True
@@ -95,7 +99,7 @@ class OutOfService:
         return is_side_note and not self._excused.isdisjoint(_WORD.findall(finding.reason))
 
     def _is_mere_echo(self, symptom: Finding) -> bool:
-        """Whether another host only notices the absence, and loses no function by it."""
+        """Whether a symptom only shows that the excused host is away, and no function of the cloud is lost."""
         if symptom.status == "warn" or self._rules.edges.traits[symptom.check].from_log:
             return True
         details = self._rules.details[symptom.check]

@@ -143,7 +143,7 @@ def evaluate(record: Record, role: str) -> CheckResults:
 
 
 def unvouched_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
-    """By group, the members that were not asked and that nobody vouches for. left_out: the inventory's unasked hosts, by group."""
+    """By group, the unasked members whose health the asked ones cannot confirm. left_out: the inventory's unasked hosts, by group."""
     if not left_out:
         return {}
     asked = LoadedFacts(record).indexed()

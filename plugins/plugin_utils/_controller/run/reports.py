@@ -116,7 +116,7 @@ def _describe_paths(check: Check) -> dict[str, str]:
 
 
 def _description(path: list[str]) -> str:
-    """Of the fact at this path, which begins with "facts" or "fleet"; empty if it has none."""
+    """The schema's description of the fact at this path, which begins with "facts" or "fleet"; empty if it has none."""
     schema: Mapping[str, Any] = known_schemas()[path[0]]
     for name in path[1:]:
         record = schema.get("items", schema)

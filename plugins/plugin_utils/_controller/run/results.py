@@ -70,7 +70,7 @@ def consider_looks(review: Review, record: Record, rules: Rules) -> None:
 
 
 def _findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:
-    """The findings that are not quiet."""
+    """Evaluate the checks, and return the findings that neither passed nor were skipped."""
     return evaluate(checks, facts.of_hosts, facts.of_fleet(), rules.limits, rules.waivers, today=rules.today, with_quiet=False)
 
 
@@ -99,7 +99,7 @@ def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dic
 
 
 def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
-    """The checks whose quiet subjects matter for naming causes, given the statuses of each check's findings."""
+    """The checks whose passed and skipped ("quiet") subjects matter for naming causes, given the statuses of each check's findings."""
     undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
     with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(QUIET, _UNDECIDED)}
     edges = rules.edges

@@ -89,7 +89,7 @@ class Rules:
 
     @cached_property
     def _maintenance_pattern(self) -> re.Pattern[str]:
-        """One for all, because a group or Nova may name a thousand hosts."""
+        """All maintenance patterns as one regex, because a group or Nova may name a thousand hosts. "(?!)" matches nothing."""
         return re.compile("|".join(map(translate, self.maintenance)) or "(?!)")
 
     def is_waived(self, host: str) -> bool:
@@ -101,7 +101,7 @@ class Rules:
 
     @cached_property
     def checks_with_quiet_subjects(self) -> set[str]:
-        """The checks whose quiet subjects causes, functions or pictures need, even if all of them passed."""
+        """The checks whose passed and skipped subjects are always kept, for root causes, the state of functions or pictures."""
         traits = self.edges.traits
         for_causes = causes.checks_to_know(self.edges, ()).union(*traits.having("ruled_out_by").values(), traits.having("shows_partition"))
         return for_causes.union(checks_drawn(self.details), self.details.having("probes_peer"), self.details.having("shows"))
@@ -199,7 +199,7 @@ def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
 
 
 def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:
-    """A role that is used alone has no report after it, so it takes the checks that no role claims, and whether its hosts answered."""
+    """For a role used alone, give it the checks without a role and _HOST_ANSWERED, because the report role does not run after it."""
     if not record.run.playbook.is_role:
         return checks
     role = roles_of(record)[0]

@@ -18,7 +18,7 @@ from ..topology.model import Directory, Owner
 
 
 def resolve_names(lookup: Lookup, servers: list[Server]) -> None:
-    """Give each unknown name those of the servers that it means."""
+    """Fill in the matching servers for each name of the lookup that has none yet."""
     directory = Directory()
     directory.add(map(owner_of, servers))
     for sought in lookup.names:

@@ -27,6 +27,7 @@ def t(key: str, /, **values: object) -> str:
     """The text "section.name" with `values` filled in. Raises KeyError for an unknown key or a missing value."""
     section, name = key.split(".", 1)
     entry = catalogue()[section][name]
+    # Of a list of sentences, use the first that has no empty or zero value, or else the last.
     for sentence in [entry] if isinstance(entry, str) else entry:
         pieces = _pieces(sentence)
         if all(values[field] for _literal, field, _noun, _conversion in pieces if field):

@@ -12,7 +12,7 @@ from .model import BgpNetwork, Listing, Topology
 class Announcements:
     """The announcements of one topology.
 
-    networks  by router, of those whose way in depends on BGP. An empty list is an answer: a router is absent if its lists were not read
+    networks  what each edge router announces, if its inbound traffic depends on BGP. A router whose lists were not read is left out
     """
 
     def __init__(self, topology: Topology) -> None:
@@ -27,7 +27,7 @@ class Announcements:
         return any(contains(prefix, address) for prefix in self.expected(edge))
 
     def expected(self, edge: str) -> list[str]:
-        """What an edge must announce. Only Neutron tells which addresses are meant to be public. But nobody wants none of them to be."""
+        """The networks that an edge must announce: Neutron's external subnets. If it announces nothing at all, every address counts."""
         if not self.networks.get(edge):
             return ["0.0.0.0/0"]
         neutron = self._topology.neutron
@@ -45,7 +45,7 @@ class Announcements:
         return {peer.id: str(peer.port_id) for peer in self._topology.bgp_peers.known if peer.port_id in uplinks}
 
     def _depends_on_bgp(self, edge: str) -> bool:
-        """Where the way out is a static route, so is the way in."""
+        """Whether it has BGP and no static default route. With such a route, inbound traffic is assumed to be static too."""
         defaults = (route for route in self._topology.routers.resolve(edge).routes.known if route.destination == "0.0.0.0/0")
         if any(route.type == "normal" and not route.learned for route in defaults):
             return False

@@ -207,6 +207,7 @@ def _find(libvirt: Libvirt, port: GuestPort) -> tuple[Domain | None, Interface |
 
 
 def _condition(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: GuestPort) -> str:
+    """The key of _CONDITIONS that describes the guest. Most of libvirt's states are keys as they are."""
     state = domain["state"]
     condition = _BY_REASON.get((state, domain["reason"] or ""), "busy" if state == "paused" else state)
     if has_ended(domain) and port.runs_on:
@@ -280,7 +281,7 @@ def _how_to_start(libvirt: Libvirt, domain: Domain, port: GuestPort) -> str:
 
 
 def _how_to_restart(domain: Domain, interface: Interface | None, port: GuestPort) -> str:
-    """Through libvirt, which works with every release."""
+    """Advice on restarting the guest. It uses virsh and not Nova, because that works with every release of libvirt."""
     if not domain["defined"]:
         return "Restart it with the program that created it: libvirt has no definition of it."
     name = shlex.quote(domain["name"])

@@ -54,7 +54,7 @@ class Guests:
         return [Guest(port.id, name, mac, address) for address in filter(is_ipv4, addresses)]
 
     def _addresses_of(self, port: Port) -> tuple[str | None, list[str]]:
-        """From Neutron, or else from the bridge's tables and DHCP entries."""
+        """A port's MAC address and IP addresses: from Neutron, or else from the bridge's tables and DHCP entries."""
         neutron_port = self._topology.neutron.ports.get(port.id)
         if neutron_port:
             return neutron_port.mac, neutron_port.addresses or []

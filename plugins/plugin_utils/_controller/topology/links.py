@@ -62,7 +62,7 @@ def shared_filters(topology: Topology, device: str) -> list[str]:
 
 
 def nat_rules(topology: Topology, router: str) -> list[Rule]:
-    """Of a router and its ports, without those that only rewrite the packet in an ICMP error."""
+    """The NAT rules of a router and its ports, except those that only rewrite the packet quoted in an ICMP error."""
     rules = (rule for rule in topology.rules_reached(shared_filters(topology, router)) if rule.type.endswith("nat"))
     return [rule for rule in rules if not rule.condition.quoted_source and not rule.condition.quoted_destination]
 
@@ -77,12 +77,12 @@ def translated_prefixes(topology: Topology, rule: Rule) -> list[str]:
 
 
 def is_default_route(route: Route | NeutronRoute) -> bool:
-    """Also one of the two halves that are used to outrank it. Raises MalformedAddress."""
+    """Whether it is a default route, or one of the two /1 routes that are used to override one. Raises MalformedAddress."""
     return bool(parse_network(route.destination).prefixlen <= 1)
 
 
 def distances_from(topology: Topology, starts: Iterable[str]) -> dict[str, int]:
-    """By device, the number of links to the nearest of these; the nearest first. Raises NotSimulated."""
+    """For each reachable device, the number of links to the nearest of `starts`. Ordered by distance. Raises NotSimulated."""
     distances = dict.fromkeys(starts, 0)
     pending = deque(distances)
     while pending:
@@ -107,15 +107,15 @@ def has_static_uplinks(topology: Topology, router: str) -> bool:
 
 def nearest_uplinks(topology: Topology, device: str | None) -> list[Port]:
     """The uplinks of the nearest router that has any; all uplinks if no link leads to one. Raises NotSimulated."""
-    # With one such router there is nothing to search for.
-    for reached in distances_from(topology, [device or ""]) if len(topology.uplinks) > 1 else ():
-        if reached in topology.uplinks:
-            return topology.uplinks[reached]
+    if len(topology.uplinks) > 1:  # with one such router there is nothing to search for
+        for reached in distances_from(topology, [device or ""]):
+            if reached in topology.uplinks:
+                return topology.uplinks[reached]
     return [uplink for uplinks in topology.uplinks.values() for uplink in uplinks]
 
 
 def sharing_ports(topology: Topology, reserving_id: str, address: str) -> list[str]:
-    """The bound ports for which an unbound one reserves its address, as with VRRP.
+    """The UUIDs of the bound ports that may use the address of the unbound port `reserving_id`, as with VRRP.
 
     They have an allowed address pair of exactly that address. If no server owns the port, a wider pair or no port security is enough.
     """

@@ -30,7 +30,7 @@ class _Attempt(NamedTuple):
 
 
 def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
-    """The topology of the host that read most of it, with what only others know. If none read any, all its lists are unread.
+    """The most complete topology that any host read, plus what only other hosts know. If none read one, all its lists are unread.
 
     answers  for each host that may have tried, the arguments of facts.build()
     Never raises: `origin` says what went wrong.
@@ -60,7 +60,7 @@ def _attempt(outputs: Outputs, host: Mapping[str, Any]) -> _Attempt:
 
 
 def nsdb_failure(output: Output | None) -> str:
-    """Why a reading of NSDB would be of no use; empty if the host did not try."""
+    """The reason to report if this reading of NSDB turns out to be unusable; empty if the host did not try."""
     if output is None:
         return ""
     if output.truncated:
@@ -87,7 +87,7 @@ def _worth(attempt: _Attempt) -> tuple[int, ...]:
 
 
 def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> None:
-    """Neutron's lists may be with another host, and only the API knows whether it can connect to a VTEP."""
+    """Add Neutron's lists, which another host may have fetched, and the VTEPs, whose connection state only the API knows."""
     for host, _is_api_host, other, *_rest in attempts:
         if other is None or other is topology:
             continue
@@ -98,7 +98,7 @@ def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> N
 
 
 def _why_incomplete(topology: Topology) -> str:
-    """Empty if the host whose reading is used has read everything that it was asked for."""
+    """Why the topology is missing or partial; empty if the chosen host read everything that it was asked for."""
     origin = topology.origin
     if not origin.readers:
         return "the run has no API host"

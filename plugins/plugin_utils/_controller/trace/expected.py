@@ -119,7 +119,7 @@ def build_question(topology: Topology, source: ResolvedEndpoint, destination: Re
 
 
 def _address_unknown_to_neutron(topology: Topology, source: ResolvedEndpoint, vm: ResolvedEndpoint) -> str | None:
-    """What the source dials for a VM with a shared or an elastic address. None: the simulation chooses among Neutron's addresses."""
+    """The address that the source sends to, for a VM with a shared or elastic (non-Neutron floating) one. None: the simulation chooses."""
     if not has_further_address(topology, vm):
         return None
     is_near = source["network"] == vm["network"] or bool(routers_of(topology, source) & routers_of(topology, vm))
@@ -150,6 +150,7 @@ def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, any_outside: st
 
 
 def _to_vm(topology: Topology, endpoint: ResolvedEndpoint, named: str | None) -> Endpoint:
+    """The simulation's endpoint for a VM. named: its address that was seen or asked for. A "role" means that the address is shared."""
     fixed = named if named in endpoint["addresses"] else next(filter(is_ipv4, endpoint["addresses"]), None)
     vm = reachability.vm(topology, endpoint["port"], named, endpoint["mac"], fixed)
     if endpoint["role"]:

@@ -35,7 +35,7 @@ class Inquiry(NamedTuple):
 
 
 def needs_whole(topology: Topology, inquiries: Iterable[Inquiry]) -> bool:
-    """Whether only a part was read, and a packet leaves it or a fault shows in it. The explanation of a fault draws on the whole cloud."""
+    """Whether the whole topology must be read: a packet leaves the part that was read, or hits a fault, which needs all to explain it."""
     if not topology.is_part:
         return False
     if not topology.is_finished_part:
@@ -45,6 +45,7 @@ def needs_whole(topology: Topology, inquiries: Iterable[Inquiry]) -> bool:
 
 
 def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
+    """Whether the partial topology is enough for this inquiry: every simulation reaches a verdict, and no fault shows."""
     if any(may_lie_beyond(part, name) or _may_be_further_address(part, name) for name in inquiry.names):
         return False
     try:

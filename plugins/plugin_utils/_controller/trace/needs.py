@@ -101,12 +101,13 @@ def _open_services(topology: Topology, vm: ResolvedEndpoint, direction: str) -> 
 
 
 def _named_services(rules: Iterable[GroupRule]) -> set[Service]:
+    """The services of the rules for a single port or for ICMP, as opposed to a range of ports."""
     single = (rule for rule in rules if len(set(security_groups.bounds_of(rule))) == 1 or security_groups.protocol_number(rule) == ICMP)
     return {service for rule in single if security_groups.is_understood(rule) for service in _examples(rule)}
 
 
 def _examples(rule: GroupRule) -> list[Service]:
-    """Its usual services, or else its first port. Other protocols and ICMP types need not pass NAT."""
+    """Services to test a rule with: the usual ones that it covers, else its first TCP or UDP port. Other traffic need not pass NAT."""
     usual = [service for service in _USUAL_SERVICES if security_groups.covers(rule, service)]
     service = Service(security_groups.protocol_number(rule), next(iter(security_groups.bounds_of(rule)), None))
     if usual or service.protocol not in (TCP, UDP):
@@ -120,6 +121,7 @@ def _public_addresses(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
 
 
 def _gateway(topology: Topology, question: Question) -> str | None:
+    """The VM's next hop towards the outside; None if it has no gateway, or that cannot be simulated."""
     outside = str(question.destination.address)
     with suppress(NotSimulated, MalformedAddress):
         neighbour = next_hop(topology, question.source, outside)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What all failing parts share, and none of their working twins has."""
+"""Find the settings that all failing parts share and no working twin has. Twins are parts that should be alike, such as interfaces."""
 
 from __future__ import annotations
 
@@ -43,6 +43,7 @@ def contrasts(failure: Failure) -> list[list[Contrast]]:
 
 
 def _contrasts_of(factor: Factor, failure: Failure) -> list[Contrast]:
+    """The factor's harmful settings that occur at the site of every failed finding and on no working twin."""
     sites = failure.failing(factor)
     suspects = next(sites)
     candidates = [setting for setting in _settings_of(suspects) if factor.is_harmful(setting.value)]
@@ -62,7 +63,7 @@ def _contrasts_of(factor: Factor, failure: Failure) -> list[Contrast]:
 
 
 def _unrefuted(candidates: list[_Setting], factor: Factor, working: Iterable[Twin]) -> tuple[list[_Setting], list[Twin]]:
-    """The candidates that are left, and the twins that were asked. Nearly always the first refutes all, and no further host is read."""
+    """(the candidates that no working twin refutes, the twins read). Stops reading once none is left, usually at the first twin."""
     asked = []
     for twin in working:
         asked.append(twin)
@@ -82,7 +83,7 @@ def _refutes(twin: Twin, factor: Factor, setting: _Setting) -> bool:
 
 
 def _contrast(factor: Factor, setting: _Setting, suspects: Sequence[Twin], working: Sequence[Twin]) -> Contrast:
-    """A suspect with a better value is a twin too: the other member of a bond, or the other end of a path."""
+    """The contrast for one setting. A suspect with a better value counts as working, such as a bond's other member or a path's far end."""
     failing = [twin for twin in suspects if setting in twin.settings.items()]
     cleared = [twin for twin in suspects if setting.name in twin.settings and not _refutes(twin, factor, setting)]
     return Contrast(factor, setting.name, setting.value, failing, [*cleared, *working])

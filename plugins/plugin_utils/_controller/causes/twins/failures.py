@@ -99,7 +99,7 @@ class Failure:
 
     @cached_property
     def _uses(self) -> set[str]:
-        """What the failing interfaces carry: as the check says, or else as the interfaces that its findings name do."""
+        """The uses of the failing interfaces, such as "tunnel": those that the check declares, else those of the findings' interfaces."""
         if self.mode.over:
             return set(self.mode.over)
         uses: set[str] = set()

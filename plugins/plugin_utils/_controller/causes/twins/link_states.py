@@ -35,7 +35,7 @@ def link_states(facts: HostFacts) -> Sections:
 
 
 def _member_states(bond: str, links: list[Link], may_only_send: bool) -> dict[str, dict[str, str]]:
-    """Empty unless a member is well. Otherwise the fault is the whole bond's, and no member could take over another's traffic."""
+    """{"traffic": state} by member with a carrier. Empty if none is normal or idle: the whole bond is at fault, and none can take over."""
     members = [link for link in links if link["master"] == bond and link["carrier"]]
     traffic = {member["name"]: _traffic(member["delta"], may_only_send) for member in members if member["delta"]}
     if {"normal", "idle"}.isdisjoint(traffic.values()):
@@ -48,7 +48,10 @@ def _links_with_address(facts: HostFacts) -> set[str | None]:
 
 
 def _traffic(growth: Growth, may_only_send: bool) -> str:
-    """Standing still counts only while work waits. A standby member sends nothing, and may count what it receives as dropped."""
+    """The state of a bond member from its counter deltas: "normal", "idle", or a phrase that follows the word "traffic" in a title.
+
+    A member that sends little is idle unless its sends fail: a standby sends nothing, and may count what it receives as dropped.
+    """
     sent = growth["tx_packets"] or 0
     unsent = (growth["tx_dropped"] or 0) + (growth["tx_errors"] or 0)
     if sent < _BUSY_PACKETS:

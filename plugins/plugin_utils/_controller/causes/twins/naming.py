@@ -22,7 +22,11 @@ _MOST_SETTINGS = 3  # of one factor, in a title
 
 
 def with_contrasts(causes: Sequence[Cause], modes: Mapping[str, FailureMode], surroundings: Surroundings) -> list[Cause]:
-    """The causes in their order; those that one difference produces become one. modes: by check, its trait `failure`."""
+    """Add to each cause the settings in which its failing parts differ from working ones. modes: by check, its trait `failure`.
+
+    A single difference becomes the title, unless a finding states a reason, and causes with the same one are merged.
+    Otherwise the differences are listed as candidates.
+    """
     differences_by_cause = _differences_by_cause(causes, modes, surroundings)
     result: dict[Hashable, Cause] = {}
     for cause in causes:
@@ -39,7 +43,7 @@ def with_contrasts(causes: Sequence[Cause], modes: Mapping[str, FailureMode], su
 def _differences_by_cause(
     causes: Sequence[Cause], modes: Mapping[str, FailureMode], surroundings: Surroundings
 ) -> dict[int, list[list[Contrast]]]:
-    """Causes that show the same effect are compared together: a difference that only some of them have explains none."""
+    """The differences by id() of the cause. Causes with the same effect are compared together: a difference must hold for all of them."""
     by_effect: dict[tuple[str, bool], list[Cause]] = defaultdict(list)
     for cause in causes:
         check = _lowest(cause).check
@@ -99,7 +103,7 @@ def _named_after(cause: Cause, difference: Sequence[Contrast]) -> Cause:
 
 
 def _merged(cause: Cause, other: Cause) -> Cause:
-    """Another effect of the same difference."""
+    """Add `other`, which is another effect of the same difference, to `cause`."""
     known = {id(symptom.finding) for symptom in cause.symptoms}
     symptoms: list[Symptom] = [symptom for symptom in other.symptoms if id(symptom.finding) not in known]
     return replace(
@@ -130,7 +134,7 @@ def _describe_setting(contrast: Contrast) -> str:
 
 
 def _describe_twins(contrast: Contrast) -> str:
-    """The closest working twins: those beside the failing one, else those on other hosts, else its own past."""
+    """Name what works for comparison: other parts of the failing host, else other hosts, else the host in its last healthy run."""
     present = [twin for twin in contrast.working if not twin.is_past]
     failing_hosts = contrast.hosts
     usual_value = _usual_value(contrast)
@@ -150,14 +154,14 @@ def _usual_value(contrast: Contrast) -> str:
 
 
 def _short_name(contrast: Contrast) -> str:
-    """A file in /proc/sys goes by its name for sysctl."""
+    """The setting's name, with a path below /proc/sys written as for sysctl."""
     if contrast.name.startswith("/proc/sys/"):
         return contrast.name.removeprefix("/proc/sys/").replace("/", ".")
     return contrast.name
 
 
 def _advice(template: str, contrast: Contrast) -> str:
-    """Values come from hosts: they must not start a command, or be more than one word of it."""
+    """Fill in a factor's test or fix. Values come from hosts, so their backticks are replaced, and in a `command` they are quoted."""
     twin = min(contrast.failing, key=lambda twin: twin.host)
     values = {"host": twin.host, "section": twin.section, "name": _short_name(contrast), "usual": _usual_value(contrast)}
     in_text = {key: value.replace("`", "'") for key, value in values.items()}

@@ -20,7 +20,7 @@ _MAX_SETTINGS = 3000
 _PAIR = re.compile(r'"?([\w/-][^=:"]*?)"? ?[=:]\s*"?(.*?)"?')
 _LINK = re.compile(r"\d+: ([^\s:@]+)\S* <(\S*)>.*")
 _LINK_OPTION = re.compile(r"\b(mtu|qdisc|qlen) (\S+)")
-# A route with any of these is a twin of one with an MTU.
+# A route with any of these options is read, so that it can be compared with one that has an MTU.
 _ROUTE_OPTION = re.compile(r"\b(via|mtu(?: lock)?|advmss|hoplimit|window|encap) (\S+)")
 # Secrets, and values that are either measurements or a host's own.
 _IGNORED = re.compile(

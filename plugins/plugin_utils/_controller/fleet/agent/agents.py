@@ -205,7 +205,7 @@ def _start(host: Host) -> AgentStart:
 
 
 def _stage(host: Host) -> Stage | None:
-    """An agent logs the end of its start, if at all, seconds before it has added its ports."""
+    """How far the agent has started; None if unknown. The datapath counts too: the log may report the end before ports are added."""
     agent = host.agent
     if agent["starting"]:
         return "connecting" if host.nsdb["zookeeper_sessions"] == 0 else "setting_up"

@@ -112,11 +112,12 @@ def _bindings(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Bind
             continue
         binding = _binding(fleet, bound, purposes.of(bound))
         is_unattached = binding.link_exists is False or binding.carrier is False
-        is_guests = binding.purpose == "vm" and not binding.is_veth and not binding.meant_tap
-        yield _with_guest(binding, fleet.by_name[bound.host], guests.of(bound)) if is_unattached and is_guests else binding
+        is_vm_tap = binding.purpose == "vm" and not binding.is_veth and not binding.meant_tap
+        yield _with_guest(binding, fleet.by_name[bound.host], guests.of(bound)) if is_unattached and is_vm_tap else binding
 
 
 def _with_guest(binding: Binding, host: Host, guest: GuestState | None) -> Binding:
+    """The binding with guest_explains set: whether the VM's state is why its tap is missing or has no carrier."""
     if guest is None:
         return binding if shows_all_guests(host) else replace(binding, guest_explains=None, reason=host.why("libvirt"))
     if guest.condition == "unknown":
@@ -221,7 +222,7 @@ class _HostLists:
         return {bound_host_id}
 
     def was_skipped(self, host_id: str) -> bool:
-        """Only the first thousand lists are read."""
+        """Whether the lists were collected, but not this host's. Only the first thousand are read."""
         return self._were_collected and host_id not in self._read_host_ids
 
 
@@ -350,7 +351,7 @@ class Purposes:
 
 
 def leads_off_host(host: Host, interface: str) -> bool:
-    """Whether an interface leads to a physical network, for when no router port says so."""
+    """Guess whether a bound interface leads to a physical network. On a compute host, only NICs, bonds, teams and VLANs do."""
     if not host.is_in("compute"):
         return True
     link = host.link(interface)

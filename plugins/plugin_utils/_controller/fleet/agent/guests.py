@@ -104,7 +104,7 @@ def stopped_taps(host: Host) -> set[str]:
 
 @intermediate("guest_lookup")
 def guest_lookup(fleet: Fleet) -> Guests:
-    """Shared, so that the fleet is indexed only once."""
+    """One Guests lookup for all builders, so that the fleet is indexed only once."""
     return Guests(fleet)
 
 

@@ -54,7 +54,7 @@ def build_metadata_proxies(fleet: Fleet) -> Built[Iterable[MetadataProxy]]:
 
 
 def is_enabled(host: Host) -> bool | None:
-    """Whether the host's agent is set to serve metadata. Without its settings, the interface shows that it does."""
+    """Whether the agent is set to serve metadata. If its settings are unknown: True if the interface exists, else None."""
     if host.info["generation"] == "legacy":
         return False
     settings = host.agent["settings"]
@@ -64,7 +64,7 @@ def is_enabled(host: Host) -> bool | None:
 
 
 def enabled_states(hosts: Sequence[Host]) -> list[bool | None]:
-    """is_enabled() for each. Where no host is known to serve metadata, the lack of the interface stands in for unread settings."""
+    """is_enabled() for each host. If none is enabled, a host with unknown settings and no metadata interface counts as disabled."""
     states = list(map(is_enabled, hosts))
     if any(states):
         return states

@@ -63,6 +63,7 @@ def _processing(host: Host) -> PacketProcessing:
 
 
 def _observe(host: Host) -> _Observation:
+    """Classify the agent's activity from its own metrics and from `growth`, the datapath's counter deltas between two samples."""
     growth = host.datapath["delta"]
     # The counters are newer than the metrics.
     if growth and _is_forwarding(growth):
@@ -78,12 +79,12 @@ def _observe(host: Host) -> _Observation:
 
 
 def _counted(activity: Activity, packets: int, seconds: float) -> _Observation | None:
-    """None if there were too few packets to tell."""
+    """The observation, or None if it rests on too few packets."""
     return _Observation(activity, packets, seconds) if packets >= _LEAST_PACKETS else None
 
 
 def _current_metrics(host: Host) -> Throughput | None:
-    """None if the reports have stopped, or if one of them may be from an earlier process."""
+    """The agent's throughput between its last reports; None if they have stopped, or if one may be from an earlier process."""
     pipeline = host.agent["pipeline"]
     if not pipeline or not pipeline["throughput"] or pipeline["age_s"] is None:
         return None
@@ -94,7 +95,7 @@ def _current_metrics(host: Host) -> Throughput | None:
 
 
 def _demand(metrics: Throughput, growth: Growth | None) -> tuple[int, float]:
-    """(packets, seconds) that the agent was given. Its own count is the better one, because it is of the same period as its results."""
+    """The packets that reached the agent, as (count, seconds). Prefers its own count, which covers the same period as its results."""
     if metrics["received"] is not None:
         return metrics["received"], metrics["seconds"]
     if growth and _shows_no_result(growth):
@@ -118,16 +119,20 @@ def _sends_packets(growth: Growth) -> bool | None:
 
 
 def _shows_no_result(growth: Growth) -> bool:
+    """Whether the number of flows stayed the same and the agent itself sent no packets."""
     return growth["flows"] == 0 and _sends_packets(growth) is False
 
 
 def _is_forwarding(growth: Growth) -> bool:
-    """A flow that floods also sends more packets than it matches, so where flows were used, some must have come or gone too."""
+    """Whether the agent sends packets. A flooding flow looks the same, so if flows were hit, their number must have changed too."""
     return bool(_sends_packets(growth) and (growth["flows"] or not growth["hits"]))
 
 
 def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> Activity:
-    """Pings that a rule drops leave no result either. But the same thread expires flows, so a working agent would have removed some."""
+    """Classify an agent that sent no packets and added no flows: frozen, just_frozen or no_result (see PacketProcessing).
+
+    It may only be dropping pings by a rule. But the same thread expires flows, so a working agent would have removed some.
+    """
     if metrics and not metrics["processed"]:
         return "just_frozen"
     peers = host.tunnel_flows("to")

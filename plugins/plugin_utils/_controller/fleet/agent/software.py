@@ -136,7 +136,7 @@ class _Version(NamedTuple):
         return self.major, self.minor
 
     def chronological_key(self) -> tuple[int, _Version]:
-        """Releases were numbered 1.x, then by year, then 5.x."""
+        """Sort key, oldest first. Releases were numbered 1.x, then by year, then 5.x."""
         if self.is_numbered_by_year:
             return 1, self
         if self.major >= 5:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Servers that are on their way: they start, stop or move, so their taps and bindings need not agree yet (docs/living.md).
+"""Servers (VMs) in transit: they are starting, stopping or moving, so their taps and bindings need not agree yet (docs/living.md).
 
 The facts about bindings leave these ports out. So no check offers a fix that would get in Nova's way.
 """
@@ -51,7 +51,7 @@ _TASKS: dict[Activity, str] = {
 
 @intermediate("transit_by_port")
 def transit_by_port(fleet: Fleet) -> Transits:
-    """Nova's word wins over what hosts show."""
+    """The ports whose VMs are starting, stopping or moving. Nova's task state overrides what the hosts show."""
     return {transit.key: transit for transit in (*_shown_by_hosts(fleet), *_told_by_nova(fleet))}
 
 
@@ -88,6 +88,7 @@ def _told_by_nova(fleet: Fleet) -> Iterator[Transit]:
 
 
 def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
+    """The starts and migrations that taps and libvirt show."""
     topology = fleet.topology
     ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
     attached = Counter(name for host in fleet.agents for name, tap in host.taps.items() if tap["carrier"])
@@ -97,14 +98,17 @@ def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
             port = ports.get((host.name, name))
             if port is None or not tap["admin_up"]:
                 continue
-            runs_elsewhere = attached[name] > bool(tap["carrier"])
+            runs_elsewhere = attached[name] > bool(tap["carrier"])  # more taps of this name have a carrier than just this one
             if activity := _activity_on_host(topology, port, guests.get(name, (None, None)), tap["carrier"], runs_elsewhere):
                 transit = _transit(fleet, port, activity, _binding_age_s(topology, port))
                 yield replace(transit, is_presumed=runs_elsewhere and not tap["carrier"])
 
 
 def _activity_on_host(topology: Topology, port: Port, guest: _Guest, has_carrier: bool | None, runs_elsewhere: bool) -> Activity | None:
-    """Nova makes the tap, binds the port, defines the domain and starts it, in this order."""
+    """Whether the port's VM is "starting" or "migrating", going by its tap and its libvirt state; None if neither.
+
+    Nova makes the tap, binds the port, defines the domain and starts it, in this order.
+    """
     state, reason = guest
     if reason == "migration":
         return "migrating"
@@ -130,7 +134,7 @@ def _is_newly_bound(topology: Topology, port: Port) -> bool:
 
 
 def _binding_age_s(topology: Topology, port: Port) -> int | None:
-    """A lower bound: NSDB dates only the last write to a port, and a reading has the dates of only the newest objects."""
+    """The minimum age of a port's binding. NSDB dates only the last write, and only the newest objects' dates are collected."""
     if not topology.changes:
         return None
     return topology.last_changes.get(port.id, topology.changes[-1]).age_s

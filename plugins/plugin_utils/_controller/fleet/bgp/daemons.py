@@ -78,7 +78,7 @@ def _merge_rows(families: list[Peer]) -> Peer:
 
 
 def received_prefixes(peer: Peer) -> int | None:
-    """Without an inbound policy, no prefixes are accepted and the summary shows no count."""
+    """How many prefixes were accepted from the peer. Without an inbound policy the summary shows no count, which means 0."""
     if peer["policy_blocked"]:
         return peer["prefixes_received"] or 0
     return peer["prefixes_received"]
@@ -89,7 +89,7 @@ def count_working_sessions(daemon: Daemon) -> int:
 
 
 def are_sessions_known(daemon: Daemon) -> bool:
-    """A stopped daemon has no sessions, even though it could not be queried."""
+    """Whether the daemon listed its sessions, or is stopped and so has none."""
     return daemon["peers"] is not None or daemon["daemon_pids"] == []
 
 

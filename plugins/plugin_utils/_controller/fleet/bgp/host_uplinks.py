@@ -74,12 +74,12 @@ def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]
 
 
 def _floating_ips(fleet: Fleet) -> list[str]:
-    """Those that belong to a port."""
+    """The floating IPs that are associated with a port."""
     return [floating_ip.address for floating_ip in fleet.topology.neutron.floating_ips.values() if floating_ip.port_id]
 
 
 def _ends_on_host(host: Host, interface: str, port: Port, is_next_hop: bool) -> bool:
-    """Whether the uplink is a veth pair on the host, and the host, rather than a network card, is what its other end leads to."""
+    """Whether the uplink is a veth pair that leads to the host itself, not to a NIC. is_next_hop: the host routes via the port."""
     link = host.link(interface)
     far_end = host.link(link["parent"]) if link and link["kind"] == "veth" else None
     if far_end is None:
@@ -117,14 +117,17 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
 
 
 def _first_unanswered(host: Host, routes: list[Route], floating_ips: list[str]) -> _Unanswered:
-    """A floating IP comes before a network that is not known to be used."""
+    """The first floating IP on these routes that lacks proxy ARP, or else the first network that does or may lack it."""
     candidates = [_unanswered(host, route, floating_ips) for route in routes]
     lacking = [candidate for candidate in candidates if candidate.target != ""]
     return max(lacking, key=lambda candidate: candidate.is_floating_ip, default=_Unanswered(""))
 
 
 def _unanswered(host: Host, route: Route, floating_ips: list[str]) -> _Unanswered:
-    """Neighbours in the host's subnet take a range inside it for local, so they send ARP requests instead of routing."""
+    """The floating IP or network of this route that needs proxy ARP on the host and lacks it.
+
+    A range inside the host's subnet needs it: neighbours treat the range as local, and send ARP requests instead of routing.
+    """
     network = route["destination"]
     links = _links_around(host, route)
     if not links:
@@ -156,7 +159,7 @@ def _links_around(host: Host, route: Route) -> list[str]:
 
 
 def _stopping_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
-    """The rules that stop traffic from and to the first routed network."""
+    """The firewall rules that block the first routed network, as (outbound, inbound); "" where none does."""
     network = ip.network_or_none(routes[0]["destination"]) if routes else None
     if network is None:
         return "", ""

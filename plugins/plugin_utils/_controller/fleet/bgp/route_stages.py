@@ -42,6 +42,7 @@ def outward_stop(daemon: Daemon, routes: Routes, network: str) -> Stop | None:
 
 
 def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> Stop | None:
+    """Why a network is not sent to this peer; None if nothing is known to stop it."""
     if peer["policy_blocked"] and peer["prefixes_sent"] is None:
         return Stop(stage="has_policy")
     # The count of sent prefixes includes the peer's own routes, so only 0 proves anything.

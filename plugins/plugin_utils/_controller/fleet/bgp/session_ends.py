@@ -139,7 +139,7 @@ def _with_quoted_message(end: End, message: str) -> End:
 
 
 def _other_notification(messages: list[str]) -> End | None:
-    """The first notification, for those that _ENDS does not know."""
+    """A generic reason that quotes the first BGP notification in the messages. The fallback when nothing in _ENDS matches."""
     for message in messages:
         direction = _direction(message)
         notification = _NOTIFICATION.search(message)
@@ -183,7 +183,7 @@ def _kernel_messages(peer: Peer, log: KernelLog | None) -> Iterator[str]:
 
 
 def _is_since_session_ended(age_s: float | None, peer: Peer) -> bool:
-    """Earlier log entries belong to another session."""
+    """Whether a log entry may date from the current outage. While a session is down, its uptime_s is the downtime."""
     down_s = peer["uptime_s"]
     if age_s is None or down_s is None:
         return True

@@ -121,7 +121,7 @@ class _RouterPorts:
 
 
 def _why_bindings_may_be_missing(fleet: Fleet, host: Host) -> str | None:
-    """None if all bindings of the host are known."""
+    """Why the host may have bindings that were not seen; None if all are known."""
     if [host.name] not in fleet.by_id.values():
         return f"the ID of {host.name} in NSDB is unknown"
     if not fleet.knows_routers(*_COMMAND_IDS):

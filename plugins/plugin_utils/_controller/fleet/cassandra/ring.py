@@ -130,7 +130,10 @@ def _sightings_by_address(viewers: list[Host]) -> dict[str, list[_Sighting]]:
 def _credible_complaints(
     fleet: Fleet, sightings_by_address: dict[str, list[_Sighting]], complete_viewers: set[str], viewer_count: int
 ) -> dict[str, _Complaints]:
-    """By address. A node that most others miss, or see as down, says the same of them; that is no evidence against them."""
+    """By node address, the hosts that see it as down or don't list it.
+
+    An outsider, which most hosts complain about, says the same of them. So its complaints count only against other outsiders.
+    """
     complaints = {}
     outsiders = set()
     for address, sightings in sightings_by_address.items():

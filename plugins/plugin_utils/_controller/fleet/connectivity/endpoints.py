@@ -80,7 +80,7 @@ def _probed_agent(host: Host) -> ProbedAgent:
         endpoint=first,
         offered=first["offered"] or "",
         mtu=first["mtu"] or 0,
-        forwards=forward_ms is not None if was_tried else None,
+        forwards=(forward_ms is not None) if was_tried else None,
         forward_ms=forward_ms,
         reason=None if was_tried else why_unfinished(host),
     )

@@ -145,6 +145,7 @@ def _delivered(sender: _End, receiver: _End) -> Batch | None:
 
 
 def pattern_of_loss(batch: Batch) -> Loss:
+    """Classify a batch's losses. whole_flows: each flow arrived fully or not at all; first_packets: only first datagrams were lost."""
     lost = batch["flows"] * DATAGRAMS_PER_FLOW - batch["packets"]
     if lost <= _TOLERATED_LOSSES:
         return "none"

@@ -100,7 +100,7 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
 
 
 def _may_use(fleet: Fleet, host: Host, service: _Service, server: str) -> bool:
-    """In older records, a host may have tried an address from another host's configuration."""
+    """Whether the client may really use a server that it probed. In older records, it also probed those of other hosts' settings."""
     configured = host.servers(service)
     return not configured or server in configured or bool(fleet.named(host_of(server)))
 

@@ -32,7 +32,7 @@ class Period(NamedTuple):
 
 
 def period_of(host: Host) -> Period | None:
-    """None without two samples."""
+    """The period between the host's two datapath samples; None without two samples."""
     samples = host.datapath["samples"] or []
     if len(samples) != 2:
         return None
@@ -111,7 +111,7 @@ class Timing(NamedTuple):
 
     @property
     def _spare_s(self) -> float:
-        """By how much the receiver's count encloses the sender's packets; negative if it may lack some."""
+        """The smaller margin by which the receiver's period encloses the sender's packets; negative if some may fall outside it."""
         return min(self.sender.start - self.receiver.start, self.receiver.end - self._last_sent)
 
     @property

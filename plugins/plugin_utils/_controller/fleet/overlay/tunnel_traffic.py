@@ -90,7 +90,7 @@ class _Received(NamedTuple):
     dropped: int = 0
     bytes: int = 0
     lifetime_bytes: int = 0
-    intact: bool = True
+    intact: bool = True  # no flow total fell between the samples, as it may when a flow expires
     idle_before_s: float = math.inf
 
     def plus(self, flows: Peer) -> _Received:
@@ -141,7 +141,7 @@ class _TrafficIndex:
 
 
 class _Ratios:
-    """What arrives in the busy tunnels of each host. A burst at the edge of a period looks like loss, but not in all of them at once."""
+    """The best delivered_ratio from and to each host. A burst at a period's edge looks like loss, but not in all tunnels at once."""
 
     def __init__(self) -> None:
         self._best: dict[tuple[str, str], float] = {}  # by direction and host
@@ -253,7 +253,7 @@ def _stopped_keys(fleet: Fleet, hosts: list[Host]) -> dict[str, set[int | None]]
 
 
 def _unassigned_bytes(host: Host) -> int:
-    """What the tunnel ports received beyond the growth of the flows. Flows that have ended may have counted it, for any sender."""
+    """Bytes that the tunnel ports received but no current flow counted. Expired flows of any sender may have counted them."""
     at_ports = sum(port["delta"]["rx_bytes"] or 0 for port in host.tunnel_ports.values() if port["delta"])
     in_flows = sum(flows["delta"]["bytes"] for flows in host.tunnel_flows("from") if flows["delta"])
     return max(0, at_ports - in_flows)
@@ -332,7 +332,10 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
 
 
 def _discount_stopped_guests(entry: TunnelTraffic, receiver: Host, index: _TrafficIndex) -> None:
-    """Agents tunnel to the host of a bound port even while it is inactive, and then use the key that the port has in NSDB."""
+    """Exclude packets for stopped VMs from entry.dropped, or set for_stopped_guest if tunnel keys cannot identify them.
+
+    Agents tunnel to the host of a bound port even while it is inactive, and then use the key that the port has in NSDB.
+    """
     if not shows_all_guests(receiver):
         entry.for_stopped_guest = None
         entry.reason = receiver.why("libvirt")
@@ -348,7 +351,7 @@ def _discount_stopped_guests(entry: TunnelTraffic, receiver: Host, index: _Traff
 
 
 def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: Timing, unassigned_bytes: int) -> None:
-    """Compare the amounts, as far as the two hosts counted at the same time."""
+    """Set proven_ratio and delivered_ratio, each only if the two hosts' sampling periods match well enough for it."""
     growth = sent["delta"] or _NO_GROWTH
     if timing.covers_all_packets:
         entry.proven_ratio = (received.bytes + unassigned_bytes) / growth["bytes"]
@@ -372,6 +375,7 @@ def _has_arrived(receiver: Host, sent: Growth, received: _Received, timing: Timi
 
 
 def _silence_proves_loss(receiver: Host, sent: Growth, received: _Received, timing: Timing, index: _TrafficIndex) -> bool:
+    """Whether a receiver that counted nothing from the sender would have counted the packets, had they arrived."""
     was_counting = timing.covers_last_packet or timing.covers_steady_stream
     if receiver.tunnels_are_idle("rx_packets"):
         # Unlike a flow, a port forgets nothing. This also holds where there are too many flows to sum.

@@ -372,7 +372,7 @@ def _balances(sent: Mapping[str, int], received: Mapping[str, int]) -> Iterator[
 
 
 def _growths(host: Host) -> list[Growth]:
-    """The other tunnel ports lead to VTEPs, or back into the host."""
+    """The counter deltas of the ports for tunnels between agents. The other tunnel ports lead to VTEPs, or back into the host."""
     return [port["delta"] for name, port in host.tunnel_ports.items() if name.endswith("-overlay") and port["delta"]]
 
 

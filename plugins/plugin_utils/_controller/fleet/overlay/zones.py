@@ -122,7 +122,7 @@ def zone_memberships(fleet: Fleet) -> dict[str, ZoneMembership]:
 
 
 def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None]:
-    """The zone that a host should join, and its address there. Each is None if the record leaves a choice."""
+    """The (zone ID, tunnel address) with which a host should join a zone. Each is None unless there is exactly one candidate."""
     overlay = overlay_zones(fleet)
     members = [member for member in fleet.topology.zone_members.known if member.zone_id in overlay]
     taken = {member.address for member in members}

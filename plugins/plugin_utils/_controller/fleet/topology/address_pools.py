@@ -40,7 +40,7 @@ def build_full_networks(fleet: Fleet) -> Built[Iterable[FullNetworks] | None]:
 
 
 def _full_networks(neutron: NeutronObjects) -> list[FullNetworks]:
-    """A tenant's network without VMs is left out, because a link between routers is full by design."""
+    """The full networks, as [external, tenant]. Tenant networks without VMs are skipped: a link between routers is full by design."""
     floating_ips = [floating.address for floating in neutron.floating_ips.values()]
     external = []
     tenant = []
@@ -56,7 +56,7 @@ def _full_networks(neutron: NeutronObjects) -> list[FullNetworks]:
 
 
 def _is_full(neutron: NeutronObjects, network_id: str, taken: list[str]) -> bool:
-    """Neutron takes an address from any subnet of the network."""
+    """Whether all IPv4 pools of the network are used up. Neutron takes an address from any of its subnets."""
     subnets = [subnet for subnet in neutron.subnets_by_network.get(network_id, ()) if ip.is_ipv4(subnet.prefix)]
     if not subnets or not all(subnet.pools for subnet in subnets):
         return False

@@ -63,7 +63,7 @@ def build_neutron_differences(fleet: Fleet, transit_by_port: Transits) -> Built[
     if not answers:
         reading = fleet.topology.origin.reading
         return None, about("unknown", "NSDB was not read in full" if reading and reading.unread else "Neutron was not asked")
-    answer = max(answers, key=lambda answer: not _why_not_comparable(answer))
+    answer = max(answers, key=lambda answer: not _why_not_comparable(answer))  # the first comparable one, else the first
     evidence = [{"host": answer.host, "item": "topology.neutron"}]
     reason = _why_not_comparable(answer)
     if reason:
@@ -126,6 +126,7 @@ class _Comparison:
         self._fixes = Fixes(fleet, neutron, topology, self._vm_host)
 
     def differences(self) -> list[NeutronDifference]:
+        """One entry per difference. A kind of object without any gets one entry: that it matches, or why it was not compared."""
         doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
         drifts = {kind: self._drifts(kind) for kind, doubt in doubts.items() if not doubt}
         harm = Harm(self._topology, self._neutron, list(chain.from_iterable(drifts.values())))
@@ -139,7 +140,7 @@ class _Comparison:
         return self._neutron.catalogs[kind.list_name], self._copy.catalogs[kind.list_name]
 
     def _why_not_compared(self, kind: kinds.Kind) -> str:
-        """If one side lists none of a kind and the other many, a bad listing is more likely than so many differences."""
+        """Why this kind cannot be compared, or "". If one side lists none and the other many, the listing is probably bad."""
         plural = kind.list_name.replace("_", " ")
         if not self._neutron.catalogs[kind.list_name].is_whole or not self._copy.catalogs[kind.list_name].is_whole:
             return f"Neutron or MidoNet did not list its {plural}"
@@ -157,8 +158,8 @@ class _Comparison:
         return [pair for pair in pairs if _how_it_differs(pair)]
 
     def _drift_entries(self, drifts: Sequence[Drift], harm: Harm) -> Iterator[NeutronDifference]:
-        """The rules that one group lacks, or has too many, are one entry."""
-        for together in group_by(drifts, _what_it_belongs_with).values():
+        """One entry per differing object, with the VMs that it hurts. A group's rules that the same side lacks share one entry."""
+        for together in group_by(drifts, _grouping_key).values():
             first = together[0]
             ports = [getattr(side, "port_id", None) or side.id for side in (first.in_neutron, first.in_midonet) if side]
             host = next(filter(None, map(self._vm_host, ports)), "")
@@ -172,7 +173,7 @@ class _Comparison:
             yield entry
 
     def _hurts_any_vm(self, drift: Drift) -> bool:
-        """Whether a VM on the port is hurt without the simulation's word for it. Without the rules, that is presumed."""
+        """Whether to assume that the port's VM is hurt. False if only filter fields differ and the rules are known to simulate them."""
         if drift.in_neutron is None or drift.in_midonet is None or not self._topology.rules.known:
             return True
         return any(field.name not in _FILTER_FIELDS for field in kinds.differing_fields(drift.kind, drift.in_neutron, drift.in_midonet))
@@ -192,7 +193,7 @@ class _Comparison:
 
     @cached_property
     def _names(self) -> dict[str, str | None]:
-        """Of the objects that fields refer to."""
+        """The names of ports and security groups, by UUID."""
         named: list[NeutronObject] = []
         for side in (self._copy, self._neutron):
             named += [*side.ports.values(), *side.security_groups.values()]
@@ -203,7 +204,7 @@ class _Comparison:
         return {**self._copy.routers, **self._neutron.routers}
 
     def _further_entries(self, kind: kinds.Kind, drifts: Sequence[Drift]) -> Iterator[NeutronDifference]:
-        """What is wrong with objects although no field differs."""
+        """Problems that comparing fields does not find: objects in state ERROR, wrong port bindings, and wrong MTUs."""
         in_neutron, in_midonet = self._sides(kind)
         in_both = [in_neutron[uuid] for uuid in sorted(self._compared_ids.intersection(in_neutron, in_midonet))]
         left_out = {drift.either.id for drift in drifts}.union(self._left_out)
@@ -216,14 +217,14 @@ class _Comparison:
             yield from self._compare_mtus(in_both)
 
     def _error_entry(self, pair: Drift) -> NeutronDifference:
-        """An object that is not compared, such as a free floating IP, may be another driver's. So it gets no repair."""
+        """The entry for an object in state ERROR. An uncompared one (a free floating IP) may be another driver's, so gets no repair."""
         label, uuid = self._label([pair]), pair.either.id
         if uuid not in self._compared_ids:
             return _entry(label, uuid, "is in state ERROR in Neutron", f"Search the log of neutron-server for {uuid} to see what failed.")
         return _entry(label, uuid, "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it", self._fixes.of([pair]))
 
     def _compare_mtus(self, networks: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
-        """Without an MTU of its own, a subnet gets the agent's, which the checks of the overlay compare with the tunnels."""
+        """Networks whose DHCP MTU differs from Neutron's. Subnets that set none use the agent's, which the overlay checks cover."""
         subnets = group_by(self._topology.subnets.known, lambda subnet: subnet.bridge_id)
         for network in networks:
             given = {subnet.mtu for subnet in subnets.get(network.id, ()) if subnet.mtu and subnet.enabled is not False}
@@ -263,7 +264,8 @@ def _entry(name: str, key: str, difference: str | None, fix: str = "", host: str
     return NeutronDifference(host=host, name=name, key=key, objects=[key], difference=difference, fix=fix, reason=reason)
 
 
-def _what_it_belongs_with(drift: Drift) -> str:
+def _grouping_key(drift: Drift) -> str:
+    """A key that is shared by one security group's rules that the same side lacks, and unique for any other drift."""
     is_whole_rule = drift.kind is kinds.RULES and None in (drift.in_neutron, drift.in_midonet)
     if is_whole_rule and drift.either.protocol not in security_groups.REFUSED_PROTOCOLS:
         return f"{drift.either.group} {drift.in_neutron is None}"

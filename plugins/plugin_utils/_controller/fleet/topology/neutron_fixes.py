@@ -40,7 +40,7 @@ class Fixes:
         self._missing_routers = {router.id for router in neutron.routers.values() if copy.routers} - self._gateways.keys()
 
     def of(self, together: Sequence[Drift]) -> str:
-        """For one object, or for rules of one group that the same side lacks."""
+        """The fix for one object, or for several rules of one group that the same side lacks."""
         kind, in_neutron, in_midonet = together[0]
         ids = [drift.either.id for drift in together]
         if in_neutron is None:
@@ -50,7 +50,7 @@ class Fixes:
         return self._differing(kind, in_neutron, in_midonet)
 
     def _missing(self, kind: kinds.Kind, wanted: NeutronObject, ids: Sequence[str]) -> str:
-        """For an object that only Neutron has. An update would not reach MidoNet, which ignores or refuses it."""
+        """The fix for an object that only Neutron has: create it. MidoNet would ignore or refuse an update."""
         if getattr(wanted, "kind", None) in (kinds.GATEWAY, kinds.INTERFACE):
             return repair("Copy it from Neutron.", self._attach(wanted))
         if kind is kinds.PORTS:
@@ -67,7 +67,7 @@ class Fixes:
         return repair("Copy it from Neutron.", [api_repairs.create(kind.resource, uuid) for uuid in ids])
 
     def _create_router(self, router: str) -> list[Request]:
-        """MidoNet makes extra routes only when an update adds them, and only through ports that the router already has."""
+        """Requests that create a router, attach its ports, then update it: extra routes need an update, and ports that exist."""
         interfaces, gateways = self._ports_of(router, kinds.INTERFACE), self._ports_of(router, kinds.GATEWAY)
         requests = [api_repairs.create_bare_router(router)]
         requests += [request for port in (*interfaces, *gateways) for request in self._attach(port)]
@@ -85,6 +85,7 @@ class Fixes:
         return [creation, api_repairs.add_interface(port.device_id, port.id, self._subnet_of(port))]
 
     def _subnet_of(self, port: NeutronObject) -> str:
+        """The ID of the subnet that contains the port's IPv4 address, or a placeholder for the operator to fill in."""
         subnets = [
             subnet for side in (self._neutron, self._copy) for subnet in side.subnets.values() if subnet.network_id == port.network_id
         ]
@@ -102,12 +103,12 @@ class Fixes:
         return repair(purpose, [*_create_network(port.network_id), *requests])
 
     def _bind(self, port_id: str) -> list[Request]:
-        """Nova binds a port only when it starts the VM."""
+        """The request that binds the port where its VM is running, if it is. Nova binds a port only when it starts the VM."""
         host = self._hosts.get(self._vm_host(port_id)) if self._vm_host(port_id) else None
         return [api_repairs.bind(port_id, host.id, tap_name(port_id))] if host else []
 
     def _left_over(self, kind: kinds.Kind, copied: NeutronObject, ids: Sequence[str]) -> str:
-        """For an object that only MidoNet has."""
+        """The fix for an object that only MidoNet has: delete it, unless a VM or port still uses it."""
         uuid = copied.id
         if kind is kinds.PORTS and self._vm_host(uuid):
             return f"Do not delete it: a VM is running on it. {_NEUTRON_IS_BEHIND} Give the VM a new port, or delete the VM."
@@ -118,14 +119,14 @@ class Fixes:
         return repair(purpose, [*requests, *(api_repairs.delete(kind.resource, one) for one in ids)])
 
     def _empty_router(self, router: str) -> list[Request]:
-        """Its floating IPs go first: MidoNet refuses to delete one once its router is gone."""
+        """Requests that delete a router's floating IPs and ports. MidoNet refuses to delete a floating IP once its router is gone."""
         floating_ips = [floating.id for floating in self._copy.floating_ips.values() if floating.router_id == router]
         ports = [port.id for port in self._copy.ports.values() if port.device_id == router]
         requests = [api_repairs.delete(api_repairs.FLOATING_IPS, floating) for floating in floating_ips]
         return requests + [api_repairs.delete(api_repairs.PORTS, port) for port in ports]
 
     def _differing(self, kind: kinds.Kind, wanted: NeutronObject, copied: NeutronObject) -> str:
-        """For an object whose update MidoNet has missed. Neutron never updates a rule."""
+        """The fix for an object whose fields differ: repeat the missed update. Rules are special, since Neutron never updates one."""
         if kind is kinds.RULES:
             return _delete_widened_rule(wanted) if _lost_its_protocol(wanted, copied) else restore_rule(self._topology, wanted.id)
         if kind is kinds.SUBNETS:
@@ -169,7 +170,7 @@ def _create_network(network: str) -> list[Request]:
 
 
 def _lost_its_protocol(wanted: NeutronObject, copied: NeutronObject) -> bool:
-    """MidoNet 5.4 silently stores a rule without its protocol if it does not know that name or number."""
+    """Whether MidoNet stored the rule without its protocol, as 5.4 silently does with a name or number that it does not know."""
     protocol = security_groups.protocol_name(wanted)
     is_known = protocol in _PROTOCOLS_OF_EVERY_RELEASE and wanted.protocol not in security_groups.REFUSED_PROTOCOLS
     return protocol is not None and not is_known and copied.protocol is None
@@ -186,7 +187,7 @@ def _delete_widened_rule(rule: NeutronObject) -> str:
 
 
 def _replace_refused_rule(rule: GroupRule) -> str:
-    """The old rule goes first, because Neutron may take the new one for its duplicate."""
+    """The fix that recreates a rule with its protocol as a number. It deletes first, or Neutron may see a duplicate."""
     by_number = replace(rule, protocol=str(security_groups.REFUSED_PROTOCOLS[str(rule.protocol)]))
     return remedy(
         "MidoNet refuses the protocol name {}. Delete the rule, which has no effect, and create it with the protocol's number: "

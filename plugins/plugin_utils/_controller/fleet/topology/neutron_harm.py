@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whom a difference between Neutron and MidoNet's copy hurts: what the simulation finds if Neutron's own objects are the promise."""
+"""The VMs hurt by a difference between Neutron and MidoNet's copy, found by checking the topology against Neutron's own objects."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Drift(NamedTuple):
 
 
 class Harm:
-    """What the topology lacks even by MidoNet's own copy is not the drifts' doing."""
+    """Finds the VMs that each drift hurts. Faults that also show against MidoNet's own copy are ignored: no drift caused them."""
 
     def __init__(self, topology: Topology, neutron: NeutronObjects, drifts: Sequence[Drift]) -> None:
         self._topology = topology
@@ -49,7 +49,7 @@ class Harm:
             self._faults = [fault for fault in self._faults if fault.text not in known]
 
     def vms_hurt_by(self, drift: Drift) -> list[str]:
-        """UUIDs of their ports."""
+        """The port UUIDs of the VMs that this drift hurts, possibly with repetitions."""
         drifted = drift.either
         if getattr(drifted, "ether_type", None) == "ipv6":  # which is not simulated
             return []
@@ -62,7 +62,7 @@ class Harm:
     def _behind_changed_routing(self, drift: Drift) -> list[str]:
         """The VMs behind a router or an interface that only one side has, or behind a router whose route Neutron has withdrawn.
 
-        The promises cannot name them, because MidoNet's devices agree with its own, outdated copy.
+        The simulation cannot find them, because MidoNet's devices agree with its own, outdated copy.
         """
         drifted = drift.either
         is_on_one_side = drift.in_neutron is None or drift.in_midonet is None
@@ -88,6 +88,7 @@ def _has_withdrawn_route(in_neutron: NeutronObject, in_midonet: NeutronObject) -
 
 
 def _without_drift(copy: NeutronObjects, drifts: Iterable[Drift]) -> NeutronObjects:
+    """MidoNet's copy as it would be if every drifted object matched Neutron."""
     wanted = NeutronObjects(**{name: shallow_copy(objects) for name, objects in copy.catalogs.items()})
     for kind, in_neutron, in_midonet in drifts:
         objects = wanted.catalogs[kind.list_name]
@@ -102,7 +103,7 @@ def _without_drift(copy: NeutronObjects, drifts: Iterable[Drift]) -> NeutronObje
 
 
 def _set_gateway_ports(wanted: NeutronObjects) -> None:
-    """Neutron does not show a router's gateway port, but that port names its router."""
+    """Set each router's gateway_port_id from the port that names the router, because Neutron does not report it."""
     gateways = {port.device_id: port.id for port in wanted.ports.values() if port.kind == kinds.GATEWAY}
     for uuid, router in wanted.routers.items():
         wanted.routers[uuid] = replace(router, gateway_port_id=gateways.get(uuid))

@@ -21,7 +21,7 @@ INTERFACE = "network:router_interface"
 
 
 class Field(NamedTuple):
-    """may_be_unset: null is a value. In other fields it means that a release does not report them."""
+    """A field to compare. With may_be_unset, None is a real value; otherwise it means that the release does not report the field."""
 
     name: str
     label: str
@@ -29,7 +29,7 @@ class Field(NamedTuple):
     read: Callable[[NeutronObject], object] | None = None
 
     def text(self, of: NeutronObject) -> str:
-        """The value in one spelling; empty if there is none."""
+        """The field's value in this object, as normalised text; empty if there is none."""
         return _spelled(self.read(of) if self.read else getattr(of, self.name))
 
 
@@ -104,7 +104,7 @@ def differing_fields(kind: Kind, in_neutron: NeutronObject, in_midonet: NeutronO
 
 
 def as_wanted(kind: Kind, in_neutron: NeutronObject, in_midonet: NeutronObject) -> NeutronObject:
-    """The copy that MidoNet would have if it had missed nothing. It has fields that Neutron does not show."""
+    """MidoNet's object with Neutron's values in the fields that differ. It keeps the fields that Neutron does not report."""
     fields = [field.name for field in differing_fields(kind, in_neutron, in_midonet)]
     if kind is FLOATING_IPS and fields:
         fields = ["port_id", "fixed_address", *(["router_id"] if in_neutron.router_id else [])]
@@ -112,7 +112,7 @@ def as_wanted(kind: Kind, in_neutron: NeutronObject, in_midonet: NeutronObject) 
 
 
 def _spelled(value: object) -> str:
-    """The copy writes IPv6 addresses in full, and a single address with or without its length."""
+    """A value as normalised text, for comparing. MidoNet writes IPv6 in full, and a single address with or without its length."""
     if value is None:
         return ""
     if isinstance(value, list):

@@ -115,6 +115,7 @@ def _about_missing_ports(fleet: Fleet) -> Entry:
 
 
 def _entries(topology: Topology) -> list[TopologyProblem]:
+    """One entry per problem, and a placeholder for each checked kind without any, so that its check passes or is unknown."""
     problems = intent.problems(topology)
     entries = [_entry(topology, problem) for problem in problems]
     found = {problem.kind for problem in problems}

@@ -47,6 +47,7 @@ def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
 
 
 def _attachment(fleet: Fleet, guests: Guests, binding: NsdbBinding, idle_hosts: Collection[str]) -> Attachment:
+    """The VM's state: "plugged" if its port is shown to work, "stopped" if it is not meant to run, else "unproven"."""
     host = fleet.by_name[binding.host]
     if host.links is None:
         return "stopped" if host.name in idle_hosts else "unproven"

@@ -51,7 +51,7 @@ def build_time_servers(fleet: Fleet) -> Built[Iterable[str]]:
 
 
 def _median_skew(clocks: list[Clock]) -> _MedianSkew | None:
-    """None if fewer than two clocks were measured."""
+    """The range in which the median clock skew lies; None if fewer than two clocks were measured."""
     least = []
     greatest = []
     for clock in clocks:

@@ -66,7 +66,7 @@ def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
 
 def _precedes_main_table(rule: RoutingRule) -> bool:
     """Whether a rule matches all local traffic, and so consults another table before the main one."""
-    return not rule["usual"] and rule["table"] != "main" and not rule["source"]
+    return not rule["usual"] and rule["table"] != "main" and not rule["source"]  # usual: one of the kernel's three default rules
 
 
 def _count_defaults(rule: RoutingRule) -> int:

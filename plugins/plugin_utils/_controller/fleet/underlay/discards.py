@@ -131,7 +131,7 @@ def _leads_to_guest(host: Host, link: Link, link_uses: LinkUses) -> bool:
 
 
 def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
-    """The interfaces of VMs and containers. Cards and tunnel ports have checks of their own."""
+    """The drops on the interfaces of VMs and containers. NICs and tunnel ports have checks of their own."""
     for name, link in sorted(host.all_links.items()):
         growth = link["delta"]
         if not growth or not growth["drop_ratio"] or not _leads_to_guest(host, link, link_uses):
@@ -153,7 +153,7 @@ def _in_agent(host: Host) -> Iterator[_Growth]:
     rates = {"packetQueue.overflow": metrics["queue_overflows_per_s"], "htbDrops": metrics["htb_drops_per_s"]}
     for name, rate in rates.items():
         dropped = round((rate or 0) * _METRICS_WINDOW_S)
-        # The queues of an agent that stands still are full for no reason of their own.
+        # If the agent has stalled, its full queues are only a symptom.
         if dropped > 0 and not has_stopped(host):
             victims: Victims = "maybe_vms" if name == "htbDrops" else "vms"  # a port's rate limit drops on purpose
             yield _Growth(name, "agent", victims, dropped, None, seconds=_METRICS_WINDOW_S)

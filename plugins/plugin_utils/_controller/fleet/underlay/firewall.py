@@ -177,7 +177,7 @@ class _HostFirewall:
 
 
 def _counts_packets_of(service: str, firewall: Firewall, trial: _Trial) -> bool:
-    """Tunnels are the bulk of an agent host's traffic, so a limit on all traffic hits them first."""
+    """Whether the deciding rule's counter includes this service. A limit on all traffic hits tunnels, which are most of it."""
     rule = trial.verdict.rule
     return is_aimed_at(firewall, rule, trial.packet) or (service == "tunnel" and thins_out_everything(firewall, rule))
 

@@ -49,7 +49,7 @@ def _policies_of(fleet: Fleet, host: Host, peer_names: list[str], endpoints: Map
 
 
 def _actions(sender: Host, receiver: Host, endpoints: Mapping[str, Endpoint]) -> set[str]:
-    """What the sender does with its tunnel packets to the receiver, and with the replies."""
+    """The sender's IPsec actions (protect, block, bypass) on its tunnel packets to the receiver, and on the replies."""
     own = endpoints[sender.name]
     sent = tunnel_packet(sender, own.zone_type, str(own.address), str(endpoints[receiver.name].address))
     policies = sender.facts["ipsec"] or []

@@ -171,7 +171,7 @@ def _has_survived(host: Host, program: str, event: Event) -> bool:
 
 
 def _process_names(program: str) -> tuple[str, ...]:
-    """Empty for a VM, which the process list does not show."""
+    """The program's names in the process list; empty for a VM, which that list does not show."""
     return PROGRAMS.get(cast(Service, program), ())
 
 

@@ -179,7 +179,7 @@ def _direct_uses(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, u
 
 
 def _server_addresses(host: Host) -> Iterator[tuple[str, str]]:
-    """The addresses in the configuration of this host's servers, each after its service."""
+    """(service, address) for each address in the configuration of this host's ZooKeeper and Cassandra servers."""
     for server in host.zookeeper_config["servers"] or ():
         yield "zookeeper", server["host"]
     cassandra = host.cassandra_config
@@ -188,7 +188,7 @@ def _server_addresses(host: Host) -> Iterator[tuple[str, str]]:
 
 
 def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
-    """A VLAN works only when the interface below it does; members of a bond may fail singly and are left out."""
+    """Copy the uses of each VLAN to the interfaces below it, which it needs. Bond members are left out: a bond survives losing one."""
     pending = list(uses)
     while pending:
         name = pending.pop()

@@ -172,6 +172,7 @@ class Traffic:
         return measured or self._from_live_sessions(host, key)
 
     def _from_attempts(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured | None:
+        """Check the observed attempts: "fails" if any failed as the firewall predicts, else "works" if any got through, else None."""
         results = self._results(host, key)
         is_listening = "open" in results.values() or (host, key) in self._live_sessions
         failures = _firewall_failures(stopped_by, is_listening)

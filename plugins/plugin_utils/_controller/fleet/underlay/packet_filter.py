@@ -85,13 +85,13 @@ def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple
 
 
 def _certain_stop(stops: list[_ChainResult]) -> FilterResult:
-    """Every branch stops the packet. The last rule is the one that does so unconditionally."""
+    """The verdict when every branch stops the packet. Cites the last (unconditional) rule, preferring one whose counter is not 0."""
     last = next((stop for stop in reversed(stops) if stop.packets != 0), stops[-1])
     return FilterResult(last.outcome, last.rule, last.packets, stops=last.outcome)
 
 
 def _possible_stop(stops: list[_ChainResult]) -> FilterResult | None:
-    """Only some branches stop the packet. Assume that an undecidable rule does not match if it has never matched a packet."""
+    """The verdict "undecidable" if some branch stops the packet, else None. Rules that have never matched a packet are ignored."""
     for stop in stops:
         if stop.packets != 0:
             return FilterResult("undecidable", stop.rule, stop.packets, stops=stop.outcome)
@@ -228,7 +228,7 @@ def _hooks(outgoing: bool) -> tuple[str, ...]:
 
 
 def _base_chains(chains: list[Chain], outgoing: bool) -> list[Chain]:
-    """The chains that the kernel gives a packet in this direction to, in that order."""
+    """The hooked chains that a packet in this direction traverses, in the kernel's order."""
     hooks = _hooks(outgoing)
     hooked = [chain for chain in chains if chain["hook"] in hooks]
     return sorted(hooked, key=lambda chain: (hooks.index(chain["hook"]), chain["priority"] or 0))

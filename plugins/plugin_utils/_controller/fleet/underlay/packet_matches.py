@@ -123,7 +123,7 @@ def _match_out_link(value: str, packet: FirstPacket) -> bool | None:
 
 
 def _match_link(value: str, link: str) -> bool | None:
-    """An empty link is an unknown interface other than lo. "eth+" matches all names that begin with "eth"."""
+    """Whether an interface matches a name or a prefix such as "eth+". An empty link is an unknown interface other than lo."""
     if value == "+":
         return True
     if not link:
@@ -158,7 +158,7 @@ def _match_port(value: str, packet: FirstPacket) -> bool:
 
 
 def _match_source_port(value: str, packet: FirstPacket) -> bool | None:
-    """The sender is a client, and so uses some ephemeral port."""
+    """Whether the client's unknown, ephemeral source port is in the range; None if it may be."""
     first, last = _port_range(value)
     if packet.port is None or last < _FIRST_UNPRIVILEGED_PORT:
         return False
@@ -168,7 +168,7 @@ def _match_source_port(value: str, packet: FirstPacket) -> bool | None:
 
 
 def _match_tcp_flags(value: str, packet: FirstPacket) -> bool | None:
-    """The packet has only SYN set. Values look like "syn" or "SYN/FIN,SYN,RST,ACK"."""
+    """Whether a packet with only SYN set matches a value such as "syn" or "SYN/FIN,SYN,RST,ACK" (flags/mask)."""
     if packet.protocol != "tcp":
         return False
     wanted, _slash, mask = value.lower().partition("/")

@@ -129,7 +129,7 @@ def _is_usable(route: Route | None) -> bool:
 
 
 def _required_link(host: Host, endpoint: Endpoint) -> str | None:
-    """The interface that carries the tunnels, if it has the tunnel address. If that is on lo, any route will do."""
+    """The interface that tunnel routes must use: the one with the tunnel address. None if any will do, as with an address on lo."""
     for source in host.sources:
         if source.address == endpoint.address and source.link == endpoint.link:
             return source.link

@@ -86,7 +86,7 @@ def _both_ways(received: RequiredTraffic) -> tuple[RequiredTraffic, RequiredTraf
 
 
 def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> RequiredTraffic:
-    """To the host's address in the zone, by the zone's protocol."""
+    """The incoming tunnel traffic of a zone member: from its peers to its zone address, in the zone's protocol."""
     endpoint = endpoints[host.name]
     senders = {peer: str(endpoints[peer].address) for peer in peers if peer in endpoints}
     first_sender = next(iter(senders.values()), "")
@@ -95,7 +95,10 @@ def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], pe
 
 
 def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
-    """Without a zone, the datapath port with traffic shows the protocol. If both or neither have traffic, either may be needed."""
+    """The incoming tunnel traffic that a host without a known zone may need, one entry per possible protocol.
+
+    If all zones have one type, that is used. Otherwise the tunnel port with traffic decides; if both or neither have any, both count.
+    """
     zone_types = {str(zone.type).lower() for zone in overlay_zones(fleet).values()}
     if len(zone_types) != 1:
         ports = host.tunnel_ports
@@ -172,7 +175,7 @@ def _ensemble_services(fleet: Fleet, host: Host) -> Iterator[RequiredTraffic]:
 
 
 def _gossip(fleet: Fleet, host: Host) -> Iterator[RequiredTraffic]:
-    """The connections from the other Cassandra nodes. While they see this one as up, those pass, perhaps on the port for TLS."""
+    """Gossip from other Cassandra nodes, only if this one runs but is seen as down. If it is seen as up, gossip passes, maybe by TLS."""
     members = [member for node in fleet.hosts if node.is_in("cassandra") for member in node.cassandra["ring"] or ()]
     down_at = {member["address"] for member in members if member["up"] is False and fleet.named(member["address"]) == host.name}
     if down_at and host.cassandra["running"]:
@@ -255,4 +258,4 @@ def client_services(host: Host, one_per_port: bool) -> Iterator[list[RequiredTra
 def _split_server(server: str, default_port: int) -> tuple[str, int]:
     _host, _colon, port = server.rpartition(":")
     has_port = server.count(":") == 1 and port.isdecimal()
-    return host_of(server), int(port) if has_port else default_port
+    return host_of(server), (int(port) if has_port else default_port)

@@ -66,7 +66,7 @@ class RouteTable:
         return route
 
     def decide(self, address: str, source: str = "", link: str = "") -> tuple[Route | None, bool]:
-        """Also returns whether the result is certain: a rule may use a table that was not collected, or match on an unknown value."""
+        """The route as in lookup(), and whether it is certain: a rule may use an uncollected table, or match on an unknown value."""
         is_certain = True
         for rule, table in self._rules:
             matches = _rule_matches(rule, address, source)
@@ -102,7 +102,7 @@ def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
     conditions: list[bool | None] = [
         rule["in_link"] in (None, "lo"),
         not rule["out_link"],
-        mark.strip("0x") == "",
+        mark.strip("0x") == "",  # the mark is zero
     ]
     if rule["destination"]:
         conditions.append(ip.is_in_network(rule["destination"], address))
@@ -179,7 +179,10 @@ class UsualRoutes:
         return [route for route, _count in counts.most_common(_MOST_ROUTES)]
 
     def towards(self, host: Host, address: str = "") -> tuple[str | None, str | None]:
-        """The destination and gateway of the most common route that the host could use. Without an address, of a default route."""
+        """The fleet's most common (destination, gateway) that would take the host to an address; (None, None) if it is on link.
+
+        Without an address or a matching route, the destination is "default", and the gateway may be None.
+        """
         if host.address_beside(address):
             return None, None
         default_gateway = None

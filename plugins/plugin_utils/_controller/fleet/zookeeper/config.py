@@ -142,7 +142,7 @@ def _own_loopback_address(host: Host) -> str:
 
 
 def _listens_for_others(host: Host) -> bool:
-    """Whether the name does no harm: the server is alone, or is part of the ensemble anyway, as with quorumListenOnAllIPs."""
+    """Whether a name that resolves to loopback is harmless: the server is alone, or has joined anyway (quorumListenOnAllIPs)."""
     return len(configured_servers(host)) < 2 or host.zookeeper["mode"] in ("leader", "follower", "observer")
 
 

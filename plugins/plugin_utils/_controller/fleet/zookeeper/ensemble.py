@@ -117,7 +117,7 @@ def build_zookeeper_access(fleet: Fleet) -> Built[list[Access]]:
 
 
 def _have_no_sessions(fleet: Fleet, servers: list[Host]) -> bool | None:
-    """By the servers' own lists of clients, or else by the clients' sockets; None if neither is known."""
+    """Whether none of these servers has a client, going by their own lists, or else by the clients' sockets; None if unknown."""
     listings = [host.zookeeper["clients"] for host in servers]
     if any(listings):
         return False
@@ -154,7 +154,7 @@ def _states(fleet: Fleet, servers: list[Host], voters: int) -> list[EnsembleStat
 
 
 def _followers_behind_tls(fleet: Fleet, states: list[EnsembleState], voters: int) -> list[EnsembleState]:
-    """The voters that could not be asked, if the leader counts every voter as in sync."""
+    """The TLS-only voters, which cannot be queried, if the leader reports all its followers as in sync; else none."""
     hosts = [fleet.by_name[state.host] for state in states]
     if not any(host.zookeeper["followers_synced"] == voters - 1 for host in hosts):
         return []

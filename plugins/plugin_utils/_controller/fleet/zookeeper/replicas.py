@@ -119,11 +119,13 @@ def _outvoted_by(member: _Member, twins: Sequence[_Member]) -> dict[str, _Disagr
     """The twins with other data, if they are the majority. The leader breaks a tie."""
     disagreements = {twin.host.name: found for twin in twins if (found := _disagreement(member, twin))}
     supporters = [member, *(twin for twin in twins if twin.host.name not in disagreements)]
-    support = len(supporters) + any(supporter.leads for supporter in supporters) / 2
+    tie_breaker = 0.5 if any(supporter.leads for supporter in supporters) else 0
+    support = len(supporters) + tie_breaker
     return disagreements if len(disagreements) >= support else {}
 
 
 def _disagreement(member: _Member, twin: _Member) -> _Disagreement | None:
+    """The first count (nodes, ephemeral nodes, bytes) in which two servers at the same transaction differ; None if none is shown to."""
     own, other = member.host.zookeeper, twin.host.zookeeper
     same_version = own["version"] == other["version"]
     # Beside 3.4.8, a server of 3.8.0 has /zookeeper/config as well.
@@ -145,7 +147,7 @@ def _disagreement(member: _Member, twin: _Member) -> _Disagreement | None:
 
 
 def _progress_of_leader(leader: _Member, members: Sequence[_Member]) -> Progress:
-    """The backlog of a single follower is its own."""
+    """Whether the ensemble commits nothing although requests wait. A backlog on a single follower is not blamed on the leader."""
     work_waits = leader.has_backlog or sum(member.has_backlog for member in members) > 1
     nothing_moves = all(member.stands_still for member in members)
     return "commits_nothing" if work_waits and nothing_moves else "in_step"

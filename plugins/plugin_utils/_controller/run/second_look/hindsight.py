@@ -26,7 +26,7 @@ class _Tap(NamedTuple):
 
 
 class Hindsight:
-    """Each file of the record is read at most once, and only if a suspicion needs it."""
+    """Detects findings that a concurrent change explains. Each file of the record is read at most once, and only if needed."""
 
     def __init__(self, record: Record) -> None:
         self._record = record
@@ -49,6 +49,7 @@ class Hindsight:
         return all(finding.subject.name.startswith("tap") and self._is_outdated(port, finding.subject) for finding in findings)
 
     def _is_outdated(self, port: Port, tap: Subject) -> bool:
+        """Whether the host's round 1 view of the tap is stale: the port was rebound since, or the tap disagreed with it and changed."""
         first_taps, later_taps = self._taps(tap.host, 1), self._taps(tap.host, 2)
         if first_taps is None:
             return False
@@ -62,9 +63,15 @@ class Hindsight:
         return was_rebound or (later != first and first.is_in_datapath != port.is_active)
 
     def _was_bound_since_answer(self, port: Port, host: str, tap: _Tap) -> bool:
-        """Or unbound. Neutron's next write hides a binding, but Nova binds no tap before it exists."""
+        """Whether the port was bound or unbound after the host listed its links in round 1.
+
+        A later write by Neutron hides a binding. But Nova binds only existing taps, so an active port without a tap also counts.
+        """
         change = self._topology.last_changes.get(port.id)
-        if change is None or (change.writer != "binding" and (tap.ifindex or not port.is_active)):
+        if change is None:
+            return False
+        may_be_binding = change.writer == "binding" or (not tap.ifindex and port.is_active)
+        if not may_be_binding:
             return False
         answered_s, read_s = self._ended_s(host, _LINKS_COMMAND), self._ended_s(self._topology.origin.host, NSDB_COMMAND)
         return answered_s is not None and read_s is not None and read_s - change.age_s > answered_s
@@ -78,7 +85,7 @@ class Hindsight:
         return float(started_s + output.duration_ms / 1000 - self._record.host(host).clock.get("skew_s", 0))
 
     def _read_taps(self, host: str, round_number: int) -> dict[str, _Tap] | None:
-        """None unless the host listed all its links in that round."""
+        """The state of the host's links in that round, by name; None unless it listed all of them."""
         output = self._outputs(host, _LINKS_COMMAND).get((_LINKS_COMMAND, round_number)) if host else None
         if output is None:
             return None

@@ -2,6 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The suspicions of a run, from the first findings to the final ones.
 
+A suspicion is a group of findings that may only come from reading the hosts and the topology at different times.
 A look asks some hosts again, and then reads the topology again. So their answers lie between two readings, and a disagreement with both
 cannot come from a change in between. No clocks are compared.
 """
@@ -49,7 +50,7 @@ class Look:
         self.asked = asked
         self._answered = answered
         undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
-        # An undecided check of the topology says nothing about any object.
+        # (check, host, key) without a result. A check of the topology has no host, and gets the key "", which covers all objects.
         self._blind_spots = {(finding.check, finding.subject.host, finding.subject.host and finding.subject.key) for finding in undecided}
 
     @property
@@ -60,6 +61,7 @@ class Look:
         return not self.topology.origin.host or not suspicion.hosts <= self._answered
 
     def could_miss(self, suspicion: Suspicion) -> bool:
+        """Whether this look could have overlooked the problem: its check gave no result, or the topology is incomplete."""
         for finding in filter(is_problem, suspicion.findings):
             places = product([finding.check], (finding.subject.host, ""), (finding.subject.key, ""))
             if not self._blind_spots.isdisjoint(places):
@@ -104,9 +106,9 @@ class Review:
         return review
 
     def questions(self, record: Record, available: Collection[str]) -> Questions | None:
-        """None if no further look can settle anything."""
-        chosen, hosts = self._within_bound(set(available))
-        # Even a first look that can ask nobody is taken: a record without one is treated as an older one.
+        """What the next look must ask; None if no further look can settle anything."""
+        chosen, hosts = self._choose_for_next_look(set(available))
+        # Even a first look that can ask nobody is taken: a record without looks is treated as one from an older version.
         is_needed = chosen or (self.open and not self.looks_taken)
         if not is_needed or self.looks_taken == len(LOOK_NUMBERS):
             return None
@@ -115,10 +117,14 @@ class Review:
         if self.of_slices:
             hosts |= server_hosts(record).intersection(available) - self.silent
         needs_counters = self.of_slices or any(subject.kind == "pair" for subject in subjects)
-        return Questions(len(chosen), sorted(hosts), servers, [1, 2] if needs_counters else [1])
+        rounds = [1, 2] if needs_counters else [1]
+        return Questions(len(chosen), sorted(hosts), servers, rounds)
 
-    def _within_bound(self, available: set[str]) -> tuple[list[Suspicion], set[str]]:
-        """The suspicions that one look can cover, the worst first, and their hosts."""
+    def _choose_for_next_look(self, available: set[str]) -> tuple[list[Suspicion], set[str]]:
+        """The suspicions that the next look will check, worst first, and the hosts to ask for them (at most MOST_HOSTS).
+
+        A suspicion is skipped if one of its hosts is not available, or if an earlier look could not read its evidence ("unread").
+        """
         chosen = []
         hosts: set[str] = set()
         for suspicion in sorted(self.open.values(), key=lambda suspicion: worst(suspicion.findings)):
@@ -149,7 +155,7 @@ class Review:
             self._admit(by_topic, topology)
 
     def _admit(self, by_topic: dict[str, list[Finding]], topology: Topology) -> None:
-        """Suspect the objects that are wrong only in this reading, because the earlier ones may have lacked them."""
+        """Open a suspicion for each object that is faulty only in this reading, because the earlier readings may have lacked it."""
         known = set(map(topic_of, filter(is_problem, self._first_findings()))).union(self.settled)
         for topic, findings in by_topic.items():
             if findings[0].subject.kind == "object" and any(map(is_problem, findings)) and topic not in known:
@@ -181,7 +187,7 @@ class Review:
         if now.findings and now.is_gap:  # two readings may each have lacked another object
             return []
         lasting = {claim for claim, versions in now.claims.items() if before.claims.get(claim) == versions}
-        # An object that was written meanwhile may have changed and changed back. That does not happen before every look.
+        # An object with a new version may have been fixed and broken again, but hardly before every look: the last one ignores versions.
         if self.looks_taken == len(LOOK_NUMBERS):
             lasting |= before.constant & now.constant
         confirmed = [finding for finding in now.findings if not lasting.isdisjoint(self._claims(finding))]
@@ -192,7 +198,7 @@ class Review:
         del self.open[topic]
 
     def conclude(self, record: Record, rules: Rules) -> dict[str, CheckResults]:
-        """The final results. What is still open is unknown; without any look, it stands unless the record itself explains it."""
+        """The final results. Open suspicions become unknown; if no look was taken, they stand unless a change may explain them."""
         earlier = Hindsight(record)
         for topic, suspicion in self.open.items():
             if self.looks_taken:
@@ -221,7 +227,7 @@ class Review:
         return Suspicion(findings, claims, set(claims), hosts - self.silent - {""})
 
     def _claims(self, finding: Finding) -> list[str]:
-        """What a problem says, by the fields in question. A field that is a list gives a claim for each element."""
+        """Keys for recognising a problem in another look: its check, status, host and `rests_on` values, one key per list element."""
         if not is_problem(finding):
             return []
         values = [finding.values.get(name) for name in self.rests_on[finding.check]] or [finding.subject]
@@ -230,12 +236,16 @@ class Review:
 
 
 def _gone(finding: Finding, how: str) -> Finding:
+    """Downgrade a finding that no longer holds to "info". how: "gone" or "overtaken", which selects the message."""
     message = t(f"look.{how}", message=finding.reason or finding.message)
     return replace(finding, status="info", message=message, reason="", remedy=t("look.again"), values={SECOND_LOOK: "gone"})
 
 
 def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
-    """Lost packets between two hosts were measured, so that finding stands. It is only older than we would like."""
+    """Turn a problem that no look could confirm into "unknown". obstacle: the reason, as in Suspicion.
+
+    A finding about a pair of hosts keeps its status: its packet loss was measured, even if not recently.
+    """
     is_pair = finding.subject.kind == "pair"
     is_uncompared = is_pair and finding.status == "unknown" and bool(rules.details[finding.check].shows)
     if is_uncompared:

@@ -36,7 +36,7 @@ class Suspicion:
 
     @property
     def kind(self) -> str:
-        """Of its subjects."""
+        """The kind of its subjects, such as "port", "object" or "pair"."""
         return self.findings[0].subject.kind
 
     @property
@@ -54,7 +54,7 @@ def server_hosts(record: Record) -> set[str]:
 
 
 def compares_readings(check: Check, record: Record) -> bool:
-    """Slices may be hours apart, so there it is true of every check that reads more than one host's own answer."""
+    """Whether a check compares data read at different times. Slices may be hours apart, so with them every cross-host check does."""
     return check.definition.rests_on is not None or (is_sliced(record) and check.reads_fleet)
 
 
@@ -80,12 +80,12 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
 
 
 def _needs_confirmation(finding: Finding) -> bool:
-    """A migration that only taps show is no problem, but Nova may know that it has failed."""
+    """Whether it is a problem, or a migration that is only inferred from taps, which Nova may know to have failed."""
     return is_problem(finding) or bool(finding.values.get("is_presumed"))
 
 
 def _may_have_torn_gaps(topology: Topology) -> bool:
-    """A reading that was cut short, or came from the API, would have its gaps again."""
+    """Whether concurrent writes may explain the topology's gaps. A truncated reading, or one from the API, would have them again."""
     reading = topology.origin.reading
     if reading is None or reading.unread:
         return False
@@ -93,12 +93,13 @@ def _may_have_torn_gaps(topology: Topology) -> bool:
 
 
 def _is_snapshot(topology: Topology) -> bool:
+    """Whether the reading is consistent: nothing was written during it, or in the _QUIET_S seconds before."""
     ages_s = chain((change.age_s for change in topology.changes), topology.copy_ages_s.values())
     return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_S for age_s in ages_s)
 
 
 def _without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
-    """What a certain failure explains will be no cause. So a dead agent is named without asking about each of its ports."""
+    """Drop the findings that a definite failure explains, so that a dead agent is named without rechecking each of its ports."""
     findings = chain.from_iterable(of_role.not_quiet() for of_role in results.values())
     try:
         found = causes.find(findings, rules.edges)
@@ -113,13 +114,16 @@ def _without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResul
 
 
 def is_problem(finding: Finding) -> bool:
-    """Only counters of one moment tell a silent tunnel from a dead one, so an undecided pair is worth asking too."""
+    """Whether a finding is not waived, and fails, warns or is in doubt.
+
+    An unknown pair of hosts counts too, because only counters sampled at the same time tell an idle tunnel from a dead one.
+    """
     is_undecided_pair = finding.status == "unknown" and finding.subject.kind == "pair" and bool(finding.subject.peer)
     return not finding.waiver and (finding.status in ("fail", "warn") or finding.is_doubt or is_undecided_pair)
 
 
 def topic_of(finding: Finding) -> str:
-    """What it is about. A port is the same on any host."""
+    """The key that groups findings into one suspicion. A port has the same key on every host, and a pair in both directions."""
     subject = finding.subject
     if subject.kind == "pair":
         return repr(sorted((subject.host, subject.peer)))
@@ -129,5 +133,5 @@ def topic_of(finding: Finding) -> str:
 
 
 def worst(findings: Iterable[Finding]) -> int:
-    """Lower for a worse status."""
+    """The rank of the worst status among the findings; lower is worse."""
     return min(STATUSES.index(finding.status) for finding in findings)

@@ -79,7 +79,7 @@ class Attribution:
         space.collect_garbage()
         found = self._examiner.examine(sender, witness) or Found(CONTRADICTED)
         cause = self._examiner.cause(found.edit, sender.passing, witness)
-        if sender.passing is None:
+        if sender.passing is None:  # the outside
             receivers = self._receivers_behind(found, witness, ()) or space.everything
             return _Scope(cause, receivers & headers_in_scope(space, found, witness.connection, [space.client, space.server]), False)
         home = self._snapshot.home_of(sender.passing.port_id)
@@ -89,7 +89,7 @@ class Attribution:
         return _Scope(cause, receivers & headers_in_scope(space, found, witness.connection, [space.server]), is_for_any_sender)
 
     def _receivers_behind(self, found: Found, witness: Witness, senders_home: Sequence[str]) -> Connections:
-        """The receivers that an edit at the far end bears on; none if it is elsewhere."""
+        """The receivers that an edit near the witness's receiver affects; else none. senders_home: the sender's network and routers."""
         stage, edit = found.stage, found.edit
         if stage is None or witness.receiver == OUTSIDE:
             return self._space.nothing
@@ -152,6 +152,7 @@ def _services_of(space: Space, rule: Rule) -> Iterator[Connections]:
 
 
 def _looks_at_sender(found: Found) -> bool:
+    """Whether the edited rule tests the sender's address, which in a reply is the destination."""
     if found.edit.rule is None or found.stage is None:
         return False
     condition = found.edit.rule.condition

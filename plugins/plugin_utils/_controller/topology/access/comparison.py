@@ -43,7 +43,10 @@ class Changes(NamedTuple):
 
 
 def changes(earlier: Topology, later: Topology) -> Changes:
-    """VMs that came or went are no change, unless the outside reaches a new one or a floating IP loses a service. Raises NotComputed."""
+    """Compare the connections of two topologies.
+
+    VMs that came or went are no change, unless the outside reaches a new one or a floating IP loses a service. Raises NotComputed.
+    """
     with header_space(earlier, later) as space:
         before, after = Snapshot(earlier, space), Snapshot(later, space)
         comparison = _Comparison(before, after)
@@ -69,6 +72,7 @@ class _Differences:
         self._examiner = Examiner(passing, failing, passing_is_later=kind == "gained")
         self._describer = describer
         receiver = self._space.receiver
+        # `_absent` holds the connections to receivers that `failing` lacks. As a rule, these do not count as a change.
         new_or_gone = {*passing.topology.ports, *passing.topology.routers} - {*failing.topology.ports, *failing.topology.routers}
         vms = passing.guests.by_port.keys() - failing.guests.by_port.keys()
         self._absent = self._space.union(map(receiver.equal_to, sorted(new_or_gone | vms)))
@@ -89,7 +93,7 @@ class _Differences:
         to_anybody = space.receiver.forget(worse)
         # A floating IP outlives its VM, so it has lost what the next VM does not answer.
         absent -= self._taken_over - space.possibly(to_anybody)
-        # With chance, so that its example tells the port that SNAT must pick.
+        # `better` keeps its chance variables, so that an example can name the port that SNAT must pick.
         entirely = better - space.possibly(worse) - absent
         was_certain = space.certainly(space.receiver.forget(better))
         partly = ((better - to_anybody) & was_certain & space.possibly(to_anybody)) - entirely
@@ -122,6 +126,7 @@ class _Comparison:
         return [*self._lost.changes(), *self._gained.changes(), *self._unknown_changes()]
 
     def _compare(self, old: Guest | None, new: Guest | None) -> None:
+        """Record what one sender has lost and gained. old, new: the VM in each version; both None for the outside."""
         space = self._space
         old_reach, new_reach = self._before.reach(old), self._after.reach(new)
         unknown = self._note_unknown(new, old_reach, new_reach)
@@ -149,6 +154,7 @@ class _Comparison:
         return self._before.outside_for(receiver, variable) & self._after.outside_for(receiver, variable)
 
     def _passing(self, reach: Reach) -> Connections:
+        """The connections that work, labelled with their receiver: they are answered, or they arrive and expect no reply."""
         return reach.labelled(Disposition.ANSWERED) | reach.labelled(Disposition.ARRIVED, self._space.one_way)
 
     def _note_unknown(self, sender: Guest | None, old_reach: Reach, new_reach: Reach) -> Connections:
@@ -196,7 +202,7 @@ def _only_in(own: Snapshot, other: Snapshot) -> list[Guest]:
 
 
 def _by_failed_host(topology: Topology, guests: list[Guest]) -> dict[str, list[NamedEndpoint]]:
-    """By the name of the host that they are still bound to, if its agent is dead; the others are under ""."""
+    """Group VMs by the name of the host that they are still bound to, if its agent is dead. All other VMs are under the key ""."""
     dead = {host.id for host in topology.hosts.values() if host.alive is False}
     by_host = defaultdict(list)
     for guest in guests:
@@ -207,6 +213,7 @@ def _by_failed_host(topology: Topology, guests: list[Guest]) -> dict[str, list[N
 
 
 def _order(change: Change) -> tuple[object, ...]:
-    """By kind; then those from the outside, and the largest."""
+    """Sort key: by kind, then changes from the outside first, then the most pairs first."""
     pairs = len(change.sources) * len(change.destinations)
-    return get_args(Kind).index(change.kind), bool(change.sources[0].id), -pairs, change.cause.edit.text, min(change.destinations)
+    is_from_vm = bool(change.sources[0].id)
+    return get_args(Kind).index(change.kind), is_from_vm, -pairs, change.cause.edit.text, min(change.destinations)

@@ -97,6 +97,7 @@ class _FilterComparison:
         return self._space.union(flow.connections for flow in result.passed), result.unknown
 
     def _explain(self, kind: Kind, versions: Versions, one: _Filter, rest: Connections) -> Iterator[_Difference]:
+        """Split the connections in `rest` by cause: find the edit behind one example, take all that it can affect, and repeat."""
         space, variable = self._space, self._space.remote_ipv6
         while rest:
             service = space.example(rest).service
@@ -108,6 +109,7 @@ class _FilterComparison:
             rest -= part
 
     def _change(self, filters: list[_Filter], difference: _Difference) -> Change:
+        """Describe a difference that these filters share. Their VMs are the local end, and the addresses in the set the remote one."""
         space = self._space
         connections = (difference.connections & space.unfragmented) or difference.connections
         services = plain_services(space, self._wording, space.remote_ipv6.forget(connections))

@@ -157,7 +157,7 @@ class _Listing:
                     yield {"vms": vms, "seen_as": seen_as, **_traffic(block.servers, result, block.services)}
 
     def _without_gaps(self, connections: Connections, served: Connections) -> Connections:
-        """Add the addresses that are not served, if all servers have the same services. Gaps make many ranges for each sender."""
+        """If all servers have the same services, extend the set to the addresses outside `served`, so that it prints as fewer ranges."""
         services = self._space.server.forget(connections)
         is_same_for_each = connections == services & self._servers_of(connections)
         return connections | (services - served) if is_same_for_each else connections
@@ -233,7 +233,7 @@ class _Listing:
 
 
 def _by_unique_name(guests: Sequence[Guest]) -> dict[str, Guest]:
-    """Tenants choose the same names, and a port may have several addresses."""
+    """The guests by name, with ADDRESS@PORT added to duplicates: tenants choose the same names, and a port may have several addresses."""
     counts = Counter(guest.name for guest in guests)
     named = {guest.name if counts[guest.name] == 1 else f"{guest.name} ({guest.address}@{guest.port_id})": guest for guest in guests}
     return dict(sorted(named.items()))

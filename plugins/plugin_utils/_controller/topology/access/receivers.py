@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kinds, names and addresses of receivers."""
+"""The kinds, names and addresses of receivers. A receiver is where a request arrives: a port's UUID, a pinged router's, or OUTSIDE."""
 
 from __future__ import annotations
 
@@ -22,9 +22,10 @@ def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
     """Classify a receiver. A "service" is a port of DHCP, of a load balancer or of a service container."""
     if receiver == OUTSIDE:
         return "outside"
-    if receiver not in topology.ports:
+    if receiver not in topology.ports:  # then it is a router's UUID
         return "router"
-    is_service = topology.ports[receiver].kind == "router" or is_neutrons_own(topology.neutron.ports.get(receiver))
+    is_on_router = topology.ports[receiver].kind == "router"  # as a service container's port is; VMs are on bridges
+    is_service = is_on_router or is_neutrons_own(topology.neutron.ports.get(receiver))
     return "service" if is_service else "vm"
 
 

@@ -40,7 +40,7 @@ class Snapshot:
         return {reason: self.space.possibly(unknown) for reason, unknown in by_reason.items()}
 
     def home_of(self, receiver: str) -> tuple[str, ...]:
-        """A port's network and then its routers; of a router, itself. The routers on an external network are other tenants'."""
+        """The UUID of a port's or router's device, then those of a network's routers, unless it is external: those are other tenants'."""
         device = self.topology.ports[receiver].device_id if receiver in self.topology.ports else receiver
         is_private_network = device in self.topology.bridges and device not in self.topology.neutron.external_networks
         return (device, *self.linked_to(device)) if is_private_network else (device,)
@@ -59,7 +59,7 @@ class Snapshot:
 
     @cached_property
     def private_networks(self) -> dict[str, set[str]]:
-        """By router, those that it is linked to."""
+        """By router UUID, the private prefixes of its linked ports."""
         networks: dict[str, set[str]] = {}
         for port in self.topology.router_ports:
             if port.peer_id and _is_private(port.network):

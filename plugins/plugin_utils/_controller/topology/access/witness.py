@@ -82,7 +82,7 @@ class Examiner:
         self.versions = Versions(passing.topology, failing.topology, passing_is_later)
 
     def cause(self, edit: Edit, guest: Guest | None, witness: Witness) -> Cause:
-        """A trace to one member of a pool would fail whenever the balancer picks another, so a VIP is traced as such."""
+        """An edit with its example and trace command. A VIP is traced by address: a trace to one member fails if another is picked."""
         question = _question(self.passing, guest, witness)
         if witness.example.server in self._vip_addresses:
             question = question._replace(destination=address(witness.example.server))
@@ -104,7 +104,7 @@ class Examiner:
         return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _world(witness.example)))
 
     def _receiver_edit(self, witness: Witness) -> Found | None:
-        """The edit if the receiver itself came or went, which outranks all on its path. A VM that went matters for its floating IP."""
+        """The edit if the receiver itself came or went; it outranks edits on the path. If it went, prefer the edit of its floating IP."""
         port = self.passing.topology.ports.get(witness.receiver)
         if port is None:
             return None
@@ -120,7 +120,7 @@ class Examiner:
         return next(filter(None, (find_edit(self.versions, good.outcomes, bad.outcomes) for good, bad in pairs)), None)
 
     def _obstacle(self, question: Question, world: World) -> Edit:
-        """What stops the connection, for want of an object that differs."""
+        """The fallback if no object on the path differs: an Edit that only says what blocks the connection."""
         decision = ask(self.failing.topology, question, world, self._decider).round_trip.decision
         text = decision.text if decision else "somebody else answers"
         return Edit("", f"until now, {text}" if self.versions.own_is_later else text)

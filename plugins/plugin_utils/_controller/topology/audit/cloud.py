@@ -64,12 +64,12 @@ class Problem:
     example: str = ""
 
     def is_met_at(self, places: Collection[str | None]) -> bool:
-        """Tenants use the same private addresses, so `prefixes` alone do not tell whose packets it concerns."""
+        """Whether packets that pass these devices can hit the problem. `prefixes` are not enough: tenants reuse private addresses."""
         return not self.place or self.place in places or self.far_side in places
 
     @classmethod
     def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
-        """From the explanation of a drop. otherwise: its kind unless it is a fault."""
+        """The problem for an explained drop. Its kind is NOT_MADE if MidoNet is at fault, else `otherwise`."""
         kind = Kind.NOT_MADE if decision.is_fault else otherwise
         return cls(kind, decision.subject, decision.text, decision.fix, vms, cli_query=decision.cli_query, nodes=decision.nodes)
 
@@ -110,7 +110,7 @@ class Cloud:
     def _inner_devices(self, device: str) -> list[str]:
         """The linked devices that lie further from the outside."""
         inner = []
-        # Not by its port: while Neutron replaces a gateway, MidoNet may still have the old one.
+        # Also match the gateway by its network: while Neutron replaces a gateway, MidoNet may still have the old port.
         gateway = self.topology.neutron.ports.get(self.gateway_ports.get(device) or "")
         for port in self.topology.device(device).ports.all():
             peer = port.peer
@@ -135,7 +135,7 @@ class Cloud:
 
     @cached_property
     def wanted_gateways(self) -> dict[tuple[str | None, str | None], str | None]:
-        """By network and prefix, of Neutron's subnets with DHCP."""
+        """The gateway address of each Neutron subnet with DHCP, by (network UUID, prefix)."""
         subnets = self.topology.neutron.subnets.values()
         return {(subnet.network_id, subnet.prefix): subnet.gateway for subnet in subnets if subnet.dhcp is not False}
 

@@ -51,7 +51,7 @@ def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
 
 
 def lost_group(topology: Topology, group: str) -> tuple[Named, str]:
-    """The group that rules name in vain, and the fix. If its security group is gone too, the rules are left over."""
+    """The name of a missing group that rules still refer to, and the fix. If its security group is gone too, the rules are stale."""
     if topology.chain_for("OS_SG_INGRESS", group):
         fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
         return names.group(topology, group), fix
@@ -82,8 +82,9 @@ def _chains_that_jump_to(topology: Topology, chain: str) -> list[str | None]:
 
 
 def lost_chain(topology: Topology, chain: str, device: str) -> tuple[Named, str]:
-    """Whose chain is missing from a device, and the fix. Its name is gone with it, so the owner is the group that lacks one.
+    """The owner of a chain that a device is missing, and the fix.
 
+    The chain's name is lost, so the owner is taken to be the first security group in use that lacks a chain, or else the device.
     Raises NotSimulated.
     """
     in_use = [group for port in topology.device(device).ports.all() for group in security_groups.groups_of(topology, port.id)]
@@ -96,7 +97,10 @@ def lost_chain(topology: Topology, chain: str, device: str) -> tuple[Named, str]
 
 
 def _restore_chain(topology: Topology, chain: str, group: str, lacking: Sequence[str]) -> str:
-    """Only the jumps to a missing chain tell whose it was: those of a port of the group, in the same direction."""
+    """The fix for a group's missing chain: recreate it if it is certainly this group's, else move the ports to a new group.
+
+    `lacking` has the directions in which the group has no chain. Only the port filters that jump to the chain show which one it was.
+    """
     ports = filter(None, (topology.ports.get(port.id) for port in topology.neutron.ports_by_group[group]))
     filters = [(direction, str(getattr(port, key))) for port in ports for direction, key in _FILTERS if direction in lacking]
     jumping = _chains_that_jump_to(topology, chain)
@@ -139,7 +143,7 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
 
 
 def restore_rule(topology: Topology, rule: str) -> str:
-    """Recreating it in Neutron instead would change its ID, and make it the administrator's."""
+    """The fix that copies a rule from Neutron again. Recreating it there would change its ID, and make it the administrator's."""
     requests = api_repairs.recreate(SECURITY_GROUP_RULES, rule)
     return rebuild(topology, "Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
 
@@ -225,7 +229,7 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
 
 
 def _restore_filter(topology: Topology, port: Port, direction: str) -> str:
-    """MidoNet refuses updates of a Neutron port without its filters."""
+    """The fix for a missing filter: reattach its chain, or else recreate the port. MidoNet refuses to update such a port."""
     role, option = ("OS_PORT_OUTBOUND", "outfilter") if direction == "ingress" else ("OS_PORT_INBOUND", "infilter")
     chain = topology.chain_for(role, port.id)
     if chain:

@@ -31,11 +31,11 @@ def translations(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
             yield _stale_translation(cloud, router, of_pair)
 
 
-def _is_accounted_for(floating: FloatingAddress | None, router: str, fixed: str, pairs: Mapping[str, list[Rule]]) -> bool:
-    """Neutron wants this translation, or wants another one in its place, whose lack routers.floating_ip() reports."""
+def _is_accounted_for(floating: FloatingAddress | None, router: str, fixed: str, rules_by_pair: Mapping[str, list[Rule]]) -> bool:
+    """Whether NAT to `fixed` needs no report here: Neutron wants it, or routers.floating_ip() reports the right NAT as missing."""
     if floating is None or not floating.fixed_address or floating.router_id not in (None, router):
         return False
-    made = {rule.type for rule in pairs.get(f"{floating.address} {floating.fixed_address}", ())}
+    made = {rule.type for rule in rules_by_pair.get(f"{floating.address} {floating.fixed_address}", ())}
     return floating.fixed_address == fixed or made != {"dnat", "snat"}
 
 
@@ -61,7 +61,7 @@ def _stale_translation(cloud: Cloud, router: str, rules: list[Rule]) -> Problem:
     fix = delete_rules(rules, "Delete the rules that are left over")
     if floating is None or floating.router_id != router:
         fix += _delete_arp_entries(topology, _macs_of(topology, router), public)
-    # Where it has moved to, it may be translated by the old rule first.
+    # The floating IP's new VM on the same router is affected too, because the old rule may match first.
     vms = cloud.among([*holders, floating.port_id if floating and floating.router_id == router else None])
     kind = Kind.NOT_MADE if vms else Kind.DRIFT
     return Problem(kind, subject, text, fix, vms, "", [public], rules_query(rules[0].chain_id), [rule.id for rule in rules])
@@ -72,7 +72,7 @@ def _macs_of(topology: Topology, router: str) -> set[str | None]:
 
 
 def _delete_arp_entries(topology: Topology, macs: Collection[str | None], address: str = "") -> str:
-    """The end of a fix; empty without such entries. midonet-cli leaves them behind, and has no command for them."""
+    """Text to append to a fix that deletes these MACs' ARP entries, if any. midonet-cli leaves them behind and cannot delete them."""
     entries = [entry for entry in topology.arp_entries.known if entry.mac in macs]
     requests = [
         api_repairs.delete_arp_entry(entry.bridge_id, entry.address, entry.mac) for entry in entries if address in ("", entry.address)
@@ -81,7 +81,7 @@ def _delete_arp_entries(topology: Topology, macs: Collection[str | None], addres
 
 
 def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
-    """A router whose chains show that Neutron made it. A load balancer's are made alike."""
+    """Report a router that Neutron made, going by its chains, and no longer has. Load balancers have such chains too, and are skipped."""
     topology = cloud.topology
     subject = names.device(topology, router)
     is_unknown = topology.neutron.routers and topology.neutron.routers.lacks(router)
@@ -112,7 +112,7 @@ def _stored_macs(topology: Topology, port: Port) -> set[str]:
 
 
 def enabled(cloud: Cloud, wanted: NeutronPort | NeutronRouter | NeutronNetwork) -> Iterator[Problem]:
-    """A port, router or network that Neutron has disabled. Raises NotSimulated."""
+    """Report a port, router or network that is disabled in Neutron, but still enabled in MidoNet. Raises NotSimulated."""
     topology, identity = cloud.topology, wanted.id
     made = topology.ports.get(identity) or topology.routers.get(identity) or topology.bridges.get(identity)
     if wanted.admin_up is not False or made is None or made.admin_up is False:

@@ -72,7 +72,7 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
 
 
 def _wrong_host_routes(cloud: Cloud, subject: Named, wanted: NeutronSubnet, made: Subnet, vms: list[str]) -> Iterator[Problem]:
-    """MidoNet adds the route to the metadata service by itself."""
+    """Report host routes that differ between Neutron and MidoNet's DHCP. The metadata route is ignored: MidoNet adds it itself."""
     asked, given = (
         {f"{parse_network(route.destination)} via {route.gateway}" for route in routes if route.destination != _METADATA}
         for routes in (wanted.routes, made.routes)
@@ -85,7 +85,10 @@ def _wrong_host_routes(cloud: Cloud, subject: Named, wanted: NeutronSubnet, made
 
 
 def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
-    """MidoNet refuses updates of a subnet without DHCP settings. Its entries come with the ports, its metadata route with an update."""
+    """The fix that recreates a subnet whose DHCP settings are gone, because MidoNet refuses to update such a subnet.
+
+    Updating it afterwards restores its metadata route, and updating its ports restores their DHCP entries.
+    """
     ports = [port for port in cloud.neutron_ports_on(wanted.network_id) if not is_neutrons_own(port)]
     in_subnet = [port for port in ports if any(contains(wanted.prefix, address) for address in port.addresses or ())]
     requests = [*api_repairs.recreate(api_repairs.SUBNETS, wanted.id), api_repairs.update(api_repairs.SUBNETS, wanted.id)]
@@ -94,7 +97,7 @@ def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
 
 
 def after_subnet_update(topology: Topology, bridge: str, is_damaged: bool = False) -> str:
-    """The end of a fix that updates a subnet, at which MidoNet deletes routes of the network's load balancers; empty without any.
+    """Text to append to a fix that updates a subnet: how to restore the load balancers' routes, which that deletes. Empty without any.
 
     is_damaged  its DHCP settings were changed in MidoNet, which exposes the default routes too
 
@@ -138,7 +141,7 @@ def _ids(ports: list[NeutronPort]) -> list[str]:
 
 
 def _dhcp_off(cloud: Cloud, subject: Named, wanted: NeutronSubnet, vms: list[NeutronPort]) -> Problem:
-    """Many subnets never have DHCP. One whose VMs still have a DHCP port beside them had it until lately."""
+    """The problem of a subnet without DHCP. That is a common choice, unless a remaining DHCP port shows that it was disabled lately."""
     bridge = wanted.network_id
     neighbours = cloud.neutron_ports_on(bridge)
     dhcp_addresses = [address for port in neighbours if port.kind == "network:dhcp" for address in port.addresses or ()]

@@ -38,7 +38,7 @@ _SNAT_PORTS = "1024-65535"  # the cluster's default
 
 
 def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """The router, or one of its links. Raises NotSimulated."""
+    """Report the router, and each of its links, if it is administratively down. Raises NotSimulated."""
     topology = cloud.topology
     # The state of an edge router is checked with its gateways.
     if router.admin_up is False and router.id not in topology.uplinks:
@@ -80,7 +80,10 @@ def _has_route(routes: Sequence[Route], destination: str | None, gateway: str | 
 
 
 def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
-    """An interface on an uplink network has no bridge, and is checked with the gateways. Raises NotSimulated or MalformedAddress."""
+    """Report a Neutron router interface that is not linked in MidoNet, or has lost the route to its subnet.
+
+    An interface on an uplink network has no bridge, and is left to the gateway checks. Raises NotSimulated or MalformedAddress.
+    """
     topology = cloud.topology
     router = str(wanted.device_id)
     addresses = list(filter(is_ipv4, wanted.addresses or ()))
@@ -113,7 +116,7 @@ def _relink(topology: Topology, wanted: NeutronPort, router: str) -> str:
 
 
 def _restore_interface(topology: Topology, wanted: NeutronPort, address: str) -> str:
-    """Neutron is left alone: it refuses to remove an interface that floating IPs or routes need."""
+    """The fix that recreates an interface in MidoNet only. Neutron refuses to remove one that floating IPs or routes need."""
     subnet = subnet_of(topology, wanted.network_id, address)
     if subnet is None:
         return _NO_COMMAND
@@ -157,6 +160,7 @@ def default_next_hop(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
 
 
 def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> Problem | None:
+    """The first problem with a gateway's link, default route or SNAT. port: the router's end of the link; None if it is unlinked."""
     topology = cloud.topology
     router = wanted.id
     subject = names.device(topology, router)
@@ -192,13 +196,13 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
 
 
 def _restore_gateway(topology: Topology, router: str, port: NeutronPort) -> str:
-    """Neutron is left alone: a new gateway would have another port, which the router's NAT rules do not match."""
+    """The fix that restores a gateway in MidoNet only. A new one in Neutron would have a port that the NAT rules do not match."""
     purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then recheck for extra routes that used it."
     return _relink(topology, port, router) or rebuild(topology, purpose, api_repairs.recreate_gateway(router, port.id))
 
 
 def _restore_snat(topology: Topology, router: Router, port: Port) -> str:
-    """Switching SNAT off and on in Neutron fails on the rules that are left, so the missing ones are added to the router's own chains."""
+    """The fix that adds the missing SNAT rules by hand. Switching SNAT off and on in Neutron would fail on the remaining rules."""
     address = port.address
     translate = ("type", "snat", "action", "accept", "target", f"{address}:{_SNAT_PORTS}")
     additions = []
@@ -230,7 +234,7 @@ def _remove_snat(topology: Topology, router: str, port: Port) -> str:
 
 
 def _add_rule(topology: Topology, chain: str, *fields: str) -> tuple[object, ...]:
-    """The words that add a NAT rule behind those of floating IPs, and in front of the drop of what is not translated."""
+    """The midonet-cli arguments that add a NAT rule after those of floating IPs, and before the rule that drops untranslated packets."""
     rules = topology.rules_of(chain).all()
     position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
     return ("chain", chain, "add", "rule", *fields, "pos", position)
@@ -266,9 +270,9 @@ def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     """Each of Neutron's extra routes must exist on the router. Raises NotSimulated or MalformedAddress."""
     router = wanted.id
     for route in wanted.routes or ():
-        if is_ipv4(route.destination) and not _has_route(
-            cloud.topology.routers.resolve(router).routes.all(), route.destination, route.gateway
-        ):
+        if not is_ipv4(route.destination):
+            continue
+        if not _has_route(cloud.topology.routers.resolve(router).routes.all(), route.destination, route.gateway):
             subject = names.device(cloud.topology, router)
             option = Command.of("--route", f"destination={route.destination},gateway={route.gateway}", router)
             text = f"the route of {subject} to {route.destination} via {route.gateway} exists in Neutron, but not in MidoNet"
@@ -300,7 +304,7 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
 
 
 def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> tuple[str, Sequence[str]]:
-    """What is missing, if anything, and the chains that have lost it."""
+    """A phrase for the NAT rule or ARP entry that a floating IP lacks, or ""; and for a rule, the chains that should hold it."""
     topology = cloud.topology
     router = str(floating.router_id)
     address = floating.address
@@ -341,14 +345,14 @@ def _floating_port(cloud: Cloud, floating: FloatingAddress) -> Port | None:
 
 
 def _is_attached(topology: Topology, router: str, address: str) -> bool:
-    """Whether a router has a path to a fixed address other than its default route. A lost route to its own network is told elsewhere."""
+    """Whether a port's subnet or a non-default route of the router covers the address. interfaces() reports a lost subnet route."""
     networks = [port.network for port in topology.device(router).ports.all()]
     networks += [route.destination for route in topology.routers.resolve(router).routes.all() if route.destination != _ANYWHERE]
     return any(contains(str(prefix), address) for prefix in filter(None, networks))
 
 
 def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
-    """Routes whose next hop does not exist. A black hole is meant to be one. Raises NotSimulated or MalformedAddress."""
+    """Report routes with a dead next hop, and note blackhole and reject routes as intended. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
     subject = names.device(topology, router)
     if subject.kind != "router":
@@ -366,7 +370,7 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
 
 
 def _fix_dead_route(cloud: Cloud, route: Route) -> str:
-    """Neutron can correct only its extra routes."""
+    """The fix for a dead next hop: in Neutron for its extra routes; else replace the route if the right hop is known, or delete it."""
     wanted = cloud.topology.neutron.routers.get(route.router_id)
     if wanted and any(extra.gateway == route.gateway for extra in wanted.routes or ()):
         return remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", wanted.id)
@@ -381,12 +385,12 @@ def _fix_dead_route(cloud: Cloud, route: Route) -> str:
 
 
 def _leads_inwards(topology: Topology, route: Route) -> bool:
-    """The other routes of an edge router are checked with its gateways."""
+    """Whether a route leads to another virtual device. An edge router's other routes are left to the gateway checks."""
     return route.type == "normal" and bool(topology.port(route.port_id).peer_id)
 
 
 def _why_dead(cloud: Cloud, route: Route) -> str:
-    """The route to the metadata service is checked with DHCP, which announces the same next hop."""
+    """Why a route's next hop is dead, as a clause; else empty. The metadata route is skipped: the DHCP audit checks the same hop."""
     if route.type != "normal" or not route.gateway or route.destination == f"{METADATA_ADDRESS}/32":
         return ""
     port = cloud.topology.port(route.port_id)

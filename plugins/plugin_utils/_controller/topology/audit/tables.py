@@ -30,7 +30,7 @@ def arp_against_dhcp(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
 
 
 def _may_have_taken_over(cloud: Cloud, bridge: Bridge, mac: str, address: str) -> bool:
-    """A running VM can, unless anti-spoofing ties it to another address."""
+    """Whether `mac` belongs to a running VM whose anti-spoofing rules, if it has any, let it use the address."""
     port_id = bridge.port_of_mac(mac)
     if not cloud.among([port_id]):
         return False
@@ -71,7 +71,7 @@ def against_anti_spoofing(cloud: Cloud, port: Port) -> Iterator[Problem]:
 
 
 def _enforced(topology: Topology, port: Port, field: str) -> list[str]:
-    """The values that a field must have, by the drops with which a port's inbound filter begins. field: source or source_mac."""
+    """The X of each "drop unless `field` is X" rule at the start of a port's inbound filter. field: source or source_mac."""
     rules = topology.rules_of(port.in_filter).all() if port.in_filter else []
     conditions = (rule.condition for rule in takewhile(lambda rule: rule.type == "drop", rules))
     enforcing = (one for one in conditions if one.inverted == [field] and set_fields(one).keys() - {"ether_type"} == {field})

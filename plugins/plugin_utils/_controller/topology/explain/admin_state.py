@@ -46,7 +46,7 @@ def reconcile(topology: Topology, noun: Noun, uuid: str) -> str:
 
 
 def keep_or_cut(keep: Command, traffic: str, cut: str) -> str:
-    """Both ways to make the sides agree, the harmless one first. cut: the fix that stops `traffic`."""
+    """A fix with two ways to make Neutron and MidoNet agree: the harmless command `keep`, then the advice `cut`, which stops `traffic`."""
     first = remedy("To keep traffic flowing, run `{}`.", keep)
     return f"{first} Only if you want to cut {traffic}, {cut[0].lower()}{cut[1:]}"
 
@@ -62,7 +62,7 @@ def is_up_in(side: NeutronObjects, noun: Noun, uuid: str) -> bool | None:
 
 
 def _states(topology: Topology, noun: Noun, uuid: str) -> tuple[bool | None, bool | None]:
-    """The states in Neutron and in the copy. The copy stands in for a Neutron that was not asked."""
+    """Whether the object is up (in Neutron, in MidoNet's copy); None if unlisted. If Neutron did not list it, both are the copy's."""
     wanted = is_up_in(topology.neutrons_own, noun, uuid)
     copied = is_up_in(topology.neutron, noun, uuid)
     return (copied if wanted is None else wanted), copied

@@ -92,7 +92,7 @@ def create_subnets_of(network: str) -> Request:
 
 
 def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:
-    """Deleting a port takes the NAT rules of its floating IPs along."""
+    """The requests that recreate a port, and its floating IPs too, because deleting the port deletes their NAT rules."""
     floating_ips = list(floating_ips)
     deletions = [delete(FLOATING_IPS, floating) for floating in floating_ips]
     creations = [create(FLOATING_IPS, floating) for floating in floating_ips]
@@ -100,7 +100,7 @@ def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:
 
 
 def create_bare_router(router: str) -> Request:
-    """Without its extra routes. Of two equal keys in a body, MidoNet takes the last."""
+    """Create a router without its extra routes. The appended empty list wins, because MidoNet takes the last of two equal keys."""
     return create(ROUTERS, router)._replace(body=_json(routes=[]))
 
 
@@ -109,7 +109,7 @@ def recreate_gateway(router: str, port: str) -> list[Request]:
 
 
 def set_gateway(router: str, port: str) -> Request:
-    """MidoNet makes the router's side when an update adds gw_port_id, which Neutron sends to it but does not show to clients."""
+    """The update that makes MidoNet create the router's gateway port. It needs gw_port_id, which Neutron hides from clients."""
     return update(ROUTERS, router)._replace(body=_json(gw_port_id=port))
 
 
@@ -131,7 +131,7 @@ def delete_lease(subnet: Subnet, mac: str) -> Request:
 
 
 def create_chain(chain: str, name: str) -> Request:
-    """midonet-cli cannot choose the ID, by which other chains jump to it."""
+    """Create a chain with a given UUID, so that existing jumps to it work again. midonet-cli cannot set the UUID."""
     return Request("POST", "chains", "Chain-v1", body=_json(id=chain, name=name))
 
 
@@ -157,23 +157,23 @@ def repair(purpose: str, requests: Iterable[Request]) -> str:
 
 
 def clean_address_lists(spared: Iterable[str]) -> str:
-    """A remedy that finds the addresses when it is run, so it has one size for any cloud. spared: each as GROUP/ADDRESS."""
+    """A fix that deletes unused addresses from all groups, except `spared` (GROUP/ADDRESS). It finds them itself, to stay short."""
     steps = (_LOG_IN, _DEFINE_SEND, _DEFINE_GET, f"keep={Command.of(' '.join(spared))}", _CLEAN_ADDRESS_LISTS)
     purpose = "Delete the addresses that no member has from the lists of all security groups, including any that were added by hand."
     return purpose + remedy(_RUN, Command(f"({'; '.join(steps)})"))
 
 
 def rebuild(topology: Topology, purpose: str, requests: Iterable[Request]) -> str:
-    """Like repair, for a partly lost object. Up to 2015.06, MidoNet refuses to delete a rule like that."""
+    """Like repair(), for a partly lost object. Before 5.0 it gives only advice, because MidoNet refuses to delete a partly lost rule."""
     if topology.is_before_5:
         return "No safe command is known for MidoNet before 5.0. Replace the object with a new one in Neutron."
     return repair(purpose, requests)
 
 
 def _send(request: Request, variable: str | None) -> Command:
-    """variable: the shell variable that holds what Neutron returned."""
+    """The shell call of `send` for one request. variable: the shell variable that holds the JSON from Neutron, if any."""
     body = request.body
-    if variable and body:
+    if variable and body:  # merge the two JSON objects: ${variable%?} drops the closing brace
         body = Command(f'"${{{variable}%?}}"' + Command.of("," + body.removeprefix("{")))
     elif variable:
         body = Command(f'"${variable}"')

@@ -66,9 +66,9 @@ def last_change(topology: Topology, nodes: Iterable[str | None]) -> str:
 
 
 def listed_in(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
-    """The nodes that date the loss of a route or address: those that listed it. Empty up to 2015.06, where no node lists them."""
-    notes_writers = any(change.writer for change in topology.changes)
-    return nodes if notes_writers else ()
+    """Return `nodes`, which listed a lost route or address, so their last write dates the loss. Empty up to 2015.06: no such lists."""
+    is_nsdb_v5 = any(change.writer for change in topology.changes)  # only 5.x records writers
+    return nodes if is_nsdb_v5 else ()
 
 
 def last_write(topology: Topology, identity: str | None, noun: str) -> str:
@@ -78,7 +78,7 @@ def last_write(topology: Topology, identity: str | None, noun: str) -> str:
 
 
 def recent(topology: Topology, within_s: int) -> list[Written]:
-    """One entry for each owner and writer, because Neutron writes a dozen objects for one port. Newest first."""
+    """The changes within `within_s`, newest first. One per owner and writer, because Neutron writes a dozen objects for one port."""
     written: dict[tuple[str, str | None], Written] = {}
     for change in topology.changes:
         # A host is written again with each binding.
@@ -105,7 +105,7 @@ def _clause(topology: Topology, what: str, change: Change) -> str:
 
 
 def _may_be_connectivity_test(topology: Topology, change: Change) -> bool:
-    """The test's port on the external network leaves no other trace once it is removed."""
+    """Whether the API changed a reference to an external network, which is the only trace that a test's removed port leaves."""
     is_reference_by_api = change.writer == "api" and change.written == "reference"
     return is_reference_by_api and change.id in topology.neutron.external_networks
 
@@ -129,7 +129,8 @@ def _describe(topology: Topology, change: Change) -> tuple[Named, str]:
     if kind == "Port" and identity in topology.ports and identity not in topology.neutron.ports:
         device = names.device(topology, topology.ports[identity].device_id)
         return device, f"{owner} of {device}"
-    return owner, f"{_PARTS[kind]} of {owner}" if kind in _PARTS else str(owner)
+    name = f"{_PARTS[kind]} of {owner}" if kind in _PARTS else str(owner)
+    return owner, name
 
 
 def describe_chain(topology: Topology, chain: str) -> tuple[Named, str]:

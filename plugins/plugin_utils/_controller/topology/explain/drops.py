@@ -83,7 +83,7 @@ def explain(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decisi
 
 
 def _unbound_port(topology: Topology, ending: Ending) -> Decision:
-    """A port that only reserves an address for VMs to share, as with VRRP, is not meant to be bound."""
+    """Explain a drop at an unbound port. One that only reserves a shared address (VRRP) should stay unbound, and gets another fix."""
     port, address = names.port(topology, str(ending.port)), ending.packet.destination
     if holders := sharing_ports(topology, port.id, address):
         return unclaimed_address(topology, port.id, address, holders)
@@ -109,6 +109,7 @@ def leads_nowhere(topology: Topology, ending: Ending) -> bool:
 
 
 def _route(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decision:
+    """Explain a drop by routing: no route matches, or the one that matches does not forward, such as a blackhole."""
     router = names.device(topology, ending.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
@@ -139,7 +140,7 @@ def _no_static_route(topology: Topology, ending: Ending) -> Decision:
 
 
 def _add_default_route(topology: Topology, router: str, uplink: str) -> str:
-    """Neutron accepts a next hop only on an uplink that it made."""
+    """The fix that adds a default route: in Neutron if that made the uplink, else with midonet-cli, as Neutron would refuse the hop."""
     address = topology.ports[uplink].address
     is_neutrons = any(port.device_id == router and address in (port.addresses or ()) for port in topology.neutron.ports.values())
     purpose = "Make sure that the upstream router has a route back. Add a default route, with the upstream router's address"
@@ -184,7 +185,7 @@ def empty_pool(pool: str, vip: str) -> Decision:
 
 
 def is_disabled_firewall(topology: Topology, chain: str) -> bool:
-    """A firewall that is down has an unconditional drop in front of its rules. Raises NotSimulated."""
+    """Whether the chain is a disabled firewall's, which has an unconditional drop in front of its rules. Raises NotSimulated."""
     role, _owner = topology.chain_owner(chain)
     if not role.startswith("OS_FW_"):
         return False
@@ -200,6 +201,7 @@ def disabled_firewall(topology: Topology, chain: str, router: str) -> Decision:
 
 
 def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
+    """Explain a drop by a rule. `role` comes from the chain's name (OS_ is OpenStack); a port's OUTBOUND chain is the VM's ingress."""
     role, owner = topology.chain_owner(rule.chain_id)
     neutron_port = topology.neutron.ports.get(owner)
     if neutron_port and neutron_port.kind in ("network:router_interface", "network:router_gateway"):
@@ -220,7 +222,7 @@ def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
 
 
 def _filtered_interface(topology: Topology, interface: NeutronPort) -> Decision:
-    """MidoNet has left the chains on a VM's port that became a router's interface."""
+    """Explain a drop at a router interface that used to be a VM's port, and on which MidoNet has left the VM's filters."""
     port = names.port(topology, interface.id)
     router, network = names.device(topology, str(interface.device_id)), names.device(topology, str(interface.network_id))
     text = f"{port} of {router} on {network} has the filters of a VM's port, which drop routed traffic"
@@ -230,7 +232,7 @@ def _filtered_interface(topology: Topology, interface: NeutronPort) -> Decision:
 
 
 def lost_tracking(topology: Topology, port: Port) -> Decision | None:
-    """One filter of a port accepts replies, and the other does not. Without both rules, agents do not track its connections.
+    """The decision if only one of a port's two filters accepts replies; else None. Agents need both rules to track connections.
 
     Raises NotSimulated.
     """
@@ -256,7 +258,7 @@ def _beside_snat(topology: Topology, ending: Ending, role: str) -> Decision:
 
 
 def guards_snat(topology: Topology, rule: Rule) -> bool:
-    """Neutron's own drops on a router: of what SNAT cannot translate, and of what comes to the SNAT address without a connection."""
+    """Whether it is a drop that Neutron adds with SNAT: of untranslated outgoing packets, or of unsolicited ones to the SNAT address."""
     role, _owner = topology.chain_owner(rule.chain_id)
     if role == "OS_POST_ROUTING":
         return bool(rule.condition.out_ports) and rule.condition.inverted == ["source"]
@@ -274,7 +276,7 @@ def _anti_spoofing(topology: Topology, ending: Ending, port_id: str) -> Decision
     packet = ending.packet
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
     neutron_port = topology.neutron.ports.get(port_id)
-    # A pair may have a MAC address of its own, but MidoNet does not look at that of ARP.
+    # An allowed address pair may have its own MAC address, so pairs count only for ARP, whose MAC address MidoNet does not check.
     is_own = neutron_port and packet.source in (neutron_port.addresses or ()) and packet.source_mac == neutron_port.mac
     if is_own or (neutron_port and packet.ether_type == ARP and neutron_port.may_use(packet.source)):
         fix = resend("port", [port_id])

@@ -68,7 +68,7 @@ def _port_name(neutron_port: NeutronPort, whose: Owner) -> str:
 
 
 def lasting(topology: Topology, named: Named) -> Named:
-    """A port without its server's name, which is unknown while its host is down. Waivers and comparisons need the same name in each run."""
+    """A name that is stable across runs, for waivers and comparisons. It omits a port's server, which is unknown if its host is down."""
     neutron_port = topology.neutron.ports.get(named.id) if named.kind == "port" else None
     return named._replace(name=_port_name(neutron_port, Owner())) if neutron_port else named
 
@@ -157,7 +157,7 @@ def route(listed: Route) -> str:
 
 
 def of_route(listed: Route) -> Named:
-    """A learned route has no UUID, so its router's stands in."""
+    """A route as a named object. A learned route has no UUID, so its router's is used."""
     return Named("route", listed.id or listed.router_id, route(listed))
 
 

@@ -30,7 +30,7 @@ def routes_query(router: str) -> tuple[str, ...]:
 
 
 def remedy(template: str, *values: object) -> str:
-    """Whole sentences with commands in backticks. Each {} stands for a value."""
+    """Fill each {} of the template with a shell-quoted value. The template is whole sentences, with commands in backticks."""
     return template.format(*map(_quoted, values))
 
 
@@ -51,12 +51,12 @@ def delete_route(route: Route) -> str:
 
 
 def delete_rules(rules: Iterable[Rule], purpose: str) -> str:
-    """purpose: a sentence without its full stop."""
+    """The fix that deletes these rules with midonet-cli. purpose: its opening sentence, without the full stop."""
     return purpose + remedy(": `{}` on an API host.", midonet_cli(*(("chain", rule.chain_id, "delete", "rule", rule.id) for rule in rules)))
 
 
 def resend(kind: str, ids: Iterable[str]) -> str:
-    """Has Neutron send objects to MidoNet again. The client sends nothing unless a value changes, so one must, and change back."""
+    """The fix that has Neutron resend objects to MidoNet. It renames them and back, because the client sends only changes."""
     return remedy(
         "Have Neutron send the {0} again, by changing its name and back: "
         "`for id in {1}; do name=$(openstack {0} show -f value -c name $id) "
@@ -67,7 +67,7 @@ def resend(kind: str, ids: Iterable[str]) -> str:
 
 
 def associate_again(floating_ip: str, port: str | None, fixed_address: str | None) -> str:
-    """Neutron refuses a port with several addresses unless it is told which."""
+    """The fix that detaches and reattaches a floating IP. Neutron needs the fixed address if the port has several."""
     target = Command.of("--port", port, *(("--fixed-ip-address", fixed_address) if fixed_address else ()), floating_ip)
     return remedy(
         "Associate it again, which interrupts its traffic: `openstack floating ip unset --port {} && openstack floating ip set {}`.",

@@ -39,14 +39,14 @@ def covers(rule: GroupRule, service: Service) -> bool:
 
 
 def admits_remote(topology: Topology, rule: GroupRule, remote: str) -> bool:
-    """Raises MalformedAddress."""
+    """Whether the address `remote` is in the rule's remote group or network. Raises MalformedAddress."""
     if rule.remote_group:
         return remote in topology.neutron.addresses_by_group.get(rule.remote_group, ())
     return contains(rule.remote or "0.0.0.0/0", remote)
 
 
 def protocol_number(rule: GroupRule) -> int | None:
-    """None: any, or a name that is not known."""
+    """The rule's IP protocol number; None if it has no protocol, or one with an unknown name."""
     protocol = (rule.protocol or "").lower()
     return int(protocol) if protocol.isdecimal() else names.PROTOCOL_NUMBERS.get(protocol) or _RARE_PROTOCOLS.get(protocol)
 

@@ -44,21 +44,23 @@ class _Passage(NamedTuple):
 
 
 def find(topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
-    """Why NAT makes a round trip fail; None if it does not. goal: where its last packet was meant to arrive.
+    """Why NAT makes a round trip fail; None if it does not.
 
+    `outcomes` has the request's, then the reply's if one was sent. `goal` is where the last of them was meant to arrive.
     Raises NotSimulated or MalformedAddress.
     """
-    replies = _passages(topology, outcomes[1]) if outcomes[1:] else {}
+    has_reply = len(outcomes) > 1
+    replies = _passages(topology, outcomes[1]) if has_reply else {}
     for router_id, request in _passages(topology, outcomes[0]).items():
         router = _Router(topology, router_id, request)
-        faults = router.faults_of_round_trip(replies.get(router_id)) if outcomes[1:] else router.faults_of_request(goal)
+        faults = router.faults_of_round_trip(replies.get(router_id)) if has_reply else router.faults_of_request(goal)
         if decision := next(faults, None):
             return decision
     return None
 
 
 def _passages(topology: Topology, outcome: Outcome) -> dict[str, _Passage]:
-    """The first one through each router, in order."""
+    """By router UUID, the packet's first passage through that router, in the order of the path."""
     passages: dict[str, _Passage] = {}
     steps: list[Step] = []
     for step in outcome.steps:
@@ -66,7 +68,7 @@ def _passages(topology: Topology, outcome: Outcome) -> dict[str, _Passage]:
             steps = []
         steps.append(step)
         if step.device in topology.routers and step.packet.ether_type != ARP:
-            passages.setdefault(step.device, _Passage(steps))
+            passages.setdefault(step.device, _Passage(steps))  # the list keeps growing until the next device
     return passages
 
 
@@ -80,6 +82,7 @@ class _Router:
         self._rules = nat_rules(topology, router_id)
 
     def faults_of_request(self, goal: Endpoint) -> Iterator[Decision]:
+        """The NAT faults when no reply was sent: unwanted SNAT, DNAT to the wrong address, or a skipped rule."""
         request = self._request
         snat, dnat = request.applied("snat"), request.applied("dnat")
         is_attached = device_of(self._topology, goal) in neighbours(self._topology, self._id)
@@ -93,7 +96,7 @@ class _Router:
         yield from self._skipped_on_the_way_out()
 
     def faults_of_round_trip(self, reply: _Passage | None) -> Iterator[Decision]:
-        """reply: None if it never gets here."""
+        """The NAT faults when a reply was sent: a translation is skipped, not undone, or unwanted. reply: None if it never gets here."""
         request = self._request
         snat, dnat = request.applied("snat"), request.applied("dnat")
         yield from self._skipped_on_the_way_out()
@@ -125,7 +128,7 @@ class _Router:
             yield self._fault(text, dnat)
 
     def _must_keep_source(self, is_direct: bool) -> bool:
-        """Neutron translates no source on the way in, nor between two interfaces unless a floating IP is called."""
+        """Whether Neutron wants no SNAT here: from the gateway inwards, or between interfaces to the fixed address (`is_direct`)."""
         in_port, out_port = self._request.steps[0].port, self._request.out_port
         if in_port == out_port or self._neutron_kind(out_port) != "network:router_interface":
             return False
@@ -137,7 +140,7 @@ class _Router:
         return linked.kind if linked else None
 
     def _is_nat_gateway(self) -> bool:
-        """Whether another router has sent a private source here on its way to the edge."""
+        """Whether this acts as a NAT gateway: it is no edge or Neutron router, and another router sends it private-to-public traffic."""
         topology, source = self._topology, self._request.before.source
         is_other_kind = self._id in topology.uplinks or self._id in topology.neutron.routers
         is_neighbour = contains(topology.port(self._request.steps[0].port).network or "0.0.0.0/0", source)
@@ -160,7 +163,7 @@ class _Router:
             yield from self._skipped("snat", request, request.before.source)
 
     def _skipped(self, rule_type: str, passage: _Passage, address: str) -> Iterator[Decision]:
-        """A rule for this address exists, and the packet gets past it."""
+        """A fault for each NAT rule that should have translated the address, unless one did or a filter dropped the packet."""
         dropping = passage.applied("drop", "reject")
         is_filtered = dropping is not None and not guards_snat(self._topology, dropping)
         if is_filtered or passage.applied(rule_type):
@@ -213,7 +216,10 @@ class _Router:
 
 
 def _is_meant_for(rule: Rule, passage: _Passage) -> bool:
-    """Port forwarding is for one service. Dynamic SNAT is for one port of the router, and carries only whole TCP and UDP packets."""
+    """Whether a NAT rule should apply to this packet. Port forwarding does not count, as it is for one service only.
+
+    Static NAT always applies. Dynamic SNAT applies to unfragmented TCP, UDP and pings that leave by the rule's port.
+    """
     if rule.condition.protocol is not None:
         return False
     if nat.is_static(rule):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The first route that turns a packet from its way, or the route whose lack does."""
+"""Find the wrong or missing route that first sends a packet off its path."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ class WrongRoutes:
         return _Leg(self._topology, outcomes, goal, distances).wrong_route()
 
     def _target_devices(self, outcomes: Sequence[Outcome], goal: Endpoint) -> tuple[str, ...]:
-        """A reply must first return to the device that gave its request this address."""
+        """The devices that the last packet must reach: for a reply to SNAT, the router that did it; else the edge or the goal's device."""
         destination = outcomes[-1].endings[0].packet.destination
         translated = (step for step in outcomes[0].steps if step.rule and step.rule.type == "snat")
         owners = tuple(step.device for step in translated if step.packet.source == destination)
-        if outcomes[1:] and owners:
+        if len(outcomes) > 1 and owners:
             return owners
         if goal.kind == "outside":
             return tuple(self._topology.uplinks)
@@ -96,10 +96,13 @@ class _Leg:
         return port.network is not None and contains(port.network, self._destination)
 
     def _should_know_the_way(self, router: str) -> bool:
-        """Tenants use the same private addresses, so only a router on their network, or one that carried the request, must route them."""
+        """Whether the router is expected to have a route to the destination.
+
+        Tenants reuse private addresses, so a VM's own address must be routed only on its network, and by routers that carried the request.
+        """
         if self._goal.kind == "outside" or self._distance(router) == 1:
             return True
-        if self._destination != self._goal.address:
+        if self._destination != self._goal.address:  # a translated address, such as a floating IP
             return True
         is_private_at_edge = router in self._topology.uplinks and is_private(self._destination)
         return self._is_reply and not is_private_at_edge
@@ -115,9 +118,9 @@ class _Leg:
         closest = min(map(self._distance, next_routers), default=inf)
         if right_port is None or closest < here:
             return False
-        if route.router_id in entered:
+        if route.router_id in entered:  # a loop
             return True
-        if route.port_id == right_port.id:
+        if route.port_id == right_port.id:  # only the next hop can be wrong
             return route.gateway not in (None, self._next_hop_behind(right_port)) and bool(entered)
         is_private_at_edge = self._destination == self._goal.address and self._ending.device in self._topology.uplinks
         return closest > here or (self._goal.kind == "vm" and is_private_at_edge)
@@ -125,6 +128,7 @@ class _Leg:
     # The decisions
 
     def _stray_route(self, route: Route, rest: Sequence[Step]) -> Decision | None:
+        """Explain a route that leads away from the goal; None if the router is not to blame. rest: the steps from this route on."""
         if is_default_route(route) and self._goal.kind != "outside":
             return self._missing_route(route.router_id)
         if not self._should_know_the_way(route.router_id):
@@ -172,7 +176,7 @@ class _Leg:
         return Decision(router, f"{router} has no route to {prefix}", fix, cli_query=routes_query(router_id), nodes=nodes)
 
     def _is_left_to_neutron(self, router_id: str) -> bool:
-        """A router of Neutron's gets its way out from a gateway, not from a route that is added by hand."""
+        """Whether a tenant's Neutron router lacks a way out. The fix for that is a gateway in Neutron, not a route added by hand."""
         is_tenants = router_id in self._topology.neutron.routers and router_id not in self._topology.uplinks
         return is_tenants and self._ending.reason is DropReason.NO_ROUTE and self._distance(router_id) > 1
 

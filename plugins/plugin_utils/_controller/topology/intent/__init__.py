@@ -48,7 +48,7 @@ def problems(topology: Topology) -> list[Problem]:
 
 
 def differences(topology: Topology) -> list[Problem]:
-    """What was made differently from Neutron's objects, as far as that is shown to matter. It follows no path, which saves time."""
+    """The audit's differences from Neutron, graded by their effect on the VMs' filters. Faster than problems(): it follows no path."""
     guests, audited = Guests(topology), audit.problems(topology)
     try:
         with header_space(topology) as space:

@@ -46,7 +46,10 @@ def problems(cloud: Cloud, guests: Guests, decider: Decider) -> list[Problem]:
 
 
 def _dead_failover(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """A port reserves an address for VMs to share, and none has claimed it. It is in use if it has a floating IP and a standby VM."""
+    """Report each address that a port reserves for VMs to share, and that none of them has claimed.
+
+    With a floating IP and a standby VM, it counts as in use and is a DEAD_END. Otherwise it is a CHOICE.
+    """
     topology = cloud.topology
     reserving = topology.neutron.ports.get(port.id)
     if reserving is None:
@@ -71,7 +74,7 @@ def _is_pair_of(port: NeutronPort, address: str) -> bool:
 
 
 def _dead_members(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """Each member that gets connections must be there to take them. Raises NotSimulated or MalformedAddress."""
+    """Report the pool members that are sent connections but cannot receive them. Raises NotSimulated or MalformedAddress."""
     topology = cloud.topology
     entry = next((port for port in router.ports.all() if port.peer_id), None)
     if entry is None:

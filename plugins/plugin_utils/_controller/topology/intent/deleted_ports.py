@@ -52,7 +52,7 @@ class DeletedPorts:
         yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [], cli_query=_query(min(self._unwanted)))
 
     def faults(self, engine: Engine, guests: Guests) -> Iterator[Problem]:
-        """A suspect gains access if it reaches more than it would after the clean-up."""
+        """A fault for each suspicious holder of a leftover address that reaches more than it would after the clean-up."""
         topology, space = self._topology, engine.space
         suspects = [(heir, why) for heir in self._heirs if (why := self._suspicion(heir))]
         if not suspects:
@@ -68,7 +68,7 @@ class DeletedPorts:
                     yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, vms, cli_query=_query(heir.group), nodes=[heir.group])
 
     def _suspicion(self, heir: _Heir) -> str:
-        """Why its access would be a fault; empty if it would not."""
+        """Why it would be a fault if this port got in by its leftover address, as a clause; empty if it would not."""
         projects = {self._neutron.ports[port].project for port in self._admitting[heir.group]}
         if projects - {self._neutron.ports[heir.port].project}:
             return "it belongs to another project"
@@ -77,7 +77,7 @@ class DeletedPorts:
 
     @cached_property
     def _heirs(self) -> list[_Heir]:
-        """The non-members that have a leftover address. Tenants reuse private addresses, so it must be able to arrive untranslated."""
+        """The non-members that have a leftover address. Tenants reuse private addresses, so these count only within one address realm."""
         ports = self._neutron.ports
         heirs = []
         for group, addresses in self._unwanted.items():
@@ -129,7 +129,7 @@ class DeletedPorts:
         return admitting
 
     def _used_by_members(self, group: str) -> set[str]:
-        """Members may depend on the entry of an allowed address pair or a floating IP."""
+        """The allowed address pairs and floating IPs of a group's members, which may depend on these entries in the list."""
         members = self._neutron.ports_by_group.get(group, ())
         return {address.removesuffix("/32") for port in members for address in (*(port.address_pairs or ()), *self._floating(port.id))}
 
@@ -146,6 +146,7 @@ class DeletedPorts:
 
     @cached_property
     def _clean_up(self) -> str:
+        """The text of the fix that deletes the unwanted addresses, and spares the other extra addresses of groups with leftovers."""
         topology = self._topology
         spared = {group: topology.extra_addresses(group) - self._unwanted.get(group, set()) for group in topology.leftover_addresses}
         return api_repairs.clean_address_lists(f"{group}/{address}" for group in spared for address in sorted(spared[group]))

@@ -22,12 +22,12 @@ _EPHEMERAL_PORTS = range(32768, 65536)
 
 
 def _ordinary(space: Space) -> Connections:
-    """Whole packets from ephemeral ports. A rule against a service also drops replies to clients on its port, but there are none."""
+    """Whole packets from ephemeral ports. A rule against a service also drops replies to clients on its port, which no real client uses."""
     return space.valid & space.unfragmented & (space.client_port.within(_EPHEMERAL_PORTS) | ~space.with_ports)
 
 
 def essentials(grants: Grants, port_id: str, direction: Direction) -> list[Connections]:
-    """What a tenant asked for with each rule. Of a rule for all protocols, TCP and UDP count separately."""
+    """A port's essential sets: the connections that each security group rule allows. For all protocols, TCP and UDP are one set each."""
     space = grants.space
     ordinary = _ordinary(space)
     transports = [space.protocol.equal_to(TCP) & ordinary, space.protocol.equal_to(UDP) & ordinary]
@@ -48,14 +48,14 @@ class DeliberateFilters:
         self._ordinary = _ordinary(grants.space)
 
     def grade(self, promise: Promise, reach: Reach, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
-        """Each rule that is not a tenant's own, with CHOICE or the promise's kind, and the connections that show it."""
+        """Yield (dropping rule, kind, dropped connections), except for tenants' rules. kind: CHOICE if deliberate, else the promise's."""
         for rule_id, dropped in reach.by_location(Disposition.FILTERED, filtered & self._ordinary).items():
             rule = self._topology.rules_by_id[rule_id]
             if self._may_be_firewall(rule):
                 continue
             replies = reach.connections(Disposition.ARRIVED, dropped)
             requests = dropped - replies
-            if requests and rule.chain_id not in self._in_filters_of_vms:  # filters.py compares these with Neutron
+            if requests and rule.chain_id not in self._chains_of_vms:  # filters.py compares these with Neutron
                 yield rule, *self._grade(promise, reach, rule, requests)
             if replies:
                 arriving = self._space.possibly(reach.connections(Disposition.ARRIVED, promise.connections))
@@ -64,10 +64,11 @@ class DeliberateFilters:
     def _grade(self, promise: Promise, reach: Reach, rule: Rule, dropped: Connections) -> tuple[Kind, Connections]:
         """A rule is at fault if an essential set fails entirely, and this rule drops more than half of it. Otherwise it is a CHOICE."""
         space = self._space
-        is_at_border = promise.is_with_outside and rule.chain_id in self._in_filters_of_edges
-        # No security group tells what its tenant needs. But a VM's own filters must pass the replies to what they have passed.
-        is_unasked = promise.is_with_outside and promise.is_implied and rule.chain_id not in self._in_filters_of_vms
-        for essential in self._all_of_tcp(promise) if is_at_border or is_unasked else self._asked_for(promise, dropped):
+        is_at_border = promise.is_with_outside and rule.chain_id in self._chains_of_edges
+        # An implied promise does not show what the tenant needs. But a VM's own filters must pass the replies to requests that they passed.
+        is_unasked = promise.is_with_outside and promise.is_implied and rule.chain_id not in self._chains_of_vms
+        essential_sets = self._all_of_tcp(promise) if is_at_border or is_unasked else self._asked_for(promise, dropped)
+        for essential in essential_sets:
             own_part = space.possibly(reach.at(Disposition.FILTERED, rule.id) & essential)
             if own_part.fraction > essential.fraction / 2 and not essential - self._not_passing(reach, essential):
                 return promise.kind, (dropped & essential) or dropped
@@ -98,11 +99,11 @@ class DeliberateFilters:
         return rule.chain_id not in self._topology.chains or self._topology.chain_owner(rule.chain_id)[0].startswith("OS_FW_")
 
     @cached_property
-    def _in_filters_of_vms(self) -> set[str]:
+    def _chains_of_vms(self) -> set[str]:
         ports = map(self._topology.port, self._guests.by_port)
         return set(self._topology.reachable_chains(chain for port in ports for chain in port.filters))
 
     @cached_property
-    def _in_filters_of_edges(self) -> set[str]:
+    def _chains_of_edges(self) -> set[str]:
         topology = self._topology
         return set(topology.reachable_chains(chain for edge in topology.uplinks for chain in shared_filters(topology, edge)))

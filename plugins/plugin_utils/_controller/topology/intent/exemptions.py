@@ -66,7 +66,10 @@ class Loss:
         return self.ending.reason is DropReason.ROUTER_DOWN and self.ending.device in self._topology.uplinks
 
     def _edge_has_no_way_out(self) -> bool:
-        """The checks of uplinks and BGP know why. A static edge with next hops for some networks is meant to reach only those."""
+        """Whether an edge router has no route to the outside, and either routes only some networks or has no static uplinks.
+
+        The checks of uplinks and BGP report the cause. A static edge with next hops for some networks is meant to reach only those.
+        """
         topology, edge = self._topology, self.ending.device
         if self.ending.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or edge not in topology.uplinks:
             return False
@@ -76,7 +79,7 @@ class Loss:
         return routes_a_part_only or not has_static_uplinks(topology, edge)
 
     def _misses_member(self) -> bool:
-        """dead_ends.py names the members that are dead, and the audit a pool whose members are all down."""
+        """Whether a balanced request is lost at its pool member, which dead_ends.py reports, or finds none up, which the audit reports."""
         ending = self.ending
         was_balanced = any(step.kind is StepKind.BALANCE for step in self._request.steps)
         return ending.reason is DropReason.NO_POOL_MEMBER or (
@@ -84,11 +87,12 @@ class Loss:
         )
 
     def _takes_tenants_route(self) -> bool:
-        """Whether an appliance decides, to which a router's route or a VM's own one leads."""
+        """Whether a router's route or the VM's own sends the packet to an appliance, which then decides what becomes of it."""
         sender = self.question.destination if self.round_trip.reply else self.question.source
         return self._is_handed_to_appliance() or (self._goal.kind != "metadata" and self._bypasses_gateway(sender))
 
     def _is_handed_to_appliance(self) -> bool:
+        """Whether the last route leads to a VM that is not the goal. Unless a tenant set it, only a detour to a forwarding VM counts."""
         route = self._routes[-1] if self._routes else None
         if route is None or route.gateway is None:
             return False
@@ -97,14 +101,16 @@ class Loss:
         is_tenants = wanted is None or any(extra.gateway == route.gateway for extra in wanted.routes or ())
         reached = filter(None, (self._topology.ports.get(str(ending.port)) for ending in self._last.endings))
         vms = [port for port in reached if port.kind == "bridge" and port.is_active and port.id != self._goal.port]
-        return bool(vms) if is_tenants else self.detour is not None and any(map(self._may_forward, vms))
+        if is_tenants:
+            return bool(vms)
+        return self.detour is not None and any(map(self._may_forward, vms))
 
     def _may_forward(self, port: Port) -> bool:
         neutron_port = self._topology.neutron.ports.get(port.id)
         return neutron_port is None or neutron_port.port_security is False or bool(neutron_port.address_pairs)
 
     def _has_routes_to_a_part_only(self) -> bool:
-        """A tenant may route only some networks of the internet, such as its office."""
+        """Whether the first router has no route to this outside address, but routes other public networks, such as a tenant's office."""
         if self.ending.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or self._routes:
             return False
         routes = self._topology.routers.resolve(self.ending.device).routes.all()
@@ -126,7 +132,7 @@ class Loss:
         return self._topology.port(self.ending.port).is_bound and not grants.is_known(str(self.ending.port))
 
     def _is_kept_private(self) -> bool:
-        """A VM without a route or a public address is its tenant's choice."""
+        """Whether the VM has no public address, or its first router no route out. Both are the tenant's choice."""
         if self.round_trip.reply:
             is_untranslated = self._last.steps[0].packet.destination == self.question.source.address
             return is_untranslated and wrong_nat.find(self._topology, self.round_trip.outcomes, self._goal) is None

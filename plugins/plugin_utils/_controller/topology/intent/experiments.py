@@ -24,7 +24,7 @@ from ..simulation import Step, World
 from ..simulation.conditions import set_fields
 from .exemptions import Loss
 
-# Without these, a rule would serve another purpose, and not more of its own.
+# These conditions are never removed: that would change a rule's purpose instead of widening it.
 _DEFINING_FIELDS = ("forward_flow", "return_flow", "destination_rewritten", "out_ports")
 _ADDRESS_FIELDS = ("source", "source_group", "destination", "destination_group")
 
@@ -66,7 +66,7 @@ class Experiments:
         return known
 
     def _experiments(self, loss: Loss, world: World) -> Iterator[_Experiment]:
-        """No route is added: a detour can lead around any fault, and so proves nothing."""
+        """The changes to try: remove a route or rule, then relax a NAT rule. No route is added, since a detour can bypass any fault."""
         steps = [step for outcome in loss.round_trip.outcomes for step in outcome.steps if step.device in self._topology.routers]
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
         for step in steps:
@@ -86,12 +86,12 @@ class Experiments:
             yield _Experiment(replace(world, ignored=rule), self._early_drop(step.device, rule))
 
     def _concerns(self, rule: Rule, addresses: set[str]) -> bool:
-        """A router has rules for each floating IP. Only those for one of the connection's addresses can be meant for it."""
+        """Whether a NAT rule has no target or names one of the connection's addresses. This skips the rules of other floating IPs."""
         prefixes = [*translated_prefixes(self._topology, rule), *(target.first_address for target in rule.nat_targets)]
         return not rule.nat_targets or any(contains(prefix, address) for prefix in prefixes for address in addresses)
 
     def _relaxations(self, router: str, rule: Rule, world: World) -> Iterator[_Experiment]:
-        """The rule without one of its conditions."""
+        """One experiment for each condition that may make a NAT rule too narrow, with that condition removed."""
         unset = Condition()
         kept = (*_DEFINING_FIELDS, *_ADDRESS_FIELDS) if self._has_counterpart(router, rule) else _DEFINING_FIELDS
         for field, value in set_fields(rule.condition).items():

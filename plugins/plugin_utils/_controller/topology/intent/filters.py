@@ -156,7 +156,7 @@ class Filters:
         return Decision(names.Named("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), nodes=[rule.id])
 
     def _dropped(self, part: _Part) -> Violation:
-        """A fault if it takes all that a tenant asked for with one rule. Operators close single ports, such as mail, on purpose."""
+        """Report an explicit drop. It is a fault if it blocks all that one group rule allows; operators close single ports on purpose."""
         witness = self._witness(part)
         ending = Ending(Disposition.DROPPED, witness.packet, part.port.device_id, part.port.id, rule=part.rule)
         decision = drops.explain(self._topology, ending, ())
@@ -219,6 +219,7 @@ class Filters:
 
     @cached_property
     def _groups_by_rule(self) -> dict[tuple[str, str], set[frozenset[str]]]:
+        """By (type, conditions in words) of a rule in the VMs' filters, the combinations of security groups of the ports that have it."""
         topology = self._topology
         groups = defaultdict(set)
         for port in map(topology.port, self._guests.by_port):
@@ -229,7 +230,7 @@ class Filters:
     # Anti-spoofing
 
     def _check_own_addresses(self, guest: Guest, port: Port) -> Iterator[Violation]:
-        """A VM may answer ARP for its own address and its allowed pairs."""
+        """Report a filter that drops a VM's ARP packets from its own address or one of its allowed pairs."""
         topology = self._topology
         pairs = [str(parse_network(prefix).network) for prefix in topology.neutron.ports[port.id].address_pairs or () if is_ipv4(prefix)]
         for own in (guest.address, *pairs):
@@ -240,7 +241,7 @@ class Filters:
                 yield Violation(Problem.of(drops.explain(topology, ending, ()), [port.id], Kind.BROKEN))
 
     def _check_spoofing(self, guest: Guest, port: Port) -> Iterator[Violation]:
-        """A VM may send only from its own addresses and its allowed pairs."""
+        """Report a filter that lets a VM send from an address that is neither its own nor in its allowed pairs."""
         topology, space = self._topology, self._space
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port.id)
         if chain is None or not self._grants.is_filtered(port.id):
@@ -252,6 +253,7 @@ class Filters:
             spoofed = (connections - own) & self._spoofable if is_accepted_by_group else None
             if spoofed:
                 source = space.example(spoofed).client
+                # Called only to have the simulator confirm the example.
                 self._witness(_Part(guest._replace(address=source), port, "egress", rule, space.client.given(spoofed, source)))
                 subject = names.port(topology, port.id)
                 text = f"anti-spoofing of {subject} lets it send from {source}, which Neutron does not allow it"

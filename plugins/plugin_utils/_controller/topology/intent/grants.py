@@ -40,7 +40,7 @@ class Grants:
         self._members = cache(self._unite_members)
 
     def is_known(self, port_id: str) -> bool:
-        """Whether Neutron tells what a port may send and receive. Before port security, no groups meant that none were reported."""
+        """Whether Neutron says what a port may send and receive. In releases without port security, no groups means "not reported"."""
         port = self._neutron.ports.get(port_id)
         if port is None or not self._neutron.knows_rules_of(*port.security_groups or ()):
             return False

@@ -83,7 +83,7 @@ class ImpliedPromises:
         return {ip: self._space.union(self._space.of_service(Service(TCP, vip.port)) for vip in same) for ip, same in by_address.items()}
 
     def _admitted_by(self, router: Router) -> Connections:
-        """Some releases apply the security groups of a balancer's port."""
+        """The connections that the security groups of a balancer's port admit; all if it has no filter. Only some releases apply them."""
         filtered = (port.peer.id for port in router.ports.all() if port.peer and port.peer.out_filter)
         return self._grants.of_port(next(filtered, ""), "ingress").required
 
@@ -107,7 +107,7 @@ class ImpliedPromises:
     # NAT rules
 
     def _forwards_from_outside(self, rule: Rule) -> bool:
-        """A rule with other conditions, or for a port that faces the VMs, has another purpose."""
+        """Whether a rule is plain DNAT from outside. With other conditions, or for a port that faces VMs, it has another purpose."""
         condition = rule.condition
         if rule.type != "dnat" or len(rule.targets) != 1 or condition.inverted or set_fields(condition).keys() - _FIELDS_OF_FORWARDING:
             return False

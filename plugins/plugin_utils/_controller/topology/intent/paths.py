@@ -59,7 +59,7 @@ class Paths:
         self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # broken for all, by id(Promise.destinations)
 
     def verify(self, *sources: Promises) -> list[Violation]:
-        """Never raises for a broken topology."""
+        """The violations of all promises: each running VM's, then the outside's. Never raises for a broken topology."""
         found: list[Violation] = []
         for guest in tracked(self._guests.running, "checking the connections of VMs"):
             found += self._verify_guest(guest, sources)
@@ -114,7 +114,7 @@ class Paths:
             yield from self._report_unknown(promise, reach, unknown)
         if filtered:
             yield from self._explain_filtered(promise, reach, filtered)
-        # A forwarded port takes the replies for that one port of SNAT, which nobody notices.
+        # Count only what fails whichever port SNAT picks. Port forwarding steals the replies to a single port, which nobody notices.
         by_every_snat_port = ~self._space.snat_port.forget(~missing)
         yield from self._explain_lost(promise, by_every_snat_port - unknown - filtered)
 
@@ -141,7 +141,7 @@ class Paths:
 
     @cached_property
     def _was_read_completely(self) -> bool:
-        """Otherwise topology.coverage or topology.nodes tells what is missing."""
+        """Whether the topology has no gaps or broken objects. The checks topology.coverage and topology.nodes report those."""
         return not gaps(self._topology) and not self._topology.all_broken()
 
     # The examples
@@ -151,7 +151,7 @@ class Paths:
         for rule, kind, dropped in self._filters.grade(promise, reach, filtered):
             question, world = self._example(promise, dropped)
             if (rule.id, kind) not in self._of_rule:
-                losses = sorted(self._losses(question, world), key=lambda loss: loss.ending.rule is not rule)
+                losses = sorted(self._losses(question, world), key=lambda loss: loss.ending.rule is not rule)  # this rule's drops first
                 if not losses or losses[0].is_exempt(promise, self._grants):
                     continue
                 self._of_rule[rule.id, kind] = self._violation(promise, losses[0], world, kind)
@@ -187,7 +187,7 @@ class Paths:
                 self._explained[id(promise.destinations)] |= same_way
 
     def _same_way(self, promise: Promise, loss: Loss) -> Connections:
-        """The connections that an example stands for."""
+        """The connections that one lost example explains: all to its destination. With the outside, those of its detour, or else all."""
         if not promise.is_with_outside:
             endpoint = loss.question.destination
             return self._space.server.equal_to(endpoint.dialled or endpoint.address)
@@ -243,7 +243,7 @@ def _kind_of(promise: Promise, loss: Loss) -> Kind:
 
 
 def _not_beyond_uplinks(topology: Topology) -> Iterator[str | None]:
-    """The networks of routers' own ports, and the block lists among their routes."""
+    """The prefixes that do not count as outside: the networks of router ports, and those of blackhole and reject routes."""
     yield from (port.network for port in topology.router_ports if not str(port.network).endswith("/0"))
     for route in topology.routes.known:
         if route.type in ("blackhole", "reject"):

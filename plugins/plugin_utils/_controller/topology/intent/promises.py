@@ -146,6 +146,7 @@ class NeutronPromises:
         return self._on_gateway(router, (one.address for one in self._associated(guest) if one.router_id in (None, router.id)))
 
     def _on_gateway(self, router: NeutronRouter, addresses: Iterable[str]) -> dict[str, NeutronSubnet]:
+        """The addresses that are in a subnet of the router's gateway network, each with that subnet."""
         gateway = self._gateway_of(router)
         subnets = {address: self._subnet_with(gateway.network_id, address) for address in addresses} if gateway else {}
         return {address: subnet for address, subnet in subnets.items() if subnet}
@@ -163,7 +164,7 @@ class NeutronPromises:
         return within_any(self._space, address, specific)
 
     def _leaves_as(self, guest: Guest, router: NeutronRouter) -> dict[str, NeutronSubnet]:
-        """The addresses that a router translates a VM's to, with their subnets."""
+        """A VM's source addresses after the router's NAT, with their subnets: its floating IPs, or else the SNAT addresses."""
         gateway = self._gateway_of(router)
         if gateway and router.snat is not False and not self._associated(guest):
             return self._on_gateway(router, gateway.addresses or ())

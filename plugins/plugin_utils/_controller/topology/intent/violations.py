@@ -34,7 +34,7 @@ def not_computed(why: str, fix: str = "") -> Violation:
 
 
 def not_simulated(why: str | NotSimulated | MalformedAddress, vms: Sequence[str]) -> Violation:
-    """A note. The join makes one of all, which counts their VMs."""
+    """A note that some paths of these VMs were not simulated. join() merges all such notes into one."""
     reason = f"{str(why)[:60]!r} is not an address" if isinstance(why, MalformedAddress) else why
     return Violation(Problem(Kind.NOT_SIMULATED, _SIMULATION, f"some paths were not simulated, for example because {reason}", "", vms))
 
@@ -56,8 +56,8 @@ def join(violations: Iterable[Violation], differences: Sequence[Problem], verifi
     for index, difference in enumerate(differences):
         by_object[difference.subject.id].append(index)
         by_object[difference.suspect or ""].append(index)
-    examples: dict[int, str] = {}
-    superseded: set[int] = set()
+    examples: dict[int, str] = {}  # by index of a difference, the example of the first violation that it explains
+    superseded: set[int] = set()  # indexes of the differences that an unexplained violation with the same fix replaces
     unexplained = []
     for problem, suspects in violations:
         related = [index for uuid in filter(None, (problem.subject.id, *suspects)) for index in by_object.get(uuid, ())]
@@ -82,7 +82,7 @@ def _explains(difference: Problem, violation: Problem) -> bool:
 
 
 def _graded(difference: Problem, example: str | None, verified: Set[str]) -> Problem:
-    """A difference with the example of a violation that it explains. Without one, a suspect in verified filters is only drift."""
+    """Add the example of the violation that a difference explains. With none, a suspected difference in verified filters becomes DRIFT."""
     if example is not None:
         return replace(difference, example=example)
     is_harmless = difference.suspect and difference.vms and set(difference.vms) <= verified

@@ -18,12 +18,12 @@ _OUT_FILTER = Keys("outbound_filter_id", "outboundFilter", "outboundFilterId")
 
 
 def _port_kind(word: str) -> str:
-    """From BridgePort (NSDB up to 2015.06), ExteriorBridge (the API before 2014.11) or Bridge."""
+    """Reduce BridgePort (NSDB up to 2015.06), ExteriorBridge (the API before 2014.11) or Bridge to "bridge"; other kinds likewise."""
     return str.lower(word).removeprefix("exterior").removeprefix("interior").removesuffix("port")
 
 
 def _true_if_set(value: object) -> bool | None:
-    """Not False, which would overwrite what another key has set."""
+    """True for a value that is set, else None. False would overwrite what another key has set for the same field."""
     return True if value else None
 
 
@@ -32,7 +32,7 @@ def _route_type(word: str) -> str | None:
 
 
 def _next_hop(address: str) -> str | None:
-    """Agents take both for "no gateway" (Router.getNextHopMac). 2015.06 stores the first for Neutron's subnets, and else the second."""
+    """The next hop; None for the two values that agents read as "no gateway" (Router.getNextHopMac). 2015.06 stores both."""
     return None if address in ("0.0.0.0", "255.255.255.255") else ip_address(address)
 
 
@@ -45,7 +45,7 @@ class BgpSession:
 
 
 def _bgp_sessions(status: str) -> list[BgpSession] | None:
-    """status: the daemon's own text."""
+    """Parse the BGP daemon's status text into sessions; None if it is empty."""
     if not status:
         return None
     neighbours = vtysh_neighbors.parse(str.removesuffix(status, "\n") + "\n").data
@@ -135,7 +135,7 @@ class Port:
 
     @property
     def is_uplink(self) -> bool:
-        """The port of a service container is bound too, but leads nowhere."""
+        """Whether it is a router's bound port that leads outside. A service container's port is bound too, but does not."""
         return self.kind == "router" and self.is_bound and not self.container_id
 
 
@@ -254,7 +254,7 @@ class Subnet:
 
     @cached_property
     def leases_by_mac(self) -> dict[str, Lease]:
-        """A port with several addresses in the subnet has several entries, and the agent uses the first. Raises NotRead."""
+        """The first DHCP entry of each MAC address, which is the one that the agent uses if a port has several. Raises NotRead."""
         return {lease.mac: lease for lease in reversed(self.leases.all())}
 
 
@@ -287,7 +287,7 @@ class Bridge(Device):
     router_ports: Listing[Port] = unread("the list of ports")  # those at the far ends of its links
 
     def ipv6_subnets(self) -> list[Subnet]:
-        """Those that 5.x keeps among the DHCP subnets. Raises NotRead."""
+        """Its IPv6 subnets, which 5.x keeps among the DHCP subnets. Raises NotRead."""
         return [subnet for subnet in self.subnets.all() if parse_network(subnet.network).version == 6]
 
     def port_of_mac(self, mac: str) -> str | None:

@@ -70,7 +70,7 @@ def mac_address(text: str) -> str:
 
 
 def ip_address(text: str) -> str:
-    """One address of either version, unchanged. A cloud has so many that netaddr would take seconds."""
+    """Validate an IPv4 or IPv6 address, and return it unchanged. netaddr would take seconds for all addresses of a cloud."""
     try:
         socket.inet_pton(socket.AF_INET6 if ":" in text else socket.AF_INET, text)
     except OSError:
@@ -79,7 +79,7 @@ def ip_address(text: str) -> str:
 
 
 def ip_prefix(text: str) -> str:
-    """As the API writes it, which never abbreviates. Protobuf leaves out a length of 0."""
+    """Validate a network, and write it like the API: "::" in full, and with the length 0 that protobuf leaves out."""
     address, _slash, length = str.partition(text, "/")
     in_full = "0:0:0:0:0:0:0:0" if address == "::" else address
     prefix = f"{in_full}/{length or 0}"
@@ -88,7 +88,7 @@ def ip_prefix(text: str) -> str:
 
 
 def shortest_address(text: str) -> str:
-    """As Neutron writes it. MidoNet's copy has IPv6 addresses in full."""
+    """Validate an address, and abbreviate IPv6 as Neutron does. MidoNet's copy has IPv6 addresses in full."""
     return str(parse_address(text)) if ":" in text else ip_address(text)
 
 

@@ -46,7 +46,7 @@ def _is_group_known(topology: Topology, uuid: str) -> bool:
 
 
 def _gaps_in_optional_lists(topology: Topology) -> Iterator[str]:
-    """Not every release has these lists, so they count only if something needs them."""
+    """The incomplete lists of balancers, containers and Neutron's copy. Not every release has them, so they count only if needed."""
     has_balancers = any(router.balancer_id for router in topology.routers.values())
     balancing = (topology.balancers, topology.pools, topology.vips, topology.pool_members)
     if has_balancers and not all(objects.is_intact for objects in balancing):

@@ -21,7 +21,7 @@ def _without_slashes(addresses: Any) -> Any:
 
 
 def _is_up(status: int | bool) -> bool:
-    """5.x stores a flag for each state, and the other sources a bit."""
+    """Whether the interface is up. `status` is a boolean in NSDB of 5.x, and a bit mask in the other sources."""
     return status is True or bool(status & _STATUS_UP)
 
 

@@ -25,7 +25,7 @@ def _addresses(entries: list[dict[str, Any]]) -> list[str]:
 
 
 def _ranges(pools: list[dict[str, str]]) -> list[str] | None:
-    """No packet depends on the pools, so malformed ones are unknown and leave their subnet whole."""
+    """Allocation pools as "FIRST-LAST"; None if empty or malformed. No packet depends on them, so they must not invalidate the subnet."""
     try:
         return [f"{shortest_address(pool['start'])}-{shortest_address(pool['end'])}" for pool in pools] or None
     except (ValueError, TypeError, LookupError):
@@ -225,12 +225,12 @@ class NeutronObjects:
 
     @cached_property
     def external_networks(self) -> set[str | None]:
-        """Those on which routers have their gateways."""
+        """The UUIDs of the networks on which routers have their gateways."""
         return {port.network_id for port in self.ports.values() if port.kind == "network:router_gateway"}
 
     @cached_property
     def edge_routers(self) -> set[str | None]:
-        """Those that have an interface on an external network, where other routers have only a gateway."""
+        """The UUIDs of the routers with an interface on an external network, where other routers have only a gateway."""
         interfaces = (port for port in self.ports.values() if port.kind == "network:router_interface")
         return {port.device_id for port in interfaces if port.network_id in self.external_networks}
 

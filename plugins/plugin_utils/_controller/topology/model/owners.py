@@ -70,5 +70,5 @@ class Directory:
         return sorted(uuid for uuid, server in self.servers.items() if text in self._spellings(server))
 
     def _spellings(self, server: Owner) -> list[str]:
-        """libvirt has a project's name as it was when the server was made, so its servers may disagree."""
+        """A server's spellings in lower case, with both project names: libvirt keeps the one from when the server was created."""
         return [name.lower() for owner in (server, self.owner(server.server)) for name in owner.spellings]

@@ -181,7 +181,7 @@ class Topology:
 
     @property
     def is_before_5(self) -> bool:
-        """Up to 2015.06, the API lists no tunnel keys."""
+        """Whether MidoNet is 2015.06 or older. The API of those releases is recognised by its ports having no tunnel keys."""
         return self.origin.is_legacy_nsdb or not any(port.tunnel_key for port in self.ports.values())
 
     # Lists across all owners
@@ -295,7 +295,7 @@ class Topology:
         return {self.chain_owner(chain): chain for chain in self.chains}
 
     def rules_of(self, chain: str) -> Listing[Rule]:
-        """Filters and jumps name a chain by its UUID, because it may be gone."""
+        """The rules of the chain with this UUID. The chain may be gone: its rules then count as not read."""
         return self.chains.resolve(chain).rules
 
     def reachable_chains(self, chains: Iterable[str]) -> list[str]:
@@ -315,7 +315,7 @@ class Topology:
     # What is known not to exist
 
     def is_missing_chain(self, chain: str) -> bool:
-        """A chain that is not listed, but has rules or is changing, was made after the list was read."""
+        """Whether a chain is known not to exist. An unlisted one that has rules or is changing was made after the list was read."""
         return self.chains.lacks(chain) and chain not in self.changing and not self.rules_of(chain).is_whole
 
     def is_missing_group(self, group: str) -> bool:
@@ -323,7 +323,7 @@ class Topology:
         return self.address_groups.lacks(group) and self.port_groups.lacks(group) and group not in self.changing
 
     def is_missing_device(self, device: str) -> bool:
-        """Only NSDB can tell, because the API's lists are from different moments."""
+        """Whether a bridge or router is known not to exist. Only NSDB proves that: the API's lists are from different moments."""
         is_unlisted = self.bridges.lacks(device) and self.routers.lacks(device)
         return is_unlisted and self.origin.source == "nsdb" and device not in self.changing
 

@@ -73,14 +73,15 @@ class Decider:
         """
         topology = self._topology
         plain = drops.explain(topology, ending, outcomes[-1].steps)
-        lost = self._lost_object(ending, plain, is_reply=len(outcomes) > 1)
+        is_reply = len(outcomes) > 1
+        lost = self._lost_object(ending, plain, is_reply=is_reply)
         if lost:
             return lost
         if self._is_off_course(ending, outcomes, goal):
             return self._first_deviation(outcomes, goal) or plain
         if ending.rule is None:
             return plain
-        untracked = self._untracked_reply(ending, ending.rule) if outcomes[1:] and not plain.is_fault else None
+        untracked = self._untracked_reply(ending, ending.rule) if is_reply and not plain.is_fault else None
         if drops.is_default_deny(topology, ending.rule):
             return self._wrong_translation(outcomes, goal) or untracked or self._unenforced_rule(ending) or plain
         return self._contradiction_at(ending) or untracked or plain
@@ -108,18 +109,18 @@ class Decider:
         )
 
     def _wrong_translation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
-        """A security group rightly drops what reaches it with other addresses than it should."""
+        """Blame wrong NAT on the path, if there is any: a security group is right to drop a packet that arrives with wrong addresses."""
         wrong = wrong_nat.find(self._topology, outcomes, goal)
         return wrong and (self.find_problem_on_path(outcomes) or wrong)
 
     def _contradiction_at(self, ending: Ending) -> Decision | None:
-        """Anti-spoofing rightly drops an address that the bridge's tables have wrong."""
+        """The audit's fault for the packet's addresses at this device, if any. Anti-spoofing is not to blame for a wrong bridge table."""
         addresses = {ending.packet.source, ending.packet.destination}
         contradictions = (problem for problem in self.problems if problem.kind is Kind.BROKEN and problem.place == ending.device)
         return next((_as_decision(problem) for problem in contradictions if _concerns(problem, addresses)), None)
 
     def _lost_object(self, ending: Ending, plain: Decision, is_reply: bool) -> Decision | None:
-        """The drops that show by themselves that MidoNet has lost something."""
+        """Explain a drop that directly shows a lost chain, group or balancer rule; else None. plain: the drop's literal explanation."""
         topology = self._topology
         if ending.reason is DropReason.MISSING_CHAIN:
             subject, fix = lost_chain(topology, ending.detail, ending.device)
@@ -155,18 +156,18 @@ class Decider:
         return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
 
     def _untracked_reply(self, ending: Ending, rule: Rule) -> Decision | None:
-        """A reply needs no rule of a security group, as long as both filters of the port accept return flow."""
+        """Blame a port's filter that lacks the rule for return flow, if any. With it in both filters, replies need no other rule."""
         topology = self._topology
         port = topology.ports.get(ending.port or "")
         if port is None or rule.chain_id not in port.filters:
             return None
-        if not topology.chain_owner(rule.chain_id)[0].startswith("OS_PORT_"):
+        if not topology.chain_owner(rule.chain_id)[0].startswith("OS_PORT_"):  # not a port filter that Neutron made
             return drops.lost_tracking(topology, port)
         lost = (lost_reply_rule(topology, port.id, chain) for chain in (rule.chain_id, *port.filters))
         return next(map(_as_decision, filter(None, lost)), None)
 
     def _unenforced_rule(self, ending: Ending) -> Decision | None:
-        """Neutron has a rule for this packet, so the fault is in the rule, in its remote group, or in the port's jump to it."""
+        """If a Neutron rule allows the dropped packet, blame that rule, its remote group or the port's jump to it; else None."""
         topology = self._topology
         role, port_id = topology.chain_owner(ending.rule.chain_id if ending.rule else None)
         direction = "ingress" if role == "OS_PORT_OUTBOUND" else "egress"
@@ -184,7 +185,7 @@ class Decider:
         return None
 
     def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
-        """A request from outside is addressed to a VM's private address."""
+        """Explain a request from outside that is addressed to a VM's private address; None in any other case."""
         topology = self._topology
         first = outcomes[0].steps[0]
         if len(outcomes) > 1 or not topology.port(first.port).is_uplink or goal.port is None or first.packet.destination != goal.address:
@@ -200,7 +201,7 @@ class Decider:
         return Decision(port, text, remedy("To give it one, run `openstack floating ip create {}`.", options))
 
     def _unrouted_public(self, outcome: Outcome) -> Decision | None:
-        """The edge router is on an external network, and does not route one of its subnets there."""
+        """Blame the edge router if it has no interface on the destination's subnet of its external network; else None."""
         topology = self._topology
         last = outcome.endings[0]
         destination = last.packet.destination
@@ -215,7 +216,7 @@ class Decider:
         return Decision(router, text, remedy("Give it one: `openstack router add subnet {} {}`.", router.id, subnet.id))
 
     def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
-        """The first router has no interface on the goal's network, so it uses its default route."""
+        """Blame the first router if it has no interface on the goal's network, and so uses its default route; else None."""
         topology = self._topology
         bridge = device_of(topology, goal)
         routed = next((step for step in outcome.steps if step.kind is StepKind.ROUTE), None)
@@ -231,7 +232,7 @@ class Decider:
 
 
 class Undecided(Decider):
-    """For those who need only verdicts. Most pairs of a cloud are blocked, and to explain one costs more than to simulate it."""
+    """A Decider that explains nothing, where only verdicts matter. Most pairs are blocked, and explaining costs more than simulating."""
 
     _NO_DECISION = Decision(names.Named("", "", ""), "")
 
@@ -253,7 +254,7 @@ def _admits(topology: Topology, rule: GroupRule, ending: Ending) -> bool:
 
 
 def _was_used(problem: Problem, steps: Sequence[Step]) -> bool:
-    """A route matters only to packets that take it, and a router's lack of SNAT only to those that it leaves as they are."""
+    """Whether a problem affected the packets: they took its route or, for a router that lacks SNAT, no SNAT rule there applied."""
     if problem.subject.kind == "route":
         return any(step.route and step.route.id in problem.nodes for step in steps)
     return not any(step.device == problem.place and step.rule and step.rule.type == "snat" for step in steps)

@@ -95,7 +95,7 @@ def _nat(topology: Topology, step: Step, rule: Rule) -> str:
 
 
 def _permission(topology: Topology, rule: Rule) -> str:
-    """Empty for the rules that only connect Neutron's chains, and for those that drop: the decision tells these."""
+    """The sentence for a rule that lets a packet pass. Empty if it only connects Neutron's chains, or drops: the decision covers drops."""
     role, _owner = topology.chain_owner(rule.chain_id)
     if rule.type not in ("accept", "return"):
         return ""

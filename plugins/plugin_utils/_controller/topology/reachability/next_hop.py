@@ -47,7 +47,7 @@ def _from_lease(topology: Topology, bridge: str, vm: Endpoint) -> _Routes:
 
 
 def _from_dhcp_subnet(topology: Topology, bridge: str, vm: Endpoint) -> _Routes:
-    """A trace reads the subnets of its VMs, but not all their entries."""
+    """The routes of the DHCP subnet that contains the VM's address. A trace reads the subnets of its VMs, but not all their leases."""
     with suppress(NotSimulated):
         for subnet in topology.bridges.resolve(bridge).subnets.all():
             if subnet.enabled is not False and subnet.gateway and contains(subnet.network, str(vm.address)):

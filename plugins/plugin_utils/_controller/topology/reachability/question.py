@@ -40,7 +40,7 @@ def vm(topology: Topology, port_id: str, dialled: str | None = None, mac: str | 
 
 
 def destination_address(topology: Topology, question: Question) -> str | None:
-    """A VM that was not named by an address is called by its fixed one from behind its own router, and by its floating one from afar.
+    """The address to send to. Unless the question names one, a VM's fixed address from behind its own router, and else its floating IP.
 
     Raises NotSimulated.
     """
@@ -77,6 +77,7 @@ def trace_command(question: Question, snat_port: int | None = None) -> str:
 
 
 def _spelled(end: Endpoint, address_of_vm: str | None) -> str:
+    """An endpoint as the value of midonet_from or midonet_to. DHCP and metadata are written as their kind."""
     by_kind = {
         "vm": f"{address_of_vm}@{end.port}" if address_of_vm else str(end.port),
         "outside": EXTERNAL if end == outside() else f"{end.address}@{EXTERNAL}",

@@ -168,7 +168,7 @@ class _Conversation:
 
     @cached_property
     def _claims(self) -> dict[tuple[str, str], str]:
-        """ARP entries, by bridge and address, for the ends that are asked about at an address that neither Neutron nor a table has."""
+        """Assumed ARP entries, (bridge, address) → MAC, for endpoints whose address is neither a fixed one nor in the ARP table."""
         claims = {}
         for end in (self.question.source, self.question.destination):
             neutron_port = self.topology.neutron.ports.get(end.port or "")
@@ -219,17 +219,20 @@ class _Conversation:
             yield from self._send_request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions, state)
 
     def _arp_answer(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
-        """The MAC address that the sender learns, if any, and the port of the VM that answers, unless MidoNet does."""
+        """The answer to an ARP request: (MAC address, the VM's port). The port is None if MidoNet answers, and both are if nobody does."""
         if arp.disposition is Disposition.ANSWERED:
-            return arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC, None
+            answered_mac = arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC  # the metadata proxy's is not simulated
+            return answered_mac, None
         goal = self.question.destination
-        for ending in sorted(arp.endings, key=lambda ending: neighbour not in fixed_addresses(self.topology, ending.port)):
+        owner_first = sorted(arp.endings, key=lambda ending: neighbour not in fixed_addresses(self.topology, ending.port))
+        for ending in owner_first:
             port = self.topology.ports.get(ending.port or "")
             if port is None or ending.disposition is Disposition.DROPPED:
                 continue
             if port.id == goal.port and neighbour == goal.address:
                 return goal.mac, port
-            for prefix, mac in claimed_addresses(self.topology, port) if port.is_active else ():
+            claimed = claimed_addresses(self.topology, port) if port.is_active else []
+            for prefix, mac in claimed:
                 if contains(prefix, neighbour):
                     return mac, port
         return None, None
@@ -278,6 +281,7 @@ class _Conversation:
     # Arriving and replying
 
     def _send_request(self, port_id: str, packet: Packet, before: Sequence[str], state: State | None = None) -> Iterator[RoundTrip]:
+        """Send the request, and yield each round trip that can follow. before: the conditions assumed so far."""
         claimed = [f"{address} answers ARP" for _bridge, address in self._claims]
         for request in self._simulate(port_id, packet, state):
             conditions = _joined([*claimed, *before], request.conditions)
@@ -301,6 +305,7 @@ class _Conversation:
         return next((ending for ending in outcome.deliveries if self._is_at(self.topology.port(ending.port), goal, ending.packet)), None)
 
     def _is_at(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
+        """Whether a packet that is delivered to this port has reached the goal."""
         if goal.kind == "vm":
             return port.id == goal.port and takes_frame(self.topology, port, packet)
         if goal.kind == "outside":
@@ -312,13 +317,13 @@ class _Conversation:
         return takes_frame(self.topology, port, packet)
 
     def _is_router_address(self, address: str | None) -> bool:
-        """A packet for a router, a load balancer or a floating IP that leaves the cloud has missed it."""
+        """Whether a router, load balancer or floating IP has this address. A packet for it that leaves the cloud has gone astray."""
         if any(floating.address == address for floating in self.topology.neutron.floating_ips.values()):
             return True
         return any(address in own_addresses(self.topology, port) for port in self.topology.router_ports)
 
     def _check_delivery(self, request: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> RoundTrip:
-        """The end of a packet that gets no reply."""
+        """The round trip of a delivered packet that expects no reply. arrival: None if it was for a router."""
         inactive = self._why_inactive(self.topology.port(arrival.port)) if arrival else None
         if inactive:
             return RoundTrip(Reachability.BLOCKED, request, None, arrival, inactive, conditions)
@@ -343,7 +348,7 @@ class _Conversation:
         return Decision(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
 
     def _why_silent(self, port: Port, request: Packet) -> Decision | None:
-        """Why the receiver cannot send its reply."""
+        """The fault that gives the receiving VM a next hop which no router has, so that it cannot reply; None if there is none."""
         neighbour = None if port.kind == "router" else self._next_hop_back(port, request)
         if neighbour in (None, request.source) or self._router_mac(port, neighbour):
             return None
@@ -366,7 +371,7 @@ class _Conversation:
         return replace(reply, destination_mac=router_mac or reply.destination_mac)
 
     def _check_reply(self, request: Outcome, reply: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> RoundTrip:
-        """The sender accepts a reply only from the address and port that it sent to."""
+        """The round trip that ends with this reply. It succeeds only if the reply arrives from the address and port that were dialled."""
         source = self.question.source
         back = self._arrival(reply, source)
         if back is None:
@@ -379,7 +384,7 @@ class _Conversation:
         return RoundTrip(Reachability.BLOCKED, request, reply, arrival, decision, conditions)
 
     def _check_way_in(self, round_trip: RoundTrip) -> RoundTrip:
-        """The packet from outside, be it the request or the reply, only gets to an uplink if the upstream routers know the way."""
+        """Mark a successful round trip as blocked if its request or reply comes from outside to an address that is not announced."""
         if self.world.routed_upstream:
             return round_trip
         announcements = self.decider.announcements

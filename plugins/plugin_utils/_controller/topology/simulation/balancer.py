@@ -42,9 +42,9 @@ def restore_vip(walk: Walk, balancer: str | None) -> bool:
 
 
 def enabled_vips(topology: Topology, balancer: str) -> list[Vip]:
-    """A disabled VIP or balancer leaves the packet to the router, whereas a disabled pool drops it (LoadBalancer.processInbound).
+    """The enabled VIPs of an enabled balancer. Raises NotSimulated.
 
-    Raises NotSimulated.
+    A disabled VIP or balancer leaves the packet to the router, whereas a disabled pool drops it (LoadBalancer.processInbound).
     """
     if not any(part.id == balancer and part.admin_up for part in topology.balancers.all()):
         return []

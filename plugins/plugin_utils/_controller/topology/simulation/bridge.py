@@ -45,13 +45,13 @@ def arp_listeners(bridge: Device) -> list[Port]:
 
 
 def fixed_addresses(topology: Topology, port_id: str | None) -> list[str]:
-    """The owner of an address is taken to answer ARP before a VM that is merely allowed to use it."""
+    """A port's fixed addresses in Neutron. Their owner is assumed to answer ARP before a VM that is merely allowed to use them."""
     neutron_port = topology.neutron.ports.get(port_id or "")
     return (neutron_port and neutron_port.addresses) or []
 
 
 def claimed_addresses(topology: Topology, port: Port) -> list[tuple[str, str]]:
-    """Each address or prefix for which the VM on a port is taken to answer ARP, with its MAC address. Without Neutron, DHCP tells."""
+    """The (address or prefix, MAC address) pairs for which a port's VM is assumed to answer ARP: from Neutron, or else from DHCP."""
     neutron_port = topology.neutron.ports.get(port.id)
     if neutron_port is None:
         leases = topology.bridges.resolve(port.device_id).leases_by_port.get(port.id, [])
@@ -78,20 +78,20 @@ def accepted_destinations(topology: Topology, port: Port, mac: str) -> list[str]
     if not pairs and neutron_port.port_security is not False:
         return []
     was_learned_here = topology.bridges.resolve(port.device_id).port_of_mac(mac) == port.id
-    if mac in topology.neutron.port_macs:  # a pair may have that of the port that reserves its address
+    if mac in topology.neutron.port_macs:  # an allowed pair may use the MAC address of the port that reserves its IP address
         return pairs if was_learned_here else []
     return None if was_learned_here else pairs
 
 
 def _filter(walk: Walk, chain: str | None) -> None:
-    """Tagged frames skip a bridge's chains (Bridge.areChainsApplicable). A bridge has no address to reject from, so it only drops."""
+    """Run a bridge's chain, unless the frame is tagged (Bridge.areChainsApplicable). "reject" only drops: a bridge has no address."""
     rule = run_filters(walk, [chain]) if walk.packet.vlan is None else None
     if rule is not None:
         walk.drop(DropReason.RULE, rule)
 
 
 def _port_for_destination(walk: Walk, bridge: Bridge, in_port: Port) -> Port | None:
-    """None: flood."""
+    """The port to which the bridge forwards the frame; None if it floods it."""
     packet = walk.packet
     if packet.ether_type == ARP and packet.destination_mac == BROADCAST_MAC and packet.vlan is None:
         return _handle_arp(walk, bridge, in_port)
@@ -106,7 +106,7 @@ def _port_for_destination(walk: Walk, bridge: Bridge, in_port: Port) -> Port | N
 
 
 def _listed_port(walk: Walk, bridge: Bridge, mac: str) -> str | None:
-    """From the MAC table. If that was not read, Neutron's port with this address is named as a condition."""
+    """The UUID of the port that the MAC table lists for `mac`. If the table was not read, assume that it agrees with Neutron."""
     topology = walk.topology
     try:
         return bridge.port_of_mac(mac)

@@ -50,7 +50,7 @@ def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
 
 
 def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
-    """A filter enters each chain once, so a loop of jumps ends by itself (Chain.jump)."""
+    """Run a jump's target chain, unless this filter has already entered it. So a loop of jumps ends by itself (Chain.jump)."""
     target = jump_target(rule, depth)
     if target in entered:
         return None
@@ -79,7 +79,7 @@ def rules_to_run(topology: Topology, chain: str) -> list[Rule]:
 
 
 def jump_target(rule: Rule, depth: int) -> str:
-    """depth: the jumps that led to this one. Raises NotSimulated."""
+    """The UUID of the chain that a rule jumps to. depth: the number of jumps that led to this one. Raises NotSimulated."""
     if rule.jump_chain is None:
         raise NotSimulated(f"rule {rule.id} jumps to no chain")
     if depth >= _DEEPEST_JUMP:

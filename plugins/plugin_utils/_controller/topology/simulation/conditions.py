@@ -154,6 +154,7 @@ def _has_value(walk: Walk, test: Test) -> bool:
 
 
 def _snat_picks(walk: Walk, possible: range, wanted: range) -> bool:
+    """Whether the source port that SNAT picks from `possible` is in `wanted`. If that depends on chance, each answer gets a walk."""
     if possible[0] in wanted and possible[-1] in wanted:
         return True
     if possible[-1] < wanted.start or possible[0] >= wanted.stop:
@@ -163,7 +164,7 @@ def _snat_picks(walk: Walk, possible: range, wanted: range) -> bool:
 
 
 def _is_return(walk: Walk) -> bool:
-    """Asking is what makes the agent track the connection, even if the rule then fails to match (ConnTrackState.isForwardFlow)."""
+    """Whether the packet is a reply. This test turns on connection tracking, even if its rule fails (ConnTrackState.isForwardFlow)."""
     walk.direction_was_asked = True
     return walk.is_return
 

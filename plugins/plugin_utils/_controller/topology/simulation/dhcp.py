@@ -76,7 +76,7 @@ def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:
 
 
 def _with_option(answer: DhcpAnswer, name: str, value: str) -> DhcpAnswer:
-    """The agent knows an option by its code or by its own name for it, which is not always dnsmasq's (DhcpValueParser, DHCPOption)."""
+    """Apply an extra DHCP option, given by its code or by the agent's name, which may not be dnsmasq's (DhcpValueParser, DHCPOption)."""
     option = name.strip().lower().replace("_", "-")
     values = value.replace(" ", "").split(",")
     if option in ("3", "router"):

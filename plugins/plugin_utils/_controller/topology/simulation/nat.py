@@ -87,7 +87,10 @@ def _apply_static_snat(walk: Walk, rule: Rule, address: str) -> None:
 
 
 def _rewrite_quoted(walk: Walk, field: str, old: str | None, new: str) -> None:
-    """The quoted address must equal the rule's own: the prefix length is ignored (StaticForwardNatRule, NatState.snatOnICMPData)."""
+    """In the packet that an ICMP error quotes, change the "source" or "destination" from `old` to `new`.
+
+    The quoted address must equal the rule's own: the prefix length is ignored (StaticForwardNatRule, NatState.snatOnICMPData).
+    """
     quoted = walk.packet.quoted
     if quoted is not None and old and contains(old.partition("/")[0], getattr(quoted, field)):
         walk.rewrite(quoted=_with_end(quoted, field, Binding(new, getattr(quoted, f"{field}_port"))))
@@ -101,7 +104,7 @@ def _with_end(packet: Packet, field: str, end: Binding) -> Packet:
 
 
 def apply_dynamic_dnat(walk: Walk, device: str, address: str, port: int) -> None:
-    """device: the owner of the binding, which is a load balancer or the current device."""
+    """Rewrite the destination, and store a binding for the reply. device: the binding's owner, a load balancer or the current device."""
     original = Binding(walk.packet.destination, walk.packet.destination_port)
     walk.packet = _with_end(walk.packet, "destination", Binding(address, port))
     walk.destination_rewritten = True

@@ -52,7 +52,7 @@ def enter(walk: Walk, port: Port) -> list[Ending]:
     out_ports = _forward(walk, port)
     packet, direction_was_asked = walk.packet, walk.direction_was_asked
     for out_port in out_ports:
-        # A flood ends once the receiver has spoken, so no connection may rely on what the other copies meet.
+        # Each flooded copy starts afresh. Flooding stops once the receiver's MAC is learned, so no connection may rely on other copies.
         walk.packet, walk.direction_was_asked = packet, direction_was_asked
         endings += run_to_end(walk, partial(leave, walk, out_port))
     return endings

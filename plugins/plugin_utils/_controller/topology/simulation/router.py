@@ -115,7 +115,7 @@ def _drop_if(walk: Walk, rule: Rule | None) -> None:
 
 
 def _look_up(walk: Walk, router: Router) -> Route:
-    """The longest destination wins, then the lowest weight. Equals share the flows (RoutingTable, RouteBalancer).
+    """Pick the route: the longest destination, then the lowest weight. Equal routes share the flows (RoutingTable, RouteBalancer).
 
     A longer source gives no precedence (case routes-by-hand/1), and if no source fits, a shorter destination is tried (routes-by-hand/3).
     """
@@ -173,7 +173,7 @@ def _follow_route(walk: Walk, route: Route, in_port: Port) -> Port:
 
 
 def is_local(topology: Topology, route: Route) -> bool:
-    """The API of 2015.06 shows the route to a port's own address as a normal one (RouteDataConverter of that release)."""
+    """Whether a route leads to the router's own address. The API of 2015.06 shows such a route as "normal" (its RouteDataConverter)."""
     if route.type != "normal":
         return route.type == "local"
     return route.destination == f"{topology.port(route.port_id).address}/32" and not route.gateway
@@ -206,7 +206,7 @@ def _address_to_next_hop(walk: Walk, route: Route, port: Port) -> None:
 
 
 def _resolve_next_hop(walk: Walk, next_hop: str, port: Port, is_gateway: bool) -> str:
-    """Without an answer to ARP, the packet is dropped silently (case healthy/20).
+    """The next hop's MAC address. Without an answer to ARP, the packet is dropped silently (case healthy/20).
 
     Only a next hop outside a bound port's subnet gets an error (Router.getMacForIp, RouterBase.continueOut).
     """
@@ -223,7 +223,7 @@ def _resolve_next_hop(walk: Walk, next_hop: str, port: Port, is_gateway: bool) -
 
 
 def _mac_behind_link(walk: Walk, next_hop: str, peer: Port) -> str | None:
-    """A linked router gets the packet whatever the next hop is. A bridge's tables are read before any ARP request (Router.getPeerMac)."""
+    """The MAC address of a linked router, whatever the next hop; on a bridge, the next hop's, by table or else ARP (Router.getPeerMac)."""
     if peer.kind == "router":
         return peer.mac
     bridge_id = peer.device_id
@@ -239,9 +239,10 @@ def _mac_outside(walk: Walk, next_hop: str, port: Port) -> str | None:
 
 
 def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
-    """The request is flooded, so only somebody behind an active port can answer. The bridge learns from the answer where that is."""
+    """Flood an ARP request to the active ports. Returns the MAC address that answers, if any, and the bridge learns its port."""
     listeners = bridge.arp_listeners(walk.topology.device(bridge_id))
-    for port in sorted(listeners, key=lambda port: next_hop not in bridge.fixed_addresses(walk.topology, port.id)):
+    owner_first = sorted(listeners, key=lambda port: next_hop not in bridge.fixed_addresses(walk.topology, port.id))
+    for port in owner_first:
         mac = _answer_from(walk, port, next_hop)
         if mac:
             walk.remember(macs={**walk.state.macs, (bridge_id, mac): port.id})

@@ -72,7 +72,7 @@ def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: b
 
 
 def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
-    """The direction is decided once for the whole walk, by the headers and the device with which it begins (ConnTrackState).
+    """Walk a packet that a host sends into a port. Only its first headers and device decide whether it is a reply (ConnTrackState).
 
     Metadata comes first, then DHCP, then the port (PacketWorkflow).
     """
@@ -94,7 +94,7 @@ def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
 
 
 def _simulate_generated(origin: Walk, answer: GeneratedPacket) -> Outcome:
-    """MidoNet's own packets pass the filters from their first port on. They count as return traffic (ConnTrackState)."""
+    """Walk a packet that MidoNet generated. It is filtered from its first port on, and counts as return traffic (ConnTrackState)."""
     topology = origin.topology
     walk = Walk(topology, origin.world, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
     walk.is_return = answer.packet.is_trackable

@@ -159,7 +159,7 @@ class Walk:
         self.answer = GeneratedPacket(packet, port.id)
 
     def load(self, device: str) -> None:
-        """An agent loads a device with all its ports, chains and groups, or not at all (case chain-deleted/2).
+        """Drop the packet if the agent cannot load a device, which needs all its ports, chains and groups (case chain-deleted/2).
 
         An agent that has already loaded the device does not notice a deleted chain (seen with a real agent; docs/behaviour.md).
 

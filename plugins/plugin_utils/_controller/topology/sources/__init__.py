@@ -28,7 +28,7 @@ def build(evidence: Evidence) -> Topology:
 
 
 def _prefers_nsdb(evidence: Evidence) -> bool:
-    """A reading that was cut gives way to the API if that was asked for the rules; an empty one gives way to any answer."""
+    """Whether to use NSDB's output. The API wins over an empty one if it answered at all, and over a partial one if it gave the rules."""
     if not evidence.was_collected(nsdb.COMMAND):
         return False
     if not _has_output(evidence, nsdb.COMMAND):
@@ -73,7 +73,7 @@ def _from_api(evidence: Evidence) -> Topology:
 
 
 def _why_nothing_was_read(evidence: Evidence) -> str:
-    """NSDB's reason comes first, because the API fails with its database."""
+    """Why NSDB and the API both gave nothing. NSDB's reason comes first, because the API fails when its database does."""
     of_nsdb = evidence.without_gaps()
     _note_failure(of_nsdb, nsdb.COMMAND)
     # The anonymous request comes first. If it hangs, no others are sent.

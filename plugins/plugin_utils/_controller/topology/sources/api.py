@@ -128,7 +128,7 @@ class ApiSource:
         self._read_legacy_bgp()
 
     def _read_legacy_bgp(self) -> None:
-        """Up to 2015.06 peers belong to ports, and networks to peers. Only bound ports are asked for their peers."""
+        """Read the BGP peers of ports and their networks, as stored up to 2015.06. Only bound ports were asked for their peers."""
         label = self._topology.port_bgp_peers.label
         lists: list[Listing[BgpPeer]] = []
         for port_id, path in self._responses.paths_like("/ports/{}/bgps").items():
@@ -160,7 +160,7 @@ class ApiSource:
         return self._rules.rule(raw, raw.get("type"), matches, chain_id=chain_id)
 
     def _read_groups(self) -> None:
-        """Groups are not listed. Each one that a rule names is asked for its members, and is absent if the API does not find it."""
+        """Read the address and port groups. There is no list: each group that a rule names was requested, and 404 means it is absent."""
         topology = self._topology
         absent = {uuid for template in (_GROUP_ADDRESSES, _GROUP_PORTS) for uuid in self._responses.paths_like(template, NOT_FOUND)}
         topology.address_groups.absent = topology.port_groups.absent = absent
@@ -200,7 +200,7 @@ class ApiSource:
             listing.fill(body.entries, body.is_whole and not body.malformed)
 
     def _read(self, path: str, kind: str, convert: Callable[[Raw], Any]) -> _Body | None:
-        """None if the path was not requested, or the request failed."""
+        """Decode the list at a path, moving broken and test objects out of it. None if it was not requested, or the request failed."""
         results = self._responses.read_object(path, lambda text: read_objects(text, partial(_decode_or_report, kind, convert)))
         if results is None:
             return None
@@ -213,7 +213,7 @@ class ApiSource:
 
 
 def _decode_or_report(kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | BrokenObject | None:
-    """None for a malformed object without a UUID. No finding can name that, so it counts as output that was not understood."""
+    """The decoded object, or a BrokenObject if it is malformed. None, meaning unparsed output, if it has no UUID to report it by."""
     try:
         return convert(raw)
     except Malformed:

@@ -80,7 +80,7 @@ def is_test_object(entry: object) -> bool:
 
 @cache
 def readers_by_key(model_class: Any, dialect: Dialect) -> dict[str, list[FieldReader]]:
-    """By the source's key. An object sets few of its fields, so decode() goes through its keys and not through all readers."""
+    """A class's field readers, by the source's key. Objects set few fields, so decode() loops over their keys, not over all readers."""
     readers: dict[str, list[FieldReader]] = {}
     for field, (hint, _description, *markers) in declared_fields(model_class).items():
         for reader in _readers_of(field, hint, markers[0], dialect) if markers else ():

@@ -69,7 +69,7 @@ class _Output(NamedTuple):
 
 
 def neutron_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
-    """From an object in the form of Neutron's API, which has "" for much that is not set. Raises Malformed."""
+    """Decode an object in the form of Neutron's API, where "" means not set. Raises Malformed."""
     fields = {key: value for key, value in raw.items() if value != ""}
     bounds = [str(fields[key]) for key in ("port_range_min", "port_range_max") if fields.get(key) is not None]
     if bounds:
@@ -110,7 +110,7 @@ def has_copy_failed(evidence: Evidence, copy: NeutronObjects) -> bool:
 
 
 def _output_of(evidence: Evidence, command_id: str) -> _Output:
-    """From whichever round ran the command; empty if none did."""
+    """A command's output in sections, from whichever collection round ran it; empty if none did."""
     round_number = 1 if evidence.was_collected(command_id) else 2
     if not evidence.was_collected(command_id, round_number):
         return _Output({}, "")
@@ -133,7 +133,7 @@ def error_of(output: Output) -> str:
 def _changing(texts: Mapping[str, str], topology: Topology) -> list[str]:
     """The UUIDs of the objects that changed while both sides were read.
 
-    Older records have no second look. They list Neutron twice; what came and went in between shows in the age of its copy.
+    Only older records have the section "changing", from listing Neutron twice. What came and went in between has a recent copy.
     """
     if "changing" not in texts:
         return []
@@ -152,6 +152,7 @@ def _sees_one_project(neutron: NeutronObjects, copy: NeutronObjects) -> bool:
 
 
 def _answer(host: str, output: _Output, topology: Topology) -> NeutronAnswer:
+    """Decode Neutron's lists. They stay unread if the output was cut, or if the credentials see only one project."""
     texts = {} if output.is_cut else output.sections
     answer = NeutronAnswer(host, NeutronObjects(), topology.neutron, _changing(texts, topology), output.error or None)
     answer.is_outage = bool(_OUTAGE.search(output.error))
@@ -164,7 +165,7 @@ def _answer(host: str, output: _Output, topology: Topology) -> NeutronAnswer:
 
 
 def _copy_from_api(responses: Mapping[str, str]) -> NeutronObjects:
-    """responses: by path. If the security groups were listed, the rules are taken from inside them."""
+    """Decode MidoNet's copy from HTTP responses by path. If the security groups were listed, the rules are taken from inside them."""
     lists = {name: _whole_list(_body_if_successful(responses.get(_COPY_PATH + name, ""))) for name in _CLASSES}
     groups = lists["security_groups"]
     if groups is not None:

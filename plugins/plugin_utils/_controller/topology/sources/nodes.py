@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the sources for both layouts of NSDB share. A node's "at" has the open parts of its path; for an object that is its UUID."""
+"""What the sources for both layouts of NSDB share. A node's "at" lists the variable parts of its path, such as [UUID]."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ _PERSISTENT = 2**31 - 1  # the version of a table entry that was configured, and
 
 
 def uuid_of(node: Node) -> str:
-    """Of the object that a node is, or that it lies below."""
+    """The UUID of the node's object, or of its parent for a child node."""
     uuid: str = node["at"][0]
     return uuid
 
 
 def path_part(node: Node, index: int) -> str:
-    """Raises Malformed."""
+    """One of the variable parts of the node's path. Raises Malformed if it is missing."""
     return checked(str, node["at"][index] if index < len(node["at"]) else None)
 
 
@@ -72,7 +72,7 @@ class NodeSource:
         return decode(model_class, self.dialect, node, id=uuid_of(node), **given)
 
     def copied(self, model_class: Callable[..., T], node: Node) -> T:
-        """The same for MidoNet's copy of one of Neutron's objects."""
+        """Like decoded(), for MidoNet's copy of one of Neutron's objects."""
         return copied_object(model_class, self.dialect, {**node, "id": uuid_of(node)})
 
     def try_decode(self, kind: str, node: Node, convert: Callable[[Node], T]) -> T | None:
@@ -88,7 +88,7 @@ class NodeSource:
     # Filling
 
     def fill_catalog(self, catalog: Catalog[T], kind: str, convert: Callable[[Node], T], also_needs: Sequence[str] = ()) -> None:
-        """With all objects of a kind. It stays unread if nodes of that kind, or of the kinds `also_needs`, were cut off."""
+        """Fill a catalog with all objects of a kind. It stays unread if nodes of that kind, or of `also_needs`, were cut off."""
         if not self.have_arrived(kind, *also_needs):
             return
         objects = {uuid_of(node): self.try_decode(kind, node, convert) for node in self.nodes(kind)}
@@ -116,7 +116,7 @@ class NodeSource:
                 listing.mark_incomplete()
 
     def listed_nodes(self, owner_kind: str, owner: str, kind: str, uuids: Collection[str]) -> list[Node] | None:
-        """The nodes that an object lists, in its order. None if one of them is not at hand; if it does not exist, the owner is broken."""
+        """The nodes `uuids` that `owner` lists; None if any was not read. Notes the owner as broken if one is known not to exist."""
         at_hand = self.by_uuid(kind)
         lacking = [uuid for uuid in uuids if uuid not in at_hand]
         if not lacking:
@@ -126,7 +126,7 @@ class NodeSource:
         return None
 
     def fill_balancers(self) -> None:
-        """With their pools and VIPs. The members differ between the layouts."""
+        """Fill in load balancers, pools and VIPs. Pool members differ between the layouts, and are left to the subclasses."""
         self.fill_catalog(self.topology.balancers, "LoadBalancer", partial(self.decoded, LoadBalancer))
         self.fill_catalog(self.topology.pools, "Pool", partial(self.decoded, Pool))
         self.fill_catalog(self.topology.vips, "Vip", partial(self.decoded, Vip))
@@ -134,7 +134,7 @@ class NodeSource:
     # Chains
 
     def chain(self, node: Node) -> Chain:
-        """Without its rules. Raises Malformed."""
+        """Decode a chain without its rules. A connectivity test's chain is also noted in `test_chains`. Raises Malformed."""
         chain = self.decoded(Chain, node)
         if is_test_object(chain):
             self.topology.test_chains.append(chain)
@@ -156,7 +156,7 @@ class NodeSource:
     # The tables of bridges
 
     def fill_tables(self, mac_kinds: Sequence[str]) -> None:
-        """mac_kinds: the kinds of node that together are the MAC tables."""
+        """Fill each bridge's MAC and ARP table. mac_kinds: the kinds of node that hold MAC entries."""
         if not self.have_arrived(*mac_kinds, "ArpEntry"):
             return
         mac_nodes = group_by((node for kind in mac_kinds for node in self.nodes(kind)), uuid_of)
@@ -188,6 +188,6 @@ def _table_row(node: Node) -> Node:
 
 
 def fill_well_formed(listing: Listing[T], entries: Collection[T | None]) -> None:
-    """entries: the results of NodeSource.try_decode(). The list is whole unless one of them was malformed."""
+    """Fill a list with results of try_decode(), except test objects. A None (malformed) is left out, and makes the list incomplete."""
     well_formed = [entry for entry in entries if entry is not None]
     listing.fill((entry for entry in well_formed if not is_test_object(entry)), is_whole=len(well_formed) == len(entries))

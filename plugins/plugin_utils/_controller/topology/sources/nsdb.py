@@ -28,7 +28,7 @@ _NEUTRON_CLASSES = ("Neutron", "SecurityGroup", "FloatingIp")
 
 
 def read(evidence: Evidence) -> Topology | None:
-    """None if ZooKeeper was not read. What is missing is noted as a gap of the evidence."""
+    """Build the topology from one host's reading of ZooKeeper; None without a usable one. What is missing is noted in `evidence`."""
     tree = evidence.read_optional(COMMAND, nsdb_nodes.parse, empty_is_known=False)
     if tree is None:
         return None
@@ -68,7 +68,7 @@ def _undecodable(tree: nsdb_nodes.Tree) -> list[BrokenObject]:
 
 
 def _changes(tree: nsdb_nodes.Tree) -> Iterator[tuple[Change, int]]:
-    """Newest first, each with its time by ZooKeeper's clock."""
+    """The last writes to objects, newest first, each with its time in seconds by ZooKeeper's clock."""
     for node in tree.nodes.get("changes", ()):
         written_s = get_int(node, "mtime")
         kind = get_str(node, "type")

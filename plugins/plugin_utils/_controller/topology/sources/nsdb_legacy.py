@@ -77,13 +77,13 @@ class LegacySource(NodeSource):
         return self.decoded(Port, node, active=uuid_of(node) in self.by_uuid("PortActive"))
 
     def _mark_owners_of_malformed_ports(self) -> None:
-        """Devices do not list their ports here. But a route names both its port and its router."""
+        """Mark the port lists that lack a malformed port. Devices do not list their ports here, so routes are used to find the router."""
         routers_by_port = {get_str(route, "nextHopPort"): get_str(route, "routerId") for route in self.nodes("Route")}
         for uuid in self.topology.ports.malformed:
             self.topology.note_malformed_port(uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
 
     def _fill_routes(self) -> None:
-        """The configured routes, and then those that BGP has learned. A router's routing table has the configured ones too."""
+        """Give each router its configured routes, then those from BGP. "LearnedRoute" nodes also repeat the configured ones."""
         if not self.have_arrived("Route", "LearnedRoute"):
             return
         routers = self.topology.routers.values()
@@ -107,13 +107,13 @@ class LegacySource(NodeSource):
         return self.decoded(BgpPeer, {"bgpStatus": "DOWN", **state, **node})
 
     def _fill_dhcp(self) -> None:
-        """A subnet has no UUID here: its node is at [bridge, network], and that of an entry at [bridge, network, MAC address]."""
+        """Fill in DHCP subnets and their entries. A subnet has no UUID here, so both are matched by [bridge, network] in their paths."""
         self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _subnet)
         leases = {str([subnet.bridge_id, subnet.network]): subnet.leases for subnet in self.topology.subnets.known}
         self.fill_children(leases, "Lease", _lease, lambda node: str(node["at"][:2]))
 
     def _fill_chains(self) -> None:
-        """The order of a chain's rules is in a node of its own."""
+        """Fill in the chains. A separate "RuleList" node has each one's rules in order; they are decoded on first use."""
         chains = self.topology.chains
         self.fill_catalog(chains, "Chain", self.chain)
         for node in self.nodes("RuleList"):
@@ -127,7 +127,7 @@ class LegacySource(NodeSource):
         return self.rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
 
     def _fill_groups(self) -> None:
-        """A member is the name of a node below its group."""
+        """Fill in address groups and port groups. Each member is the name of a child node of its group."""
         address_groups, port_groups = self.topology.address_groups, self.topology.port_groups
         self.fill_catalog(address_groups, "IPAddrGroup", lambda node: Group(uuid_of(node)))
         self.fill_catalog(port_groups, "PortGroup", lambda node: Group.of_ports(uuid_of(node)))
@@ -141,7 +141,7 @@ class LegacySource(NodeSource):
         self.fill_catalog(topology.traces, "TraceRequest", partial(self.decoded, TraceRequest))
 
     def _fill_neutron_copy(self) -> None:
-        """A security group's node keeps the rules that it was created with. The current ones have nodes of their own."""
+        """Fill in MidoNet's copy of Neutron's objects. Rules come from their own nodes: a group's node has only its initial ones."""
         copy = self.topology.neutron
         self.fill_catalog(copy.networks, "NeutronNetwork", partial(self.copied, NeutronNetwork))
         self.fill_catalog(copy.subnets, "NeutronSubnet", partial(self.copied, NeutronSubnet))

@@ -105,13 +105,13 @@ class V5Source(NodeSource):
         return self._states.get((kind, host_id or "", uuid), {})
 
     def _listing_owner(self, owner_kind: str, back_reference: str, uuid: str) -> str | None:
-        """The object whose field `back_reference` lists this UUID. That tells whose a malformed node is; older records lack it."""
+        """The UUID of the object whose field `back_reference` lists `uuid`, to find a malformed node's owner. None in older records."""
         return next((uuid_of(owner) for owner in self.nodes(owner_kind) if uuid in get_strings(owner, back_reference)), None)
 
     # Hosts
 
     def _host(self, node: Node) -> Host:
-        """A host writes its own state. A dead one has none, and then has no interfaces; a part reads only the state of some hosts."""
+        """Decode a host with the interfaces that it reports. A dead host has none; they stay unread if a partial reading skipped them."""
         uuid = uuid_of(node)
         host = self.decoded(Host, node, alive=bool(self._state("HostAlive", host_id=uuid, uuid=uuid)))
         state = self._state("HostState", host_id=uuid, uuid=uuid)
@@ -138,7 +138,10 @@ class V5Source(NodeSource):
         return self.decoded(Port, {**node, "bgpStatus": bgp_status}, kind=_port_kind(node), active=is_active, network=_port_network(node))
 
     def _complete_devices_of_part(self) -> None:
-        """A part lacks most ports. But it has all of each device that the reader opened, and the next hops on each of its bridges."""
+        """In a partial reading, mark as complete the ports of each device that was read in full, and each bridge's router ports.
+
+        Such a reading lacks most ports, so link() left all these lists incomplete. But it has the next hops on each of its bridges.
+        """
         if self.tree.part is None or not self.topology.ports.was_read:
             return
         for device in map(self.topology.device, self.tree.part.opened):
@@ -231,7 +234,7 @@ class V5Source(NodeSource):
         return member
 
     def _container(self, node: Node) -> Container:
-        """Only the host of a container's port reports its status (ServiceContainerResource.setStatus)."""
+        """Decode a container with the status from its port's host, or else STOPPED (as ServiceContainerResource.setStatus does)."""
         port = self.topology.ports.get(get_str(node, "port_id") or "")
         if port is None:
             return self.decoded(Container, node)
@@ -295,7 +298,7 @@ def _port_network(node: Node) -> str | None:
 
 
 def _configured_route(router_id: str, node: Node) -> Route:
-    """A node that is cut between two fields can still be decoded. An agent fails on a route that leads to no port."""
+    """Decode a route. Raises Malformed for a normal one without a port: a truncated node can look so, and agents fail on it."""
     route = decode(Route, "v5", {"next_hop": "PORT", **node}, id=uuid_of(node), router_id=router_id, learned=False)
     if route.type == "normal" and route.port_id is None:
         raise Malformed("a route that leads to no port")

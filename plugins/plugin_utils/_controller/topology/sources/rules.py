@@ -28,7 +28,7 @@ class RuleDecoder:
         self._conditions: dict[str, Condition] = {}
 
     def rule(self, raw: Raw, rule_type: object, matches: Raw, **given: Any) -> Rule:
-        """matches: the keys of its condition, and any others that the source does not know. given: as for decode(). Raises Malformed."""
+        """Decode a rule. matches: the fields of its condition, plus any unknown fields. given: as for decode(). Raises Malformed."""
         kind = checked(str, rule_type).lower()
         # The first version of the API's media type leaves flowAction empty.
         action = raw.get("flowAction") or raw.get("action")
@@ -39,7 +39,7 @@ class RuleDecoder:
         return rule
 
     def _lacks_target(self, rule: Rule) -> bool:
-        """Only NSDB can tell that of NAT, because the API of 2015.06 hides targets."""
+        """Whether a jump or NAT rule has no target. NAT rules from the API are exempt, because that of 2015.06 hides their targets."""
         if rule.type in ("dnat", "snat"):
             return not rule.nat_targets and self._dialect != "api"
         return rule.type == "jump" and rule.jump_chain is None

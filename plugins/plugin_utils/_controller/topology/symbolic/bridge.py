@@ -21,6 +21,7 @@ def forward(leg: Leg, bridge: Bridge, flow: Flow, learned: Mapping[str | None, P
 
 
 def _split_by_neighbour(flow: Flow) -> list[Flow]:
+    """Split a flow whose destination MAC address varies (a ResolvedMac) into one flow for each neighbour."""
     resolved = flow.state.destination_mac
     if not isinstance(resolved, ResolvedMac):
         return [flow]

@@ -40,7 +40,7 @@ class Filter:
         self.passed = merge(self.passed)
 
     def _enter(self, chain: str, flow: Flow, depth: int) -> list[Flow]:
-        """What returns from a chain, or runs out of it. A packet enters each chain once, and skips it after that."""
+        """Run a chain, and return the flows that it leaves undecided. A packet enters each chain once, and skips it after that."""
         before = self._entered.get(chain)
         skipping = []
         if before is None:
@@ -102,21 +102,22 @@ class Filter:
         return []
 
     def _match(self, instruction: Instruction, flow: Flow) -> tuple[Connections | None, Flow]:
-        """The connections that match, and the flow without those for which that cannot be told."""
+        """Returns (the matching connections or None, the flow without the connections whose match is unknown)."""
         match = instruction.match
         admitted = self._context.admitted_by_policy.get(match.fragment_policy)
         if admitted is None:
             return None, self._give_up(flow, flow.connections, conditions.unknown_policy(instruction.rule))
-        if flow.state.ether_type == ARP:  # it is whole, even if it is sent for a fragment
+        if flow.state.ether_type == ARP:  # an ARP request is unfragmented, even if it is sent for a fragment
             admitted = self._context.space.all_if(match.fragment_policy != "nonheader")
         passing, error = self._test(instruction, flow, admitted)
         if error:
             flow = self._give_up(flow, flow.connections & passing, error)
         wanted = admitted - passing if match.is_inverted else passing
-        return None if wanted is self._nothing else flow.connections & wanted, flow
+        matching = None if wanted is self._nothing else flow.connections & wanted
+        return matching, flow
 
     def _test(self, instruction: Instruction, flow: Flow, passing: Connections) -> tuple[Connections, Exception | None]:
-        """What passes all tests; with an error, what gets as far as the test that cannot be made."""
+        """Returns (the part of `passing` that passes all tests, None), or (the part that reaches a test that cannot be made, its error)."""
         try:
             for test in instruction.match.tests:
                 field = getattr(flow.state, test.attribute)

@@ -97,7 +97,7 @@ class Context:
     # What rules can tell about the way that a packet has come
 
     def generalise(self, device: Device, state: State) -> State:
-        """A state inside a device, without the ports and MAC addresses that no rule ahead names, so that many senders have the same."""
+        """Clear the ports and MAC addresses that no later rule tests from a state inside a device, so that many senders share the state."""
         is_named_mac = any(state.source_mac in macs for macs in self._named_source_macs)
         needs_destination_mac = device not in self._routers_blind_to_macs
         return state._replace(
@@ -136,7 +136,7 @@ class Context:
 
     @cached_property
     def _rules_ahead(self) -> list[Rule]:
-        """All that a packet can meet once it has entered its first device. So anti-spoofing is not among them."""
+        """The rules that a packet can meet once it has entered its first device. Anti-spoofing is not among them."""
         return self.topology.rules_reached(self._filters_ahead())
 
     def _filters_ahead(self) -> Iterator[str | None]:

@@ -149,6 +149,7 @@ class _Requests(RequestLeg):
             self.attempt(partial(hosts.send_from_outside, self), uplink, chosen)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        """Use the device's shared summary where paths fan out (to many neighbours, or at an edge router), and forward the rest as usual."""
         state = flow.state
         fans_out = isinstance(state.destination_mac, ResolvedMac) or device.id in self.topology.uplinks
         if fans_out and not isinstance(state.source, Piecewise) and not self._corrects_mac_table:

@@ -41,6 +41,7 @@ def _route(leg: Leg, vm: Endpoint, flow: Flow) -> dict[str, Connections]:
 
 
 def _send_after_arp(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
+    """Send the part of a flow whose ARP request for the next hop passes the filters and is answered."""
     next_hop = flow.state.destination if gateway == ON_LINK else gateway
     no_port = leg.context.transport_field(0, 0)
     arp = flow.rewrite(
@@ -83,7 +84,7 @@ def send_from_outside(leg: Leg, port: Port, flow: Flow) -> None:
 def receiver_at(topology: Topology, port: Port, state: State) -> str:
     """Who gets a frame that has left a bound port: the port's UUID, or OUTSIDE."""
     is_physical_network = port.kind == "bridge" and port.id not in topology.neutron.ports
-    # A neighbour's own address has become a constant. All else goes through a router there.
+    # The bridge has made the destination a constant if it is a neighbour's own address. Any other goes on through a physical router.
     is_routed_on = is_physical_network and not isinstance(state.destination, str)
     return OUTSIDE if port.is_uplink or is_routed_on else port.id
 
@@ -114,7 +115,7 @@ def _replies_via_gateways(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:
 
 
 def _split_by_subnet(leg: Leg, port: Port, reply: Flow) -> list[tuple[str, Flow]]:
-    """A VM's routes are those of the subnet that it replies from. Each part comes with an address of its subnet."""
+    """Split replies by source subnet, which decides the VM's routes. Returns (an address in the subnet, its replies) for each."""
     source = reply.state.source
     if isinstance(source, str):
         return [(source, reply)]

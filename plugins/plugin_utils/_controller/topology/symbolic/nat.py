@@ -52,7 +52,7 @@ def _apply_dynamic(context: Context, device: str, rule: Rule, flow: Flow) -> lis
 
 
 def apply_dynamic_dnat(context: Context, device: str, flow: Flow, destination: Socket) -> Flow:
-    """device: the owner of the binding, which is a load balancer or the current device."""
+    """Rewrite the destination, and add a binding for the reply. device: the binding's owner, a load balancer or the current device."""
     return _bind(context.with_destination(flow, destination), "rev_dnat", device, flow.state.destination_socket)
 
 

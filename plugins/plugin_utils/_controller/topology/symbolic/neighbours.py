@@ -83,14 +83,14 @@ class NeighbourTable:
             taken |= address.within(Prefix(prefix))
 
     def shadows_others(self, port: Port) -> bool:
-        """Whether a VM answers for addresses that another VM may use too, and would answer for if the first one asked."""
+        """Whether a VM's allowed pairs overlap another VM's. If so, that other VM answers when this one asks for such an address."""
         own = self._shared_prefixes.get(port, [])
         others = (prefixes for other, prefixes in self._shared_prefixes.items() if other is not port)
         return bool(own) and any(overlap(one, theirs) for prefixes in others for theirs in prefixes for one in own)
 
     @cached_property
     def _shared_prefixes(self) -> dict[Port, list[str]]:
-        """The allowed pairs that the ARP table does not settle."""
+        """By port, its allowed IPv4 address pairs that have no entry in the ARP table."""
         shared = defaultdict(list)
         for port in self.owners.values():
             for pair in self._topology.neutron.ports[port.id].address_pairs or ():

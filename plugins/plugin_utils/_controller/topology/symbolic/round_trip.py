@@ -58,13 +58,14 @@ class ReplyLeg(Leg):
         self.request = requests.request
 
     def expected(self, flow: Flow) -> Connections:
-        """A client accepts a reply only from the address and port that it sent to."""
+        """The connections whose reply the client accepts: it must come from the address and port that the client sent to."""
         return flow.connections & flow.state.where_reply_to(self.space, self.request.source_socket, self.request.destination_socket)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        """Forward replies through a device. On a bridge, they are lost if their destination MAC address varies (a ResolvedMac)."""
         if isinstance(device, Router):
             router.forward(self, device, flow)
-        # A VM's address is a constant. So a reply that fans out is for a client from elsewhere, whose address somebody here has too.
+        # A reply to a VM has one MAC address. A varying one means that the client is elsewhere, and a VM here merely has its IP address.
         elif not isinstance(flow.state.destination_mac, ResolvedMac):
             bridge.forward(self, device, flow, _learned(self.topology, device, self.request))
 
@@ -73,6 +74,6 @@ class ReplyLeg(Leg):
 
 
 def _learned(topology: Topology, device: Bridge, request: State) -> dict[str | None, Port]:
-    """The sender's bridge has seen where the request came from."""
+    """The MAC table entry that a bridge has learned from the request, as {MAC address: port}; empty unless it is the sender's bridge."""
     port = topology.ports.get(request.first_port or "")
     return {request.source_mac: port} if port and port.device is device else {}

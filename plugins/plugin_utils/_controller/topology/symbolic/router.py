@@ -28,7 +28,7 @@ def forward(leg: Leg, router: Router, flow: Flow) -> None:
 
 
 def _before_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
-    """The router's own packets, and those for a VIP, skip the inbound chains."""
+    """The flows to route, after load balancing or the inbound chains. The router's own packets skip both."""
     if flow.state.is_made_by_router:
         return [flow.rewrite(is_made_by_router=False)]
     balanced, others = _balance(leg, router.balancer_id, flow) if router.balancer_id else ([], flow)
@@ -36,7 +36,7 @@ def _before_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
 
 
 def _balance(leg: Leg, balancer: str, flow: Flow) -> tuple[list[Flow], Flow]:
-    """The flows to members, and what is for no VIP."""
+    """Returns (the flows for VIPs, translated to pool members; the rest of the flow)."""
     context, space, state = leg.context, leg.space, flow.state
     balanced = []
     for vip in context.vips(balancer):
@@ -65,7 +65,7 @@ def _look_up(leg: Leg, router: Router, flow: Flow) -> list[tuple[NextHop, Flow]]
 
 
 def _split_by_usable_routes(leg: Leg, candidates: list[Candidate], flow: Flow) -> list[tuple[set[NextHop], Connections]]:
-    """Equal routes may be for different sources. Each class of connections comes with the next hops that it can take."""
+    """Split a flow by the next hops that it can take, since equal routes may be for different sources. Unrouted parts are left out."""
     classes: list[tuple[set[NextHop], Connections]] = [(set(), flow.connections)]
     for candidate in candidates:
         usable = having(leg.space, flow.state.source, candidate.source)
@@ -93,7 +93,7 @@ def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> No
 
 
 def _after_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
-    """The replies of a load balancer's members skip the outbound chains."""
+    """The flows that pass the outbound chains. Replies of a load balancer's members skip them, and get the VIP as their source."""
     from_members = nat.reverse(leg.context, "rev_dnat", router.balancer_id, flow) if router.balancer_id else []
     for restored in from_members:
         flow = flow.without(restored.connections)
@@ -101,7 +101,7 @@ def _after_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
 
 
 def _address_to_next_hop(leg: Leg, port: Port, next_hop: NextHop, flow: Flow) -> Flow:
-    """Beyond a bound port, every next hop in the port's subnet is taken to answer ARP."""
+    """The part of a flow whose next hop answers ARP, with that MAC address. Beyond a bound port, its whole subnet is assumed to answer."""
     address = next_hop.gateway or flow.state.destination
     if not port.peer_id:
         on_link = having(leg.space, address, Prefix(str(port.network)))
@@ -113,7 +113,7 @@ def _address_to_next_hop(leg: Leg, port: Port, next_hop: NextHop, flow: Flow) ->
 
 
 def _send(leg: Leg, port: Port, flow: Flow) -> None:
-    """A router port takes back the frames for its own MAC address."""
+    """Send a flow out of a router port. Frames for the port's own MAC address enter it again instead."""
     mac = flow.state.destination_mac
     for_own_port = flow.only(mac.equal_to(port.mac) if isinstance(mac, ResolvedMac) else leg.space.all_if(mac == port.mac))
     if for_own_port:

@@ -69,7 +69,7 @@ class _Requests(RequestLeg):
             self.by_disposition[disposition][location].append(connections)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
-        """An edge's external network has a summary of its own, which is as large as the cloud and not worth repeating."""
+        """Forward requests, unless they fan out again at the next device. An external network's own summary is too large to repeat."""
         is_next_device = flow.state.devices_entered == 1
         if is_next_device and isinstance(flow.state.destination_mac, ResolvedMac):
             self.unsettled[device.id].append(flow.connections)
@@ -93,6 +93,7 @@ class _Replies(ReplyLeg):
         self._requests.record(disposition, connections, location)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        """Forward replies until they are back at the summarised device. Replies that take another way are recorded as unsettled."""
         if device is self._requests.device:
             flow = self._suspend(flow)
         elif isinstance(flow.state.destination_mac, ResolvedMac):
@@ -108,7 +109,7 @@ class _Replies(ReplyLeg):
         self._note_astray(flow)
 
     def _suspend(self, flow: Flow) -> Flow:
-        """Keep the replies that the client expects. Returns the others, which some router may still translate back."""
+        """Record the replies that the client expects in `returning`. Returns the others, which some router may still translate back."""
         expected = self.expected(flow)
         if expected:
             state = self.context.generalise(self._requests.device, as_reply_to(self.context, self.request, flow.state))

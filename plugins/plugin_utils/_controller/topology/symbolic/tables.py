@@ -53,6 +53,7 @@ def compile_chain(topology: Topology, space: Space, chain: str) -> list[Instruct
 
 
 def _has_no_effect(topology: Topology, rule: Rule) -> bool:
+    """Whether a rule can be skipped: it always jumps to an empty chain, only traces, or needs a quoted packet, which no flow has."""
     condition = rule.condition
     if rule.jump_chain and not compile_condition(condition).tests:
         target = topology.rules_of(rule.jump_chain)
@@ -62,7 +63,7 @@ def _has_no_effect(topology: Topology, rule: Rule) -> bool:
 
 
 def _append(space: Space, instructions: list[Instruction], instruction: Instruction) -> None:
-    """A rule that translates one address joins the table before it, if that has the same effect."""
+    """Append an instruction. Consecutive static NAT rules that differ only in their single addresses are merged into one NatTable."""
     rule, match, _table = instruction
     prefix = _translated_prefix(rule)
     if prefix is None:
@@ -128,7 +129,7 @@ class RoutingTable:
             self._by_host_bits[host_bits].setdefault(leading_bits, []).append(routes)
 
     def routes_for(self, destination: Address) -> list[EqualRoutes]:
-        """Those that may fit, the best first. An edge can have a route for each floating IP, so a constant is looked up."""
+        """The routes that may match, the best first. A constant address uses an index: an edge can have a route for each floating IP."""
         if not isinstance(destination, str):
             return self._best_first
         number = parse_network(destination).first

@@ -161,7 +161,7 @@ class Wording:
 
     def _port_ranges(self, protocol: int, ports: Connections) -> Iterator[str]:
         space = self._space
-        # DHCP is in no set. It is counted with the next client port, so that it splits no range.
+        # Space.valid excludes DHCP's ports. Treat them like the next client port, so that they split no range.
         invalid = space.protocol.given(space.fragment.given(~space.valid, 0), protocol)
         ports |= invalid & space.client_port.given(ports, dhcp.CLIENT_PORT + 1)
         name = PROTOCOL_NAMES[protocol]

@@ -35,7 +35,7 @@ def match_causes(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], cau
 
 
 def unless_in_flux(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], in_flux: Iterable[Mapping[str, Any]]) -> TraceResult:
-    """The result without its fix if an end is on its way, or changed during the run. in_flux: as in the diagnosis."""
+    """The result, with the fix and a note from the finding in `in_flux` if an endpoint's VM is in transition or changed during the run."""
     ports = {endpoint["port"] for endpoint in endpoints} - {""}
     finding = next((finding for finding in in_flux if finding["subject"]["key"] in ports), None)
     if finding is None or result.outcome == "works":

@@ -178,7 +178,7 @@ def _check_sender_tap_and_agent(forward: Measurements) -> Trace:
 
 
 def _conclude_reachable_in_topology(trace: Trace) -> TraceResult:
-    """The topology delivers. That proves DHCP, which the agent answers itself; any other destination may still be dead."""
+    """The result when the topology delivers: "works" for DHCP, which the agent answers; else "unknown", as the target may be dead."""
     sender, receiver, expected = trace.measured.sender, trace.measured.receiver, trace.measured.expected
     kind = receiver.endpoint["kind"]
     values = {"a": sender.name, "x": sender.host_label, "b": receiver.name, "traffic": str(expected.traffic.simulated)}

@@ -93,7 +93,7 @@ def _packets_reach(receiver: Attachment, direction: Direction, result: TraceResu
 
 
 def _add_rule_as_second_fault(result: TraceResult, rule: _FirewallRule) -> TraceResult:
-    """Add a rule further along the path. A sender whose packets are all lost soon backs off, so the rule replaces its silence."""
+    """Add the rule as a second fault. If the sender is silent it becomes the main one, as senders back off when all packets are lost."""
     if result.reason not in SENDER_SILENT:
         return result.wrapped_in("also", other=rule.sentence)
     answer = phrase("trace_answer.backed_off", rule=rule.sentence, silence=result.fault)

@@ -83,7 +83,7 @@ def _topology_suspects(lost: Lost) -> Suspects | None:
 
 
 def _why_unchecked(lost: Lost) -> Text:
-    """Why the first hop that could not be checked could not; empty if all were."""
+    """The reason given for the first unchecked hop; empty if all hops were checked."""
     return next((observation.why_unchecked for observation in unchecked_observations(lost.observations)), "")
 
 

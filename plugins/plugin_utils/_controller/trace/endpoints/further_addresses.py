@@ -63,7 +63,7 @@ def _pair_lengths(topology: Topology, port: Port, address: str) -> list[int]:
 
 
 def translations(topology: Topology, router: Router) -> Iterator[Translation]:
-    """From the rules of a router and its ports, as far as they were read."""
+    """The single-address DNAT rules in the inbound chains of a router and its ports, as far as they were read."""
     of_ports = (port.in_filter for port in router.ports.known)
     for rule in topology.rules_reached([*router.in_filters, *of_ports]):
         if rule.type != "dnat" or not rule.nat_targets:
@@ -74,7 +74,7 @@ def translations(topology: Topology, router: Router) -> Iterator[Translation]:
 
 
 def _destinations(topology: Topology, rule: Rule) -> list[str]:
-    """Eucalyptus keeps each elastic address in an address group."""
+    """The destinations that a rule matches; empty if negated. Includes address groups, where Eucalyptus keeps its elastic addresses."""
     condition = rule.condition
     if {"all", "destination", "destination_group"}.intersection(condition.inverted):
         return []

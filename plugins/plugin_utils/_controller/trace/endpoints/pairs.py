@@ -22,13 +22,14 @@ class Pair(NamedTuple):
 
 
 def choose_pair(topology: Topology, sources: Sequence[ResolvedEndpoint], destinations: Sequence[ResolvedEndpoint]) -> Pair:
-    """One of each result of resolve_server(). A port's health does not count, or the choice would hide a fault."""
+    """Choose the closest pair among the ports of two servers. A port's health does not count, or the choice would hide a fault."""
     source, destination = max(product(sources, destinations), key=lambda ends: _nearness(topology, *ends))
     notes = [_describe_choice(chosen, ports) for chosen, ports in ((source, sources), (destination, destinations)) if len(ports) > 1]
     return Pair(source, destination, notes)
 
 
 def _nearness(topology: Topology, source: ResolvedEndpoint, destination: ResolvedEndpoint) -> tuple[bool, ...]:
+    """A sort key under which the likeliest pair is greatest: same network, then a common router, then floating IPs, then any router."""
     source_routers, destination_routers = routers_of(topology, source), routers_of(topology, destination)
     return (
         source["network"] == destination["network"],

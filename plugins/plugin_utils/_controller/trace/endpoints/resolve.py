@@ -106,7 +106,7 @@ def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
 
 
 def with_missing_ports(topology: Topology, ports: list[ResolvedEndpoint]) -> list[ResolvedEndpoint]:
-    """A result of resolve_server(), whose first port has a trouble for each further one that only Neutron has."""
+    """The ports from resolve_server(). The first gets an entry in "troubles" for each port of the server that only Neutron has."""
     first, *others = ports
     name = _Name(topology, first["asked"].strip().lower())
     in_midonet = {port.vif or port.id for port in topology.ports.values()}
@@ -122,7 +122,7 @@ def _only_port(ports: list[ResolvedEndpoint]) -> ResolvedEndpoint:
 
 
 def _at_address(topology: Topology, vm: ResolvedEndpoint, address: str) -> ResolvedEndpoint:
-    """A VM at one of its own addresses, at a shared one, or behind one that a router should translate. Raises EndpointNotFound."""
+    """Resolve ADDRESS@VM. The address is the VM's own, a shared one, or one that a router should translate. Raises EndpointNotFound."""
     if address in ipv4_addresses(vm):
         return vm
     if vm["kind"] != "vm":
@@ -158,7 +158,7 @@ def _describe_translated(topology: Topology, address: str) -> str:
 
 
 def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
-    """Raises EndpointNotFound."""
+    """The endpoints for a name: a VM's ports, else another address in the cloud, else an outside address. Raises EndpointNotFound."""
     text = asked.strip().lower()
     vms = _VmIndex(topology)
     role = _describe_cloud_address(topology, text)
@@ -184,7 +184,7 @@ def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
 
 
 def may_lie_beyond(part: Topology, asked: str) -> bool:
-    """Whether a name may mean something that a part lacks. The reader knows neither Neutron's own lists nor IPv6."""
+    """Whether a name may mean something outside a partly read topology. The NSDB reader searches neither Neutron's own lists nor IPv6."""
     text = asked.strip().lower()
     if text not in part.searched_names or is_in_network("::/0", text):
         return True
@@ -203,7 +203,7 @@ def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
 
 
 def has_further_address(topology: Topology, endpoint: ResolvedEndpoint) -> bool:
-    """Whether it is a VM at a shared address, or with an elastic one."""
+    """Whether it is a VM at a shared address (as with VRRP), or with an elastic one: a floating IP in a cloud without Neutron."""
     has_elastic = bool(endpoint["floating"]) and endpoint["port"] not in topology.neutron.ports
     return endpoint["kind"] == "vm" and (bool(endpoint["role"]) or has_elastic)
 
@@ -242,7 +242,7 @@ def _describe_portless(topology: Topology, server: str) -> str:
 
 
 def _explain_portless(topology: Topology, server: str) -> str:
-    """Only Neutron itself can tell a detached server from one whose port never reached MidoNet."""
+    """The message for a server without a port. It names unread sources, since only Neutron knows of a port that never reached MidoNet."""
     portless = _describe_portless(topology, server) + _describe_unread_sources(topology)
     return t("locate.attach_port", portless=portless, server=shlex.quote(server))
 
@@ -335,7 +335,7 @@ def find_inventory_name(endpoint: ResolvedEndpoint, topology: Topology, addresse
 
 def inventory_names(topology: Topology, addresses: Mapping[str, str | None]) -> dict[str, str | None]:
     """As find_inventory_name(), for each host by its UUID."""
-    last_first = sorted(addresses, reverse=True)
+    last_first = sorted(addresses, reverse=True)  # so that the alphabetically first name wins a clash
     by_name = {host_key(name): name for name in last_first}
     by_address = {addresses[name]: name for name in last_first}
     return {
@@ -551,7 +551,7 @@ class _VmIndex:
 
 
 def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
-    """By Neutron's port. Where Neutron and MidoNet's copy disagree, packets go where the copy says."""
+    """Floating IPs by the UUID of their Neutron port. If Neutron and MidoNet's copy disagree, the copy wins, as packets follow it."""
     owners = {}
     for side in (_neutron_objects(topology), topology.neutron):
         for floating in side.floating_ips.values():
@@ -588,7 +588,7 @@ def _compare_with_neutron(port: Port, neutron_port: NeutronPort, mac: str | None
 
 
 def _router_names(topology: Topology, bridge: str) -> list[str]:
-    """Of the routers that a network is linked to. MidoNet makes a load balancer as a router, but it is none."""
+    """The names of the routers linked to a network, without load balancers, which MidoNet also implements as routers."""
     devices = (object_names.device(topology, port.device_id) for port in topology.bridges.resolve(bridge).router_ports.known)
     return sorted({device.name for device in devices if device.kind == "router"})
 

@@ -19,7 +19,7 @@ _TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives
 
 def find_macs_by_port(topology: Topology) -> dict[str, str]:
     """MAC addresses by the UUID of their port. Ports whose VM cannot be told for certain are left out."""
-    # Of a port's several entries the last counts, so Neutron's goes behind the virtual ones of failover addresses.
+    # Sort Neutron's MAC address last, so that in `learned` it overwrites a port's virtual ones, such as VRRP's.
     of_neutron = {(port.id, port.mac) for port in topology.neutron.ports.values()}
     entries = sorted(topology.mac_entries.known, key=lambda entry: (entry.port_id, entry.mac) in of_neutron)
     learned = {entry.port_id: entry.mac for entry in entries}

@@ -228,10 +228,9 @@ def _find_lossy_tunnel(traces: _TracePair) -> Lost | None:
     if max(arriving_packet_share, arriving_byte_share) > 1 - MIN_LOSS_SHARE or lost_packets < MIN_LOST_PACKETS:
         return None
     lost_are_large = measured.sent_bytes - measured.arrived_bytes >= SMALL_BYTES * lost_packets
+    large_pings_fail = measured.sender.underlay_drops_large_pings_to(measured.receiver)
     loss = Loss(
-        LossReason.PATH_MTU_EXCEEDED
-        if measured.sender.underlay_drops_large_pings_to(measured.receiver)
-        else LossReason.SOME_LOST_IN_TUNNEL,
+        LossReason.PATH_MTU_EXCEEDED if large_pings_fail else LossReason.SOME_LOST_IN_TUNNEL,
         is_large=lost_are_large and arriving_byte_share < arriving_packet_share / 2,
         percent=min(90, 10 * round(10 * (1 - arriving_packet_share))),
         sample=measured.sent_packets,

@@ -159,7 +159,7 @@ def summarize_packet_traces(
     for point in filter(lambda point: point.is_tap or not measured.is_same_host, Point):
         attachment = measured.sender if point <= Point.TUNNEL_ENTRY else measured.receiver
         if point.is_tap:
-            # Packets were captured on the tap, so only the good news about its state can be true.
+            # Packets were captured on the tap, so it works: keep only the checks of its state that passed.
             observations += seen_observations(taps.check_tap(measured, attachment).observations)
         packets = sum(traced.last_seen >= point for traced in traces_via(packet_traces, measured))
         observation = Observation(measured.direction, attachment.host_label, _name_point(point, measured), True, TOOL_OUTPUT, packets)
@@ -294,7 +294,7 @@ def _find_fault_at_sender(trace: Trace, segment: _LossySegment) -> Trace:
 
 
 def _why_not_forwarded(measured: Measurements, some_pass: bool) -> HopResult:
-    """The receiver is examined first, because the sender's agent drops packets for a port that is not active."""
+    """Why the sender's host does not forward the packets. The receiver is checked first: agents drop packets for an inactive port."""
     if receiver_fault := taps.find_receiver_fault(measured):
         return receiver_fault
     return HopResult(loss=_find_loss_on_sender_host(measured, some_pass))

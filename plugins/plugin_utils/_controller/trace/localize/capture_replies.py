@@ -94,7 +94,7 @@ def _pair_with_replies(packet_traces: Sequence[PacketTrace], return_paths: Seque
         replies_by_uplink = [_find_replies(path, as_delivered, receiver.window) for path in return_paths]
         for request, *matches in zip(requests, *replies_by_uplink, strict=True):
             reply = next(filter(None, matches), None)
-            if reply or None not in matches:
+            if reply or None not in matches:  # a match is False if there was provably no reply, and None if unknown
                 pairs.append(_RequestAndReply(request, reply))
     return pairs
 

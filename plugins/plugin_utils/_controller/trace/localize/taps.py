@@ -180,7 +180,7 @@ def _egress_drop_evidence(measured: Measurements, all_missing: bool) -> _DropEvi
 
 
 def _evidence_from_drop_count(measured: Measurements, dropped: int, offered: int) -> _DropEvidence:
-    """No evidence if the drops are few beside the traced packets; proof if they are a large share of all that the tap was `offered`."""
+    """Rate a tap's drop count: no evidence if tiny next to the traced packets, proof if a large share of `offered`, else a suspicion."""
     if dropped < max(MIN_COUNTED_PACKETS, MIN_PING_LOSS_SHARE * measured.sent_packets):
         return _DropEvidence()
     return _DropEvidence(phrase("drop.counted", n=dropped, total=offered), dropped >= MIN_LOSS_SHARE * offered)

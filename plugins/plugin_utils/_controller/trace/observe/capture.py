@@ -211,7 +211,8 @@ class CapturedPacket(NamedTuple):
         if self.protocol == TCP:
             bare_ack = 0 if self.payload_size else self.ack_number
             return self.protocol, self.ip_id, self.sequence_number, self.has_syn_flag, self.is_reset, bare_ack
-        return self.protocol, self.ip_id, self.icmp_type, self.echo_sequence if self.protocol == ICMP else self.udp_length
+        sequence_or_length = self.echo_sequence if self.protocol == ICMP else self.udp_length
+        return self.protocol, self.ip_id, self.icmp_type, sequence_or_length
 
 
 # The result of searching a capture: the packet that was found; False: it provably has none; None: it may have missed it.

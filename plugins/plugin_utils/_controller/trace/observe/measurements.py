@@ -248,7 +248,7 @@ class Measurements:
         if self.lost_packets:
             return self._traffic_with_addresses(self.service, [self.lost_packets[0].source], [self.lost_packets[0].destination])
         flows = filter(self._may_carry_requests, self.sent_flows) if self.sent_flows else self.entering_flows
-        busiest = max(flows, key=itemgetter("more"), default=None)
+        busiest = max(flows, key=itemgetter("more"), default=None)  # "more": packets between the two samples
         if busiest is None or self.service.is_narrower_than_port:
             return Traffic(self.service)
         service = narrow_service(self.service, busiest, self.direction)
@@ -369,7 +369,7 @@ class Measurements:
         """Whether both hosts counted at one time, and the receiver's flows existed before its first sample. A newer one has missed some."""
         if self.sender.was_sampled_apart_from(self.receiver):
             return False
-        return all(flow["more"] < flow["packets"] for flow in self.arrived_flows)
+        return all(flow["more"] < flow["packets"] for flow in self.arrived_flows)  # packets between the samples < packets ever
 
     @property
     def arrivals_are_from_sender(self) -> bool:

@@ -123,7 +123,7 @@ def build_guest_probes(vm: ResolvedEndpoint, needs: Needs) -> list[str]:
 
 
 def parse_guest_probes(text: str) -> list[GuestProbe]:
-    """Lines that are cut or malformed are left out, so that they count as no probe and not as silence."""
+    """Parse the output of vm.ask. Cut or malformed lines are skipped, so that they are not mistaken for unanswered probes."""
     return [
         GuestProbe(tap, source, destination, service, int(sent), int(taken), answer or None)
         for tap, source, destination, service, sent, taken, answer in _RESULT.findall(text)

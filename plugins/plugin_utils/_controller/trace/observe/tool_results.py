@@ -71,7 +71,7 @@ def read_tool_results(
         elif tool == "mm_trace":
             addresses = list(map(ipv4_addresses, endpoints))
             lines, results.drop_reason, results.fix = mm_trace.parse_agent_trace(sections[tool], addresses, names)
-        else:
+        else:  # "probe"
             lines = [_describe_probe(sections[tool].strip())]
         results.lines += [(tool, line) for line in lines]
     results.lines += [("undo", line) for line in _undo_lines(leftovers, started.keys() - {"ask"})]

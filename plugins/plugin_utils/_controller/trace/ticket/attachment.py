@@ -54,7 +54,10 @@ class HostedPort:
         return next((link for link in links or () if link["name"] == self.vm["interface"]), None)
 
     def stages(self) -> list[Stage]:
-        """What a host shows of the guest wins over Nova, which calls a crashed server SHUTOFF, and may call a running one ERROR."""
+        """The server's stage in Nova and its stages on the host. If Nova reports a problem that the host does not explain, only Nova's.
+
+        What the host shows wins over Nova, which calls a crashed server SHUTOFF, and may call a running one ERROR.
+        """
         if in_flux := self.faults.in_flux():
             return [in_flux]
         in_nova = server_stage(self.topology, self.vm)
@@ -70,7 +73,7 @@ class HostedPort:
         return self._on_host() if outcome in ("fail", "warn") or is_plainly_stopped else [in_nova]
 
     def _on_host(self) -> list[Stage]:
-        """What a failed stage entails is left out: a stopped server has no tap, and a dead agent activates no port."""
+        """The stages guest, agent, tap and binding, minus mere consequences: a stopped VM has no tap, a dead agent activates no port."""
         if not self.vm["host_id"]:
             return self._unbound()
         guest, agent = self._guest(), self._agent()
@@ -143,7 +146,7 @@ class HostedPort:
         return [Stage("binding", Status.BROKEN, decision.text, party_of(self.topology, self.vm, decision), decision.fix, self.vm["port"])]
 
     def _unbound(self) -> list[Stage]:
-        """A shelved server's port is rightly unbound, so only a host that has its tap shows a fault."""
+        """The stage "binding" of an unbound port. A shelved server's is rightly unbound, so blaming the operator takes more evidence."""
         faults = [stage for stage in self.faults.of_port("binding") if stage.status is Status.BROKEN]
         if faults:
             return faults
@@ -180,6 +183,7 @@ def server_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
 
 
 def _on_its_way(state: ServerState, text: str) -> Stage:
+    """The stage of a server that Nova is building or working on: in flux at first, and stuck after PLUG_LIMIT_S."""
     seconds = state.unchanged_s or 0
     if seconds <= PLUG_LIMIT_S:
         return Stage("server", Status.IN_FLUX, text, fix=t("look.again"))

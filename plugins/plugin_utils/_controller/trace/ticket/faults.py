@@ -45,22 +45,22 @@ class Faults:
         return function not in self._functions or self._functions[function]["state"] != "not_offered"
 
     def breaking(self, name: str, function: Function) -> list[Stage]:
-        """The causes that hurt this port, and break a function on the hosts that provide it."""
+        """A broken stage `name` for each cause that hurts this port and breaks `function`, such as "dhcp", on the hosts that provide it."""
         status = self._functions.get(function)
         causes = [cause for cause in self._causes_on_providers(function) if status and cause["number"] in status["causes"]]
         return [Stage(name, Status.BROKEN, cause["title"], "operator", cause["remedy"]) for cause in filter(self._hurts_port, causes)]
 
     def _hurts_port(self, cause: Entry) -> bool:
-        """Whether a cause hurts this port, or may: the victims of a server's fault are not always known."""
+        """Whether a cause lists this port as affected. One that lists no ports is assumed to hurt it, unless it only reduces capacity."""
         ports = hurt_ports(cause)
         return self._vm["port"] in ports if ports else not cause["impact"]["only_capacity"]
 
     def unless_doubted(self, working: Stage, function: Function) -> list[Stage]:
-        """A stage in which no fault was found, or in its place what was not checked and what looks wrong."""
+        """The stages for the function's missed checks and warnings; if there are none, just `working`."""
         return [*self._unchecked(working.name, function), *self._warnings(working.name, function)] or [working]
 
     def _unchecked(self, name: str, function: Function) -> list[Stage]:
-        """The first reason why a check that the function needs could not be made on those hosts, if there is any."""
+        """An unknown stage for the first check that the function needs, and that could not run on the hosts that provide it; else empty."""
         for gap in self._diagnosis["unknown"]:
             hosts = sorted(self._providers(function).intersection(gap["hosts"]))
             needed = [check for check in gap["checks"] if function in self._details[check].needed_for]
@@ -70,7 +70,7 @@ class Faults:
         return []
 
     def _warnings(self, name: str, function: Function) -> list[Stage]:
-        """The warnings on those hosts from checks that the function needs, or that can break it."""
+        """A stage for each warning on the function's hosts, from checks that it needs or that can break it."""
         hosts = self._providers(function)
         stages = []
         for group in self._diagnosis["warnings"]:
@@ -81,7 +81,7 @@ class Faults:
         return stages
 
     def in_flux(self) -> Stage | None:
-        """Why the port's own stages cannot be judged now, if that is so."""
+        """The stage "server" if the port is in transition or changed during the run, so that its own stages cannot be checked."""
         for finding in self._diagnosis["in_flux"]:
             if finding["subject"]["key"] != self._vm["port"] or finding["check"] == NEUTRON_SYNC_CHECK:
                 continue
@@ -107,7 +107,7 @@ class Faults:
         return stages
 
     def _as_stage(self, name: str, status: Status, finding: Entry) -> Stage:
-        """A tenant's setting is only a warning for the fleet, but it limits this server."""
+        """The stage for a finding. A warning about a tenant's setting becomes LIMITED: harmless to the fleet, it restricts this server."""
         uuid = finding["subject"]["key"]
         party = self._party(finding["check"], uuid)
         if party == "tenant" and status is Status.WARNING:
@@ -135,6 +135,7 @@ class Faults:
         return [cause for cause in self._diagnosis["causes"] if any(self._is_on(hosts, function, found) for found in _failures(cause))]
 
     def _providers(self, function: Function) -> set[str]:
+        """The hosts that provide a function to this port: its own, plus the gateways for "outside" and "tunnels"."""
         own = {self._host} if self._host else set()
         return own.union(self._gateways) if function in ("outside", "tunnels") else own
 

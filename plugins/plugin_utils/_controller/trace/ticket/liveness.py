@@ -39,11 +39,12 @@ def address_stages(hosted: HostedPort, probes: Sequence[GuestProbe]) -> list[Sta
 
 
 def with_late_binding(hosted: HostedPort, stage: Stage) -> Stage:
-    """An address stage, which says so if the guest may have booted before its port was bound."""
+    """The address stage, with a hint in its fix if the port was bound so late that the guest may have given up DHCP."""
     topology, port = hosted.topology, hosted.vm["port"]
     change = topology.last_changes.get(port)
     if stage.status is Status.WORKS or change is None or change.writer != "binding":
         return stage
+    # From Neutron's last write of the port to its binding. If that write is too old to be listed, the oldest change stands in.
     delay_s = topology.copy_ages_s.get(port, topology.changes[-1].age_s) - change.age_s
     if delay_s < _LATE_BINDING_S:
         return stage
@@ -63,7 +64,7 @@ def _by_arp(hosted: HostedPort, probe: GuestProbe) -> Stage:
 
 
 def _inside_guest(hosted: HostedPort, text: str, fix: str) -> Stage:
-    """On its tap, a paused guest or a link that was set down looks the same. Only libvirt rules those out."""
+    """A failed stage that blames the guest. It is certain only if libvirt rules out a pause or a downed link, which look the same."""
     state = hosted.guest_state
     is_running = state is not None and state.outcome == "pass"
     return Stage("address", Status.BROKEN if is_running else Status.SUSPECT, text, "guest", fix)

@@ -45,7 +45,7 @@ class Network:
         return self._with_host_faults("dhcp", self._unreached("dhcp", self.needs.dhcp) or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
 
     def gateway(self) -> list[Stage]:
-        """A subnet without a gateway is judged by the way out."""
+        """The stage "gateway": whether an enabled router has that address. Empty without a gateway, which way_out() covers."""
         address = self.needs.gateway
         if address is None:
             return []
@@ -98,7 +98,10 @@ class Network:
         return self._with_host_faults("metadata", unreached or Stage("metadata", Status.WORKS, t("stage_text.metadata")))
 
     def _with_host_faults(self, function: Function, simulated: Stage) -> list[Stage]:
-        """A cause on the hosts comes first, because the topology may only reflect it, as with the routes of a lost BGP session."""
+        """The simulated stage, replaced by any causes on the hosts that break the function. A stage that is up to the tenant is kept.
+
+        Causes win because the topology may only reflect them, as with the routes of a lost BGP session.
+        """
         causes = self.faults.breaking(simulated.name, function)
         if causes:
             return [*causes, simulated] if simulated.party == "tenant" else causes
@@ -107,7 +110,7 @@ class Network:
         return self.faults.unless_doubted(simulated, function)
 
     def _outside_stage(self, name: str, answers: Mapping[Service, Answer], direction: str, address: str = "") -> Stage:
-        """The worst of several services. A filter that lets one of them pass is taken to be deliberate."""
+        """The stage "way_out" or "way_in", from the worst answer. A filter that lets some service pass is taken to be deliberate."""
         passing = [str(service) for service, answer in answers.items() if answer.verdict is Reachability.REACHES]
         failures = list(filter(None, (self._unreached(name, answer, is_partial=bool(passing)) for answer in answers.values())))
         if not failures:
@@ -138,7 +141,7 @@ class Network:
         return Stage(name, Status.BROKEN if is_outage else Status.LIMITED, decision.text, party, decision.fix, decision.subject.id)
 
     def _no_router(self, address: str) -> Stage:
-        """If Neutron gave the address to a port, or never named it, the way out tells what is wrong."""
+        """The stage when no router has the gateway address: LIMITED if it is the subnet's and no port has it, else left to way_out()."""
         text = t("stage_text.no_router", address=address)
         subnet = self._subnet()
         neighbours = (port for port in self.topology.neutron.ports.values() if port.network_id == self.vm["network"])

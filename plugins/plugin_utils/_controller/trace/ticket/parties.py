@@ -26,7 +26,7 @@ def party_of(topology: Topology, vm: ResolvedEndpoint, decision: Decision) -> Pa
 
 
 def owner_of(topology: Topology, vm: ResolvedEndpoint, uuid: str) -> Party | None:
-    """Who answers for an object's settings. None if Neutron does not list it."""
+    """The tenant for its own project's objects, unless they are disabled in MidoNet only; else the operator. None if not in Neutron."""
     listed = next((catalog[uuid] for catalog in topology.neutron.catalogs.values() if uuid in catalog), None)
     if listed is None:
         return None

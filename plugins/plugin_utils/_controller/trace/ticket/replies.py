@@ -39,12 +39,13 @@ def reply_stage(network: Network, probes: Sequence[GuestProbe]) -> Stage | None:
 
 
 def _unanswered_neighbours(network: Network, probes: Sequence[GuestProbe]) -> list[str]:
+    """The addresses that the guest itself asked for by ARP, repeatedly and without an answer."""
     own = (probe for probe in probes if probe.service == "arp" and probe.source in network.vm["addresses"])
     return [probe.destination for probe in own if probe.sent >= _FEWEST_REQUESTS]
 
 
 def _services(network: Network, probes: Sequence[GuestProbe]) -> Stage:
-    """Only what the security groups publish is expected to answer. Many groups open a port that their server does not use."""
+    """The stage for the guest's answers to probes from outside. Only services that its security groups publish must answer."""
     text = t(
         "stage_text.replies", results="; ".join(t(f"guest_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes)
     )
@@ -59,7 +60,7 @@ def _services(network: Network, probes: Sequence[GuestProbe]) -> Stage:
 
 
 def _grade(network: Network, failing: Sequence[GuestProbe], expected: Sequence[GuestProbe]) -> Status:
-    """Never certain, because a guest's firewall may admit other clients than ours."""
+    """WARNING if only some services fail, as groups often open unused ports. Never BROKEN: a guest's firewall may admit other clients."""
     if failing != expected:
         return Status.WARNING
     is_only_ping = network.service == ANY and failing[0].service == "icmp"

@@ -51,7 +51,7 @@ class PortEvidence(NamedTuple):
 
 
 class Verdict(NamedTuple):
-    """move: the party in words. deciding: the stages that give the reason, the main one first."""
+    """move: who must act next, in words. deciding: the stages that give the reason, the main one first."""
 
     outcome: Outcome
     party: Party | None
@@ -108,7 +108,7 @@ def _portless(topology: Topology, vm: ResolvedEndpoint) -> Ticket:
 
 
 def _stages(hosted: HostedPort, network: Network, probes: Sequence[GuestProbe]) -> list[Stage]:
-    """Each stage comes before those that depend on it, and those that cut a server off before those that only impair it."""
+    """All stages of one port. Each comes before those that depend on it, and those that cut a server off before those that impair it."""
     on_host = hosted.stages()
     if any(stage.status in _FAILED for stage in on_host):
         return [*on_host, *network.groups()]
@@ -125,7 +125,7 @@ def _stages(hosted: HostedPort, network: Network, probes: Sequence[GuestProbe]) 
 
 
 def _after_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
-    """A guest is not to blame for lacking an address that nobody offers it."""
+    """The address stage. If it failed and DHCP has a problem, it takes DHCP's party and fix, because the guest is not to blame."""
     if address.status not in _FAILED or not dhcp or dhcp[0].status in _QUIET:
         return address
     return address._replace(text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), party=dhcp[0].party, fix=dhcp[0].fix)
@@ -136,7 +136,7 @@ def _first_of_each(stages: Iterable[Stage], key: Callable[[Stage], str | None]) 
 
 
 def _without_repeats(stages: Iterable[Stage]) -> list[Stage]:
-    """One fault often stops several stages. It is reported at the first."""
+    """Keep only the first of the stages with the same text, because one fault often stops several."""
     return _first_of_each(stages, lambda stage: stage.text)
 
 
@@ -167,13 +167,14 @@ def decide(stages: Sequence[Stage]) -> Verdict:
 
 
 def _limits(stages: Sequence[Stage]) -> list[Stage]:
-    """The way in comes last, because most servers are not meant to be public."""
+    """The LIMITED stages that no working stage makes up for. "way_in" comes last, because most servers are not meant to be public."""
     working = {stage.name for stage in stages if stage.status is Status.WORKS}
     limits = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
     return sorted(_without_repeats(limits), key=lambda stage: stage.name == "way_in")
 
 
 def _verdict(outcome: Outcome, wording: str, deciding: list[Stage]) -> Verdict:
+    """The verdict that names the first stage's party as the one to act. wording: a key under "move" in en.yml."""
     party = deciding[0].party
     move = t(f"move.{wording}", party=t(f"party.{party}")) if party else t("move.unknown")
     return Verdict(outcome, party, move, deciding)

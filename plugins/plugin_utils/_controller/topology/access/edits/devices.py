@@ -20,7 +20,7 @@ _Part = LoadBalancer | Pool | PoolMember | Vip
 
 
 def presence_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
-    """Whether a port exists, is linked, and is active."""
+    """The edit, if any, by which a port exists, is linked or is active in only one version."""
     own, other = versions.own.ports[port_id], versions.other.ports.get(port_id)
     name = _port_name(versions.own, own)
     by_neutron = versions.differ(lambda topology: topology.neutron.ports.keys().isdisjoint((port_id, own.peer_id)))
@@ -72,7 +72,7 @@ def route_edits(versions: Versions, route: Route) -> Iterator[Edit]:
 
 
 def table_edits(versions: Versions, bridge_id: str, packet: Packet, next_hop: str) -> Iterator[Edit]:
-    """The entries by which a bridge delivers a packet. Raises NotRead."""
+    """The edits of the ARP and MAC table entries by which a bridge delivers a packet. Raises NotRead."""
     network = names.device(versions.own, bridge_id)
     macs = versions.read(lambda topology: topology.bridges.resolve(bridge_id).mac_of_address(next_hop))
     if macs[0] != macs[1]:
@@ -88,7 +88,7 @@ def table_edits(versions: Versions, bridge_id: str, packet: Packet, next_hop: st
 
 
 def dhcp_edits(versions: Versions, bridge_id: str, address: str) -> Iterator[Edit]:
-    """The routes that DHCP gives to the VM with this address. Raises MalformedAddress."""
+    """An edit if DHCP gives the VM with this address another gateway or other routes. Raises MalformedAddress."""
 
     def routes(topology: Topology) -> list[object]:
         subnets = topology.bridges.resolve(bridge_id).subnets.known

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether Neutron's objects account for a difference in MidoNet's, and what was then asked of Neutron."""
+"""Whether Neutron's objects account for a difference in MidoNet's, and what was then asked of Neutron.
+
+A chain's role comes from its name: OS_PORT_* chains filter a Neutron port, and OS_FW_* chains belong to a firewall.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +49,7 @@ def accounts_for_route(versions: Versions, route: Route) -> bool:
 
 
 def accounts_for_address(topology: Topology, group: str, address: str) -> bool:
-    """Whether a member of a security group has it, or a deleted one has left it."""
+    """Whether an address in a security group's list belongs to a member, or was left there by a deleted port."""
     return address in topology.neutron.addresses_by_group.get(group, ()) or address in topology.leftover_addresses.get(group, ())
 
 
@@ -57,7 +60,7 @@ def is_enabled(topology: Topology, object_id: str | None) -> bool | None:
 
 
 def floating_ip_updates(versions: Versions, address: str) -> Iterator[Edit]:
-    """Nothing unless the address is a floating IP whose port differs."""
+    """An edit if the address is a floating IP that was associated, moved or disassociated."""
     old, new = versions.read(lambda topology: topology.neutron.associated_floating_ips.get(address))
     if new and new != old:
         yield Edit(new.id, f"floating IP {address} now belongs to {names.port(versions.later, str(new.port_id))}", True, (address,))
@@ -92,7 +95,7 @@ def _addresses(port: NeutronPort) -> set[str]:
 
 
 def _without_length(prefix: str) -> str:
-    """Rules write a single address as a network."""
+    """Strip the /32 or /128 with which rules write a single address."""
     return prefix.removesuffix("/128" if ":" in prefix else "/32")
 
 

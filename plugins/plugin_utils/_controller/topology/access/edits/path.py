@@ -55,7 +55,7 @@ _Path = dict[Stage, _Hop]
 
 
 def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> Found | None:
-    """passing: the request and its reply in `versions.own`. failing: as far as they get in the other. None if nothing on them differs."""
+    """The likeliest edit on two paths, or None. passing: request and reply in `versions.own`. failing: the same in the other, if sent."""
     good, bad = _path(passing), _path(failing)
     for stage in _suspects(good, bad):
         # Another stage may tell what this one cannot.
@@ -67,7 +67,7 @@ def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[
 
 
 def _unmatched_rule_edits(versions: Versions, outcomes: Sequence[Outcome]) -> Iterator[Edit]:
-    """A rule matters without matching the packet if it makes the agent track the connection, decides ARP, or cannot be loaded."""
+    """The edits of rules that matter without matching the packet: they turn on connection tracking, decide ARP, or cannot be loaded."""
     for chain_id in sorted({chain_id for outcome in outcomes for chain_id in outcome.chains}):
         for rule in versions.own.rules_of(chain_id).known:
             condition = rule.condition
@@ -115,7 +115,7 @@ def _suspects(good: _Path, bad: _Path) -> list[Stage]:
 
 
 def _where_it_stops(stages: list[Stage], bad: _Path) -> list[Stage]:
-    """The stage of its last step. Unless a rule drops it there, also the next one: a missing route or announcement leaves no step."""
+    """The failing packet's last stage and, unless a rule drops it, the next of `stages`: a missing route or announcement leaves no step."""
     last = next((stage for stage, hop in reversed(bad.items()) if hop.steps), None)
     if last is None or last not in stages:
         return []

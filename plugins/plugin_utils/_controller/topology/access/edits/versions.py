@@ -46,7 +46,7 @@ class Versions(NamedTuple):
 
     @property
     def only_in_own(self) -> str:
-        """The predicate for an object that the other version lacks."""
+        """The words for an object that the other version lacks."""
         return "is new" if self.own_is_later else "is gone"
 
     def swapped(self) -> Versions:
@@ -60,6 +60,6 @@ class Versions(NamedTuple):
         return look_up(self.own) != look_up(self.other)
 
     def was_written_by_neutron(self, object_id: str | None) -> bool:
-        """For firewalls and load balancers, whose Neutron objects are not read. Only 5.x notes the writer."""
+        """Whether Neutron wrote an object last; only 5.x records that. For firewalls and balancers, whose Neutron objects are not read."""
         change = self.later.last_changes.get(object_id)
         return change is not None and change.writer == "neutron"
