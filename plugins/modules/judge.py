@@ -112,6 +112,11 @@ members:
   type: dict
   sample:
     zookeeper: [zk1, zk2, zk3]
+tool_errors:
+  description: What failed in this collection's own code, one line each.
+  returned: when O(findings=true)
+  type: list
+  elements: str
 out_of_service:
   description: By group, the members that are in maintenance, or on which everything is waived.
   returned: with O(findings=true)

@@ -30,6 +30,10 @@ options:
     description: For a role used alone, the findings that M(midonet.diagnostics.judge) returned.
     type: list
     elements: dict
+  tool_errors:
+    description: For a role used alone, the internal errors that M(midonet.diagnostics.judge) returned. Any of them fails every host.
+    type: list
+    elements: str
   out_of_service:
     description: For a role used alone, what M(midonet.diagnostics.judge) returned under this name. Each host fails the others of its group.
     type: dict

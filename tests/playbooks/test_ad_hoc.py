@@ -204,7 +204,7 @@ def test_a_mistake_is_one_clear_line(shop: Shop, module: str, arguments: str, wo
     ended = demo(shop, "ansible", "compute1", "-m", f"midonet.diagnostics.{module}", "-a", arguments)
     assert ended.code == 2, ended.output
     assert "compute1 | FAILED!" in ended.output
-    (message,) = re.findall(r'"msg": "(.*)"', ended.output)
+    (message,) = map(json.loads, re.findall(r'"msg": (".*")', ended.output))
     assert message.startswith(words)
     assert len(message) < 300
 

@@ -106,6 +106,16 @@ def test_it_ends_with_one_line(shop, edit, path, after):
     assert "Traceback" not in ended.output
 
 
+def test_a_guard_does_not_pass_after_a_crash(shop, edit):
+    edit("plugin_utils/_controller/fleet/underlay/filesystems.py", crashing("def build_used_filesystems("))
+    role = {"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}
+    (shop.path / "guard.yml").write_text(json.dumps([{"hosts": "zookeeper", "gather_facts": False, "roles": [role]}]))
+    healthy = f"midonet_replay={ROOT / 'inventories/demo-healthy'}"
+    ended = shop.run("ansible-playbook", "-i", str(ROOT / "inventories/demo"), "-e", healthy, "guard.yml")
+    assert ended.code == 2, ended.output
+    assert re.search("hit an internal error.*planted", ended.output, re.DOTALL)
+
+
 def test_the_steps_are_not_imported_by_what_reports_their_crash():
     """They are imported by load_action(), like the facts above, so a crash in their import ends in the same way."""
     plugins = "ansible_collections.midonet.diagnostics.plugins"
@@ -113,7 +123,7 @@ def test_the_steps_are_not_imported_by_what_reports_their_crash():
     loaded = subprocess.run([sys.executable, "-c", program], cwd=COLLECTIONS, capture_output=True, text=True, check=True).stdout
     private = set(re.findall(r"\._(?:controller|host)\.(\S+)", loaded))
     assert "actions.verdict" in private
-    assert not private & {"actions.options", "pipeline", "checks.evaluate", "report.screen"}
+    assert not private & {"actions.options", "run.pipeline", "checks.evaluate", "report.screen"}
 
 
 @pytest.mark.parametrize(

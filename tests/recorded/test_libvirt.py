@@ -223,8 +223,8 @@ def causes_in(record):
 
 
 def statuses_of(record, vm):
-    findings = [found for found in pipeline.every_finding(record)["vm"].findings if found["status"] != "skipped"]
-    return {found["check"]: found["status"] for found in findings if found["subject"].get("key") == vm.port}
+    findings = [found for found in pipeline.evaluate(record, "vm").not_quiet() if found.status != "skipped"]
+    return {found.check: found.status for found in findings if found.subject.key == vm.port}
 
 
 def test_servers_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secret(fleet, tmp_path, monkeypatch):

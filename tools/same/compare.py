@@ -25,6 +25,7 @@ from typing import Any, NamedTuple
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("MIDONET_SAME_CACHE") or ROOT / ".cache/same")
 KINDS = ("records", "faults", "cases", "twins", "checks", "traces")
+_NOWHERE = "(?!)"
 _SHOWN = 5  # differences of one case
 _PROSE = re.compile(r"[a-z] [a-z]")
 _PLAIN_WORD = re.compile(r"[A-Za-z,;:.'()-]*")
@@ -94,7 +95,7 @@ def load(directory: Path, subjects: Sequence[str]) -> Iterator[dict[str, Any]]:
         yield json.loads(gzip.decompress((directory / f"{Path(subject).name}.json.gz").read_bytes()))
 
 
-def report(before: Path, after: Path, subjects: Sequence[str], ignored: str) -> int:
+def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _NOWHERE) -> int:
     """Print the differences between two directories of snapshots, and return the number of cases that differ in more than wording."""
     reworded: Counter[tuple[str, str]] = Counter()
     compared = changed = unmatched = 0
@@ -121,7 +122,7 @@ def main() -> int:
     parser.add_argument("base", help="the commit to compare with")
     parser.add_argument("--only", nargs="+", choices=KINDS, default=KINDS, help="the kinds of cases to compare")
     parser.add_argument("--match", default="", metavar="REGEX", help="only the records with such a name")
-    parser.add_argument("--ignore", default="(?!)", metavar="REGEX", help=r"places that may differ; '^\.(hosts|fleet)' for all facts")
+    parser.add_argument("--ignore", default=_NOWHERE, metavar="REGEX", help=r"places that may differ; '^\.(hosts|fleet)' for all facts")
     arguments = parser.parse_args()
 
     base = checkout(arguments.base)

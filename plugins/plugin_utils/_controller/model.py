@@ -43,6 +43,8 @@ TRANSIT = "transit"
 # Among the values of a suspicion that was not confirmed (run/second_look): "gone", or "unsettled" if it may be a fault.
 SECOND_LOOK = "second_look"
 
+# Names a value of a finding in the command or the patterns of its proof. Other braces belong to those, as in awk.
+PLACEHOLDER = re.compile(r"{([a-z_][\w.]*)}")
 UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 # Generation names used by older records and checks.

@@ -33,6 +33,7 @@
     record: "{{ _common_opened.record }}"
     problem: "{{ _common_judged.problem | default('') }}"
     findings: "{{ _common_judged.findings | default([]) }}"
+    tool_errors: "{{ _common_judged.tool_errors | default([]) }}"
     members: "{{ _common_judged.members | default({}) }}"
     out_of_service: "{{ _common_judged.out_of_service | default({}) }}"
     unasked: "{{ _common_judged.unasked | default({}) }}"

@@ -336,3 +336,15 @@ def test_roles_of_the_manifest(record: Record) -> None:
 def test_the_report_describes_the_values_of_a_views_source(record: Record) -> None:
     pipeline.render(record, pipeline.diagnose(record))
     assert "The fraction of non-reserved space in use" in (record.path / "report.html").read_text()
+
+
+def test_a_proof_names_the_field_of_a_views_source(record: Record) -> None:
+    def diagnose_with(command: str) -> dict:
+        own = {"id": "site.disk", "asserts": "Disks are empty.", "subjects": "fleet.used_filesystems", "subject": {"kind": "disk"}}
+        own |= {"fails_when": "filesystem.used_ratio > 0.2", "message": "it is used", "report": {"proof": {"run": command}}}
+        record.update_manifest({"checks": [{"file": "site.yml", "checks": [own]}]})
+        return pipeline.diagnose(record)
+
+    assert f"echo {41152736 * 1024}" in str(diagnose_with("echo {filesystem.size_bytes}"))
+    with pytest.raises(CheckError, match=r'midonet_rules=ours: 1-site.yml.*did you mean "filesystem.size_bytes"'):
+        diagnose_with("echo {size_bytes}")

@@ -8,6 +8,8 @@ import shutil
 
 import nova_edits as edits
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import builders
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import index_hosts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import archive
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge, opened
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -129,6 +131,18 @@ def test_no_fix_gets_in_the_way_of_a_migration(age_s, tmp_path):
     shown = str([diagnosis[key] for key in ("causes", "warnings", "notes")])
     assert "no network until it resumes" in shown
     assert not any(words in shown for words in ("bind", "stop the", "restart"))
+
+
+def test_a_crash_in_a_look_is_an_internal_error(tmp_path, monkeypatch):
+    record = record_with(tmp_path, [INACTIVE], [])
+    indexed = []
+
+    def only_once(*arguments):
+        indexed.append(arguments)
+        return index_hosts(*arguments) if len(indexed) == 1 else 1 / 0
+
+    monkeypatch.setattr(builders, "index_hosts", only_once)
+    assert "ZeroDivisionError" in str(pipeline.diagnose(record)["tool_errors"])
 
 
 def test_archives_and_anonymised_copies_keep_the_looks(tmp_path):

@@ -349,7 +349,7 @@ class _RuleReader:
 
     def _read_counter(self) -> None:
         words = self._tokens[self._index : self._index + 4]
-        if words[::2] == ["packets", "bytes"]:
+        if len(words) == 4 and words[::2] == ["packets", "bytes"]:
             self._packets = maybe_integer(words[1])
             self._bytes = maybe_integer(words[3])
             self._index += 4
@@ -473,7 +473,7 @@ class _RuleReader:
         """Read the rest of "meta mark set 0x1". The mark is only known if it is a single number."""
         words = self._tokens[self._index : self._index + 2]
         self._skip_arguments()
-        is_single_word = len(words) == 1 or words[-1] in _ENDS
+        is_single_word = len(words) == 1 or (len(words) == 2 and words[1] in _ENDS)
         is_number = is_single_word and words[0][0].isdigit()
         return self._rule("MARK", option=words[0] if is_number else None)
 

@@ -54,6 +54,7 @@ class ActionModule(FleetAction):
             # The role is used alone, so no later task prints the causes.
             diagnosis = pipeline.diagnose(record)
             self._print_causes(diagnosis, task_vars)
+            result["tool_errors"] = diagnosis["tool_errors"]
             result |= self._for_verdict(record, role, _causes_first(evaluation.not_quiet(), diagnosis), task_vars)
         return result
 

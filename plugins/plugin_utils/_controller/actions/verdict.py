@@ -39,6 +39,7 @@ class ActionModule(BaseAction):
         crashes = errors.logged_internal_errors(record)
         log = Path(record) / errors.ERRORS
         if "findings" in arguments:
+            crashes += arguments.get("tool_errors") or ()
             return _role_verdict(arguments, crashes, str(task_vars.get("inventory_hostname", "")))
         if not playbook_named(arguments.get("kind", "")).diagnoses:
             return _gather_verdict(crashes, log)

@@ -19,7 +19,7 @@ from .. import COLLECTION
 from ..check_files import read_check_file, read_yaml
 from ..check_files.definition import Definition, Sentences, SentencesByStatus, Threshold
 from ..fleet import schema as fleet_schema
-from ..model import EARLIER_GENERATIONS, Layer, Status
+from ..model import EARLIER_GENERATIONS, PLACEHOLDER, Layer, Status
 from ..schema import Schema, convert, did_you_mean, schema_of
 from .check import Check, Escalation, Naming
 from .errors import CheckError, ExpressionError
@@ -229,11 +229,14 @@ class _Compiler:
         proof = self.definition.report.proof
         for key, pattern in (("line", proof.line), ("section", proof.section)):
             try:
-                re.compile(re.sub(r"{[a-z_]+}", "(?:value)", pattern))
+                re.compile(PLACEHOLDER.sub("(?:value)", pattern))
             except (re.error, OverflowError, RecursionError) as error:
                 raise self._error(f"report.proof.{key}", f"invalid regular expression: {getattr(error, 'msg', error)}") from None
-        names = re.findall(r"{(\w+)}", proof.run)
-        return tuple(self._value("report.proof.run", name) for name in names if name in self.scope.names)
+        # A field of the entry's source is compiled too, so that its author is told the whole path.
+        fields = set(self.scope.names).union(*(shape.fields() for shape in self.scope.names.values()))
+        of_subject = {"name", "key"}.difference(self.scope.names)
+        paths = [path for path in PLACEHOLDER.findall(proof.run) if path.partition(".")[0] in fields - of_subject]
+        return tuple(self._value("report.proof.run", path) for path in paths)
 
     def _escalation(self) -> Escalation | None:
         rule = self.definition.fails_when_all

@@ -12,6 +12,7 @@ from typing import Any
 
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..check_files.definition import Proof
+from ..model import PLACEHOLDER
 from ..topology.model import group_by
 from .check_details import CheckDetails
 from .entries import proof_values
@@ -21,7 +22,6 @@ _MOST = 3  # commands per cause, and hosts per command
 _WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
 _TEMPLATE = re.compile(r"\{[{%#]|#jinja2")
-_FIELD = re.compile(r"{(\w+)}")  # other braces belong to the command, as in awk
 _HOST = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
 
@@ -156,8 +156,8 @@ def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
     values = proof_values(finding)
     if isinstance(values.get("full_size_bytes"), int):
         values["payload"] = values["full_size_bytes"] - PING_HEADERS
-    needed = {name: _plain_words(values.get(name)) for name in _FIELD.findall(command)}
-    return _FIELD.sub(lambda field: needed[field[1]], command) if all(needed.values()) else ""
+    needed = {name: _plain_words(values.get(name)) for name in PLACEHOLDER.findall(command)}
+    return PLACEHOLDER.sub(lambda field: needed[field[1]], command) if all(needed.values()) else ""
 
 
 def _plain_words(value: object) -> str:

@@ -10,6 +10,7 @@ from itertools import islice
 from typing import Any
 
 from ..check_files.definition import Proof
+from ..model import PLACEHOLDER
 from .check_details import CheckDetails
 from .entries import proof_values
 from .plain import plain, shorten
@@ -93,7 +94,7 @@ def _pattern(template: str, values: Mapping[str, Any]) -> re.Pattern[str] | None
 
     if not template:
         return None
-    return re.compile(re.sub(r"{([a-z_]+)}", filled, template))
+    return re.compile(PLACEHOLDER.sub(filled, template))
 
 
 def _sections(output: str, heading: re.Pattern[str] | None) -> str:

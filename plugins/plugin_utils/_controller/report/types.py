@@ -447,7 +447,7 @@ class CauseChange(TypedDict):
 class CauseChanges(TypedDict):
     new: Annotated[list[CauseChange], "Causes of which nothing was a problem before."]
     still: Annotated[list[CauseChange], "Causes of which something was a problem before."]
-    gone: Annotated[list[CauseChange], "Causes of before of which nothing is a problem now; see checked."]
+    gone: Annotated[list[CauseChange], "Causes of before of which nothing is a problem now; see judged."]
 
 
 class ExplainedChange(FindingChange):

@@ -67,6 +67,8 @@ def consider_looks(review: Review, record: Record, rules: Rules) -> None:
         outcomes = _findings_of(review.checks_to_repeat(rules), facts, rules)
         asked = {host for host in look.hosts() if look.failed_to_answer(host) or look.has_output(host, *SUBSYSTEMS["links"].commands)}
         review.consider(Look(facts.topology, outcomes, asked, facts.renewed))
+        for results in review.results.values():
+            results.tool_errors = [*results.tool_errors, *facts.errors]
 
 
 def _findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:

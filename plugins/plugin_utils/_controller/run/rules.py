@@ -17,7 +17,7 @@ from typing import Any
 
 from .. import causes, texts
 from ..check_files import role_files
-from ..checks import Check, WaiverRule, load_checks, load_waivers
+from ..checks import Check, CheckError, WaiverRule, load_checks, load_waivers
 from ..fleet.log_meanings import known_messages
 from ..record.names import safe_name
 from ..record.record import Record
@@ -181,7 +181,11 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
             path = Path(directory) / f"{number}-{safe_name(name)}"
             path.write_text(json.dumps(content), "utf-8")
             paths.append(path)
-        return with_own_checks(paths)
+        try:
+            return with_own_checks(paths)
+        except CheckError as error:
+            mistake = str(error).replace(f"{directory}/", "")
+            raise CheckError(f"{record.path}: its own checks cannot be used; analyse it with midonet_rules=ours: {mistake}") from None
 
 
 def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
