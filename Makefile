@@ -46,8 +46,11 @@ matrix := 2.16 2.19 2.20 2.21 2.22
 quick_linters := generated density imports shellcheck changelog ruff
 slow_linters := ansible-lint mypy docs importer yamllint
 
-# Two processes more than there are processors, because the tests of timeouts mostly wait.
-side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + 2)) --dist worksteal
+# More processes than there are processors, because the tests of timeouts mostly wait.
+waiting = 2
+side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + $(waiting))) --dist worksteal
+
+when_idle = $(if $(shell chrt --idle 0 echo yes 2>/dev/null),chrt --idle 0,nice -n 19)
 
 .PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
@@ -84,17 +87,21 @@ demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECOR
 quick: ruff ## ruff, and the tests of the files that differ from BASE (default: main), committed or not
 	@.venv/bin/python tools/quick.py $(or $(BASE),main) $(side_by_side) $(ARGS)
 
-test: .venv/.lint ## the quick linters, and the unit and playbook tests with the newest ansible-core (no root)
+test: .venv/.lint ## the quick linters, the quick tests, the real records and each playbook once (no root)
 	@$(MAKE) -j2 -k $(sync) $(quick_linters)
-	@$(MAKE) units
+	@$(MAKE) units waiting=1 ARGS='-m "not slow"'
 
-# The live tests have deadlines that a busy machine would miss, so nothing runs beside them.
+# The live tests mostly wait, but have deadlines. So the linters beside them get only the processor time that nothing else wants.
 # Without -o, make would wait for .venv-oldest again and start the long sanity-oldest last.
-test-all: setup-test ## make test, and the rest: slow linters, sanity, the tarball, molecule, the oldest ansible-core, kernel, and as root live
-	@$(MAKE) -j2 -k $(sync) -o .venv-oldest kernel sanity $(slow_linters) artefact molecule-replay molecule-roles
-	@$(MAKE) test
+test-all: setup-test ## all linters and tests: also the slow ones, sanity, the tarball, molecule, the oldest ansible-core, kernel, and as root live
+	@$(MAKE) -j2 -k $(sync) kernel $(quick_linters) artefact molecule-replay molecule-roles
+	@$(MAKE) units
 	@$(MAKE) units-oldest
-	@$(MAKE) live
+	@$(MAKE) -j2 -k $(sync) live lint-when-idle
+
+.PHONY: lint-when-idle
+lint-when-idle:
+	@$(when_idle) $(MAKE) -j2 -k $(sync) -o .venv-oldest sanity $(slow_linters)
 
 lint: $(quick_linters) $(slow_linters) ## run all linters (each also has its own target)
 
@@ -169,7 +176,7 @@ artefact-newest: .venv/.run
 artefact-oldest: .venv/.run
 	tools/artefact.sh "$$(cat .cache/python)" requirements/core-$(oldest).txt
 
-units: .venv/.lint ## the tests of make test without its linters (ARGS="tests/unit/host -k ip_link" selects some)
+units: .venv/.lint ## all unit and playbook tests, also the slow ones (ARGS="tests/unit/host -k ip_link" selects some)
 	.venv/bin/python -m pytest $(side_by_side) $(ARGS)
 
 # The only tests whose outcome can depend on the version of Ansible: `make imports` keeps it out of all other packages.

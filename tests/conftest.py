@@ -1,9 +1,12 @@
 """Settings of all tests."""
 
 import gc
+from collections import Counter
 
+import pytest
 import yaml
 from hypothesis import settings
+from hypothesis.internal.conjecture import providers
 
 # Ten thousand tests and their cached fleets are millions of objects, which the garbage collector would examine again and again.
 gc.set_threshold(100_000, 20, 100)
@@ -15,6 +18,26 @@ yaml.SafeLoader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 settings.register_profile("quick", max_examples=25, derandomize=True, deadline=None)
 settings.register_profile("thorough", max_examples=500, deadline=None)
 settings.load_profile("quick")
+# Hypothesis would search all our modules for constants to try. That takes seconds, and any edit would change the examples.
+providers._get_local_constants = lambda: providers._local_constants
+
+_SWEEP_STEP = 10
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
+    """Mark as slow what repeats a quicker test: most cases of a sweep, further shells, and further starts of Ansible."""
+    cases_seen: Counter[object] = Counter()
+    for item in items:
+        if item.nodeid.startswith("tests/live/"):  # there, slow tests are not even run by make test-all
+            continue
+        parameters = item.callspec.params if hasattr(item, "callspec") else {}
+        is_further_case = item.get_closest_marker("sweep") and cases_seen[item.function] % _SWEEP_STEP != 0
+        is_further_shell = parameters.get("shell", "dash") != "dash"
+        is_further_start = "shop" in item.fixturenames and not item.get_closest_marker("representative")
+        if is_further_case or is_further_shell or is_further_start:
+            item.add_marker("slow")
+        cases_seen[item.function] += 1
 
 
 def pytest_sessionfinish() -> None:

@@ -45,6 +45,7 @@ def _marked(name: str) -> Any:
     return pytest.param(name, marks=pytest.mark.xfail(reason=reason, strict=True, raises=AssertionError)) if reason else name
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", [_marked(name) for name in NAMES])
 def test_case(name: str, tmp_path: Path, fleets: Fleets) -> None:
     directory = HERE / name

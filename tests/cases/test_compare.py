@@ -34,6 +34,7 @@ def has_witness(change: access.Change, witness: str) -> bool:
     return is_source and any(has_service(end.services, service) for end in ends)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", CASES)
 def test_the_witness_lies_in_a_change_that_names_an_object(name):
     case = CASES[name]
@@ -157,6 +158,7 @@ def test_a_lost_member_is_named_and_is_not_neutrons_doing(ending, field, reason)
     assert edits and all(edit.text.startswith(reason) and not edit.by_neutron for edit in edits), edits
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "reason"),
     [

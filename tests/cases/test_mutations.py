@@ -10,6 +10,7 @@ import pytest
 _SAMPLE_SIZE = 15
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", mutations.VARIANTS)
 def test_changes_that_lose_a_connection_are_reported(name):
     cloud = mutations.cloud(name)

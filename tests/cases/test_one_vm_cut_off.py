@@ -17,6 +17,7 @@ def test_the_untouched_cloud_is_green(tmp_path: Path) -> None:
     assert cut_off.run(cut_off.cloud(), tmp_path) == (True, set())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", cut_off.WAYS)
 def test_only_that_vm_is_affected(way: str, tmp_path: Path) -> None:
     vm_count = len(cut_off.vms_of(cut_off.cloud()))

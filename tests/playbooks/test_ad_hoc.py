@@ -142,6 +142,7 @@ def test_zookeeper_leader(shop: Shop) -> None:
     assert "The servers are follower, follower" in ended.output
 
 
+@pytest.mark.representative
 def test_facts(shop: Shop) -> None:
     ended = shown(shop, "facts.yml", "--limit", "compute1", "-e", "ansible_python_interpreter={{ansible_playbook_python}}")
     assert ended.code == 0, ended.output

@@ -45,6 +45,7 @@ def test_it_runs_when_asked(shop: Shop, arguments: list[str]) -> None:
 
 
 @pytest.mark.newest_only
+@pytest.mark.representative
 def test_it_does_not_run_unasked(shop: Shop) -> None:
     replay(shop, "healthy")
     ended = shop.play("smoke")
@@ -70,6 +71,7 @@ def test_a_worker_refuses_it_in_a_slice_but_not_for_a_limit(shop: Shop, removed:
     assert (refusal or "") in " ".join(ended.output.split())
 
 
+@pytest.mark.representative
 def test_check_mode_only_says_what_it_would_create(shop: Shop) -> None:
     replay(shop, "healthy")
     ended = shop.play("connectivity", "--check")

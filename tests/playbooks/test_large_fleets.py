@@ -6,12 +6,15 @@ import json
 import os
 import signal
 
+import pytest
+
 from .shop import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 HEALTHY = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-healthy'}")
 
 
+@pytest.mark.representative
 def test_slices_share_one_plan(shop):
     """The slice has an inventory without servers, as AWX may cut it. The other slice is missing."""
     place = f"localhost:{shop.path}/handover"

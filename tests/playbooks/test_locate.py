@@ -62,6 +62,7 @@ def test_the_whole_real_cloud(name, vm, code, move, stage, in_process):
     assert "r-alpha" in (record / "locate.html").read_text("utf-8")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("variant", "vm", "service", "expected"),
     [
@@ -107,6 +108,7 @@ def first_problem(topology, vm: str, service: str):
     return next(((stage.name, stage.status, stage.party) for stage in stages if stage.party), None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("state", "probe", "code", "move", "words"),
     [

@@ -90,6 +90,7 @@ def diagnose(directory: Path, *logged: Logged, **options: str) -> dict[str, Any]
     return diagnosis
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("logged", "outcome"),
     [
@@ -119,6 +120,7 @@ def test_a_loss_on_several_hosts_is_one_cause(tmp_path: Path) -> None:
     assert cause["title"].startswith("gw1 and gw2: flow state is not saved")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ages_s", [ONGOING, (100,)])
 def test_what_only_the_failing_host_logs_is_quoted_in_its_cause(ages_s: Iterable[int], tmp_path: Path) -> None:
     record = record_of(tmp_path, Logged("FAULTY", UNKNOWN, ages_s), fault=DISABLED_PORT)
@@ -160,6 +162,7 @@ def test_unexplained_shows_everywhere_and_fails_only_on_request(in_process: InPr
     assert '{outcome="unexplained"} 1' in subprocess.check_output(example, text=True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [UNKNOWN, 'Bad "table" [a-z] {{ x }} \\ in: queue, # ?'])
 def test_the_printed_waiver_accepts_that_message_and_no_other(text: str, in_process: InProcess) -> None:
     record = record_of(in_process.path, Logged("HEALTHY", text), Logged("gw1", text), Logged("gw1", "Wrong state"))
@@ -179,6 +182,7 @@ def test_the_printed_waiver_does_not_hide_a_later_fault(in_process: InProcess) -
     assert in_process.read_record("analyse", {"midonet_record": str(later.path), "midonet_waivers": str(file)}).code == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("ages_s", "summary"), [((130, 110, 90), "fixed"), ((), "fixed"), ((5,), "now only a warning")])
 def test_a_recheck_sees_that_a_loss_has_ended(ages_s: Iterable[int], summary: str, tmp_path: Path) -> None:
     before = record_of(tmp_path / "before", Logged("gw1", NAT))

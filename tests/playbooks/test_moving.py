@@ -79,6 +79,7 @@ def scene(shop: Shop) -> Scene:
     return Scene(shop)
 
 
+@pytest.mark.slow
 def test_servers_that_change_after_their_hosts_have_answered(scene: Scene) -> None:
     cloud = scene.cloud
     scene.plant("failed-migration", "new-vm-outside-datapath", "inactive-after-restart")
@@ -87,6 +88,7 @@ def test_servers_that_change_after_their_hosts_have_answered(scene: Scene) -> No
     scene.assert_only_the_faults_are_causes()
 
 
+@pytest.mark.slow
 def test_multis_in_the_middle_of_the_reading(scene: Scene) -> None:
     cloud = scene.cloud
     floating_ips_of = partial(tenants.floating_ips_of, cloud.fleet)
@@ -99,6 +101,7 @@ def test_multis_in_the_middle_of_the_reading(scene: Scene) -> None:
     scene.assert_only_the_faults_are_causes()
 
 
+@pytest.mark.slow
 def test_servers_that_are_on_their_way_for_the_whole_run(scene: Scene) -> None:
     cloud = scene.cloud
     advance(changes.boot(cloud, cloud.take()), to="scheduled")
@@ -109,6 +112,7 @@ def test_servers_that_are_on_their_way_for_the_whole_run(scene: Scene) -> None:
     scene.assert_only_the_faults_are_causes()
 
 
+@pytest.mark.slow
 def test_a_cloud_that_changes_at_every_moment_is_healthy(scene: Scene) -> None:
     cloud = scene.cloud
     for change, stage in ((changes.boot, "bound"), (changes.migrate, "bound"), (changes.delete, "unbound")):

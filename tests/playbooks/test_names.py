@@ -68,6 +68,7 @@ def text_of(directory: Path) -> str:
     return "".join(file.read_text(errors="replace") for file in directory.rglob("*") if file.is_file())
 
 
+@pytest.mark.slow
 def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_server_is_kept(cloud):
     shutil.copy(cloud.record.path / "hosts/compute01/vm.evidence", cloud.record.path / "hosts/compute02")
     screen, record = cloud.locate("t0/web1")
@@ -76,6 +77,7 @@ def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_server_is_kep
     assert topology_of(record).is_part
 
 
+@pytest.mark.slow
 def test_a_server_on_a_dead_host_is_found_by_its_uuid_only(cloud):
     shutil.rmtree(cloud.record.path / "hosts/compute01")
     screen, _record = cloud.locate("t0/web1")
@@ -85,6 +87,7 @@ def test_a_server_on_a_dead_host_is_found_by_its_uuid_only(cloud):
     assert record.hosts() == ["compute01", "zk1"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("runs_elsewhere", "status"), [(False, "info"), (True, "fail")])
 def test_a_server_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsewhere, status):
     vm = resolve_endpoint(topology_of(cloud.record), "t1/web1")
@@ -97,6 +100,7 @@ def test_a_server_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsew
     assert [finding.status for finding in findings if finding.check == "vm.guest.state"] == [status], screen
 
 
+@pytest.mark.slow
 def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud):
     vm = cloud.vm
     shutil.rmtree(cloud.record.path / "hosts/compute03")  # a note would name it, if it were asked

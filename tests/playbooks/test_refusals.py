@@ -163,6 +163,7 @@ def test_options_of_a_role_alone(in_process, name, value, said):
     assert said in in_process.refusal("record", {"kind": "role", "roles": ["zookeeper"]}, {name: value})
 
 
+@pytest.mark.slow
 def test_debug_is_refused(tmp_path):
     shop = Shop(tmp_path)  # Ansible prints from its first import on
     ended = shop.play("troubleshoot", ANSIBLE_DEBUG="1")

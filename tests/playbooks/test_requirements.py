@@ -34,6 +34,7 @@ def bare_python(tmp_path_factory):
     return directory / "bin/python"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "callback"),
     [

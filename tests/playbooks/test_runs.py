@@ -93,6 +93,7 @@ def test_a_record_to_give_away(shop, judged):
     assert not names.intersection(re.findall(r"[\w-]+", said)) and str(record.parent) not in said
 
 
+@pytest.mark.representative
 def test_a_plan_asks_nobody(shop):
     ended = shop.play("plan", "-e", "midonet_skip_evidence=underlay.ip_link")
     assert ended.code == 0, ended.output
@@ -103,6 +104,7 @@ def test_a_plan_asks_nobody(shop):
     assert not any("ip -s link" in script.read_text() for script in scripts)
 
 
+@pytest.mark.representative
 def test_two_records(shop, judged):
     """The same fleet a second time is no news; what broke since is, and ends with 2."""
     (record,) = shop.records()
@@ -122,6 +124,7 @@ def test_two_records(shop, judged):
     assert re.search(r"(?m)^\d+ new causes? since", ended.output)  # how many depends on the machine that plays the hosts
 
 
+@pytest.mark.representative
 def test_recheck(shop):
     """Fix two faults in turn. Each recheck reports the progress and only queries the affected hosts."""
     record = shop.path / "records" / "1"
@@ -201,6 +204,7 @@ def test_a_host_in_two_groups_is_asked_once(shop):
     assert json.loads((record / "manifest.json").read_text())["hosts"]["z1"]["groups"] == ["zookeeper", "cassandra"]
 
 
+@pytest.mark.representative
 def test_a_recorded_fleet(shop, judged):
     (source,) = shop.records()
     fleet = yaml.safe_load((shop.path / "fleet.yml").read_text())
@@ -227,6 +231,7 @@ def test_a_host_that_ansible_cannot_ask(shop):
     assert "nothing_of_this_name" in told["reason"]
 
 
+@pytest.mark.representative
 def test_a_role_alone(shop):
     (shop.path / "role.yml").write_text(ROLE)
     hosts = {"zk2": {"midonet_replay": str(ROOT / "inventories" / "demo-record")}}

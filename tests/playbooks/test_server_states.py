@@ -52,6 +52,7 @@ def answer(in_process: InProcess, edits: list, playbook: str, **variables: str) 
     return " ".join(ended.output.split())
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("state", STATES)
 def test_whose_move_it_is(state: str, in_process: InProcess) -> None:
     edits, party, words = STATES[state]

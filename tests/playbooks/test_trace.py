@@ -64,6 +64,7 @@ def record_with(listings: recorded_cloud.Listings, directory: Path) -> dict[str,
     return {"midonet_record": str(record.path)}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("variant", "words", "decider"), FAULTS)
 @pytest.mark.newest_only
 def test_the_deciding_object_is_named_from_a_record(variant: str, words: str, decider: str, in_process: InProcess) -> None:
@@ -88,6 +89,7 @@ def test_an_inactive_uplink_is_not_taken(in_process: InProcess) -> None:
     assert "The virtual topology delivers icmp" in screen(ended)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("variant", "vm", "code", "words"),
     [
@@ -111,6 +113,7 @@ def test_locate(variant: str, vm: str, code: int, words: list[str], in_process: 
         ("locate", {"midonet_vm": "10.0.1.11"}, 4, "matches 2 VMs"),
     ],
 )
+@pytest.mark.representative
 def test_the_playbooks_read_a_record(playbook: str, variables: dict[str, str], code: int, words: str, shop: Shop) -> None:
     ended = shop.play(playbook, "-e", json.dumps(record_of("no-default-route", shop.path) | variables), COLUMNS="400")
     assert (ended.code, words in screen(ended)) == (code, True), ended.output
@@ -194,6 +197,7 @@ def test_a_printed_command_traces_its_question(in_process: InProcess) -> None:
             assert f"{line.text} {line.headers}" in shown, ended.output
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
 @pytest.mark.parametrize(("announced", "words"), [(False, "gratuitous ARP reply"), (True, "holder of the failover address")])
 def test_the_floating_ip_of_a_failover_address(announced: bool, words: str, in_process: InProcess) -> None:

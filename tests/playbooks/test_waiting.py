@@ -8,6 +8,8 @@ import re
 import signal
 import time
 
+import pytest
+
 from .shop import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
@@ -37,6 +39,7 @@ def test_smoke_ends_with_the_fault_when_the_time_is_up(shop):
     assert "eth1 has no carrier" in ended.output.partition("Diagnosis")[2]
 
 
+@pytest.mark.representative
 def test_ctrl_c_ends_a_watch_with_what_was_seen(shop):
     arguments = ("-i", "fleet.yml", "--limit", "z1", "-e", "midonet_skip_evidence=cassandra.*,agent.*")
     with shop.start("ansible-playbook", "midonet.diagnostics.watch", *arguments) as process:

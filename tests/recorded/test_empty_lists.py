@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -61,6 +62,7 @@ def without_each_kind(record: Record) -> Iterator[tuple[str, Topology]]:
             yield kind, topology_of(Record.open(record.path))
 
 
+@pytest.mark.slow
 def test_only_the_lists_that_a_cloud_can_do_without_may_be_empty(tmp_path: Path) -> None:
     record = Record.open(real_records()["cloud-healthy"].unpack(tmp_path))
     hosts = [facts_of(record, name) for name in record.hosts()]

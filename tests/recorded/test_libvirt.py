@@ -248,6 +248,7 @@ def test_servers_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secr
     assert [word for word in (*SECRETS, "shop-prod") if word.encode() in written] == ["shop-prod"]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("other_host", "status"), [("asked", "info"), ("dead", "unknown"), ("left out", "unknown"), ("runs it", "fail")])
 def test_running_nowhere_is_earned(other_host, status, fleet, tmp_path):
     own, other = fleet.of("compute")[:2]
@@ -261,12 +262,14 @@ def test_running_nowhere_is_earned(other_host, status, fleet, tmp_path):
     assert statuses_of(record, own.vms[0]) == {"vm.guest.state": status}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("output", "status"), [('{"installed":false}\n', "fail"), ('{"installed":true}\n', "fail"), ("", "unknown")])
 def test_a_missing_tap_without_a_known_guest(output, status, fleet, tmp_path, monkeypatch):
     monkeypatch.setattr(write.libvirt, "domains", lambda _host: output)
     assert statuses_of(record_of(fleet, tmp_path), fleet.of("compute")[0].vms[0])["vm.tap.name"] == status
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_for_stopped_server", [True, False])
 def test_the_tunnel_key_tells_a_stopped_server_from_the_wrong_host(is_for_stopped_server, fleet, tmp_path, monkeypatch):
     receiver, sender, other = fleet.of("compute")[:3]
@@ -289,6 +292,7 @@ def test_different_states_on_one_host_are_different_causes(fleet, tmp_path):
     assert causes_in(record_of(fleet, tmp_path)) == [{"vm.guest.state"}] * 2
 
 
+@pytest.mark.slow
 def test_stopping_a_server_breaks_nothing_in_a_comparison(fleet, tmp_path):
     before = record_of(fleet, tmp_path / "before")
     put(fleet.of("compute")[1].vms[0], "stopped", exists=False)

@@ -143,6 +143,7 @@ def closest(case: Headers) -> Outcome:
     return next((outcome for outcome in outcomes if simulated(outcome, case["real"]) == expected(case["real"])), outcomes[0])
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 def test_oracle_fate_headers_and_deciding_rule(case):
     real = case["real"]

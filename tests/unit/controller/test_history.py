@@ -55,6 +55,7 @@ def test_what_a_run_could_not_see_is_neither_gone_nor_new(tmp_path):
     assert ages(run(tmp_path, 12, [OUT_OF_DATAPATH])) == [""]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "note"),
     [({"causes": [7]}, "is damaged"), ({"counts": None}, "is damaged"), ({"zones": ["other"]}, "is of another cloud")],

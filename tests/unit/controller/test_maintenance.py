@@ -44,12 +44,14 @@ def test_an_empty_host_that_is_off_only_costs_capacity(drained):
     assert diagnosis["verdict"]["exceeded"]
 
 
+@pytest.mark.slow
 def test_novas_word_counts_and_survives_anonymising(drained, tmp_path):
     assert diagnosed(drained, nova={"disabled": ["compute1"]})["verdict"]["outcome"] == "healthy"
     copy, _aliases = merge.anonymised(drained, tmp_path / "copy")
     assert diagnosed(copy)["verdict"]["outcome"] == "healthy"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("manifest", "is_green"),
     [

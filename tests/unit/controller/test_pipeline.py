@@ -115,6 +115,7 @@ def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> 
     assert ("underlay.resource.disk", "zk1") in roots(json.loads(live))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("hosts", "generation", "faults"), [(14, "v5", ("S01", "S40")), (30, "legacy", ("S35",)), (60, "v5", ("S38b", "C01"))]
 )

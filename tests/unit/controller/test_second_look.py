@@ -145,6 +145,7 @@ def test_a_crash_in_a_look_is_an_internal_error(tmp_path, monkeypatch):
     assert "ZeroDivisionError" in str(pipeline.diagnose(record)["tool_errors"])
 
 
+@pytest.mark.slow
 def test_archives_and_anonymised_copies_keep_the_looks(tmp_path):
     building = in_nova("BUILD", "spawning", fault="no image xylophone")
     archive.pack(record_with(tmp_path, NOT_YET, [*NOT_YET, building]).path, tmp_path / "packed")

@@ -68,6 +68,7 @@ def answers(generation: Generation, from_nsdb: bool) -> dict[str, str]:
     }
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("from_nsdb", [False, True])
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 def test_the_healthy_fleet_stays_healthy(generation: Generation, from_nsdb: bool, tmp_path: Path) -> None:

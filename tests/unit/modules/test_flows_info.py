@@ -225,6 +225,7 @@ def tree(tmp_path_factory):
     return top
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("version", "python"), PYTHONS)
 def test_the_reducer_on_this_python(tree, version, python):
     if python is None:
@@ -239,6 +240,7 @@ def test_the_reducer_on_this_python(tree, version, python):
     assert answers(python) == answers(sys.executable)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("version", "python"), PYTHONS)
 def test_the_module_on_this_python(tmp_path, version, python):
     if python is None:

@@ -12,6 +12,7 @@ from accuracy_slices import gist, merged
 from simulator import inject, peculiar
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("fault", [one.id for one in inject.every()])
 def test_the_cause_is_named(fault: str) -> None:
     generation = inject.load(fault).generation or ("legacy", "v5")[int(fault[1:3]) % 2]
@@ -22,26 +23,31 @@ def test_the_cause_is_named(fault: str) -> None:
     assert verdict.exact is not bool(verdict.waits)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", reported())
 def test_a_reported_fault_keeps_its_grade(name: str) -> None:
     assert grade(Case((name,), "v5", 14)) == reported()[name].get("now", "named")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("fault", "unusual"), [("S11", "unusual-network"), ("C15", "unusual-bonds"), ("S34", "unusual-load")])
 def test_an_unusual_value_is_not_blamed_for_a_fault_elsewhere(fault: str, unusual: str) -> None:
     assert examine(Case((fault,), "v5", 14, peculiar=unusual)).problems() == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("hosts", [3, 12, 30])
 def test_nothing_is_named_where_nothing_is_wrong(hosts: int) -> None:
     assert examine(Case((), "v5", hosts, hosts)).problems() == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", peculiar.every())
 def test_nothing_is_named_where_things_are_merely_different(name: str) -> None:
     assert examine(Case((), "v5", 14, peculiar=name)).problems() == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("faults", "way"), [((), "ours"), (("S10",), "awx")])
 def test_slices_see_what_the_whole_sees(tmp_path: Path, faults: tuple[str, ...], way: str) -> None:
     world = fleet(45, "v5", 1, faults)[0]
@@ -50,6 +56,7 @@ def test_slices_see_what_the_whole_sees(tmp_path: Path, faults: tuple[str, ...],
     assert (gist(diagnosis), notes) == (gist(pipeline.diagnose(whole)), [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [3, 14])
 def test_slices_without_a_plan_are_incomplete(tmp_path: Path, count: int) -> None:
     world = fleet(14, "v5", 1)[0]
@@ -58,5 +65,6 @@ def test_slices_without_a_plan_are_incomplete(tmp_path: Path, count: int) -> Non
     assert ["did not probe the other slices" in note for note in notes] == [True]
 
 
+@pytest.mark.slow
 def test_a_narrow_path_explains_pairs_that_were_not_pinged() -> None:
     assert examine(Case(("S10",), "legacy", 60)).problems() == []

@@ -34,6 +34,7 @@ def causes(diagnosis: dict, rewrite=str) -> set:
     return found | {("warning", one["check"], *sorted(map(rewrite, one["hosts"]))) for one in diagnosis["warnings"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("fault", "generation"), [("S05", "v5"), ("S28", "legacy"), ("C02", "legacy"), ("S38", "v5")])
 def test_the_diagnosis_stays(fault: str, generation: str, tmp_path: Path) -> None:
     made, _expected = fleet(max(smallest((fault,), generation), 9), generation, 4, (fault,))

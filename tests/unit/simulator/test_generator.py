@@ -76,6 +76,7 @@ def test_parsers_read_every_line_of_a_healthy_fleet(generation: Generation) -> N
         assert unknown - {"kernel", "agent", "topology", "tunnels"} == missing, name
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("generation", "fault"), [(generation, fault) for generation in GENERATIONS for fault in faults_of(generation)])
 def test_a_fault_changes_the_evidence_and_parsers_read_every_line(generation: Generation, fault: str) -> None:
     hosts = smallest((fault,), generation)
@@ -164,6 +165,7 @@ def _digest(**environment: str) -> str:
     return told.stdout.strip()
 
 
+@pytest.mark.slow
 def test_another_process_and_another_place_say_the_same() -> None:
     """Whatever the order of sets, the locale and the time zone."""
     ours = _digest(PYTHONHASHSEED="1", LC_ALL="C", TZ="UTC")
@@ -202,6 +204,7 @@ def with_traps(hosts: int, seed: int, *names: str) -> object:
 without_traps = cache(with_traps)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("trap", list(traps.TRAPS))
 def test_every_trap_is_in_the_evidence(trap: str) -> None:
     """Most show in a small fleet."""
@@ -209,6 +212,7 @@ def test_every_trap_is_in_the_evidence(trap: str) -> None:
     assert any(without_traps(*fleet) != with_traps(*fleet, trap) for fleet in fleets)
 
 
+@pytest.mark.slow
 def test_lost_evidence_is_lost_by_the_seed() -> None:
     def lost() -> list[Output]:
         told = dict(write.answers(world("v5"), 0.1))
@@ -225,6 +229,7 @@ def test_sizes_have_bounds(hosts: int) -> None:
         layout.build(hosts, "v5", 1)
 
 
+@pytest.mark.slow
 def test_addresses_of_the_largest_fleet_are_unique() -> None:
     fleet = layout.build(10_000, "v5", 1)
     for addresses in ([host.address for host in fleet.hosts.values()], [host.management for host in fleet.hosts.values()]):

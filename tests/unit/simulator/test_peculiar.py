@@ -14,6 +14,7 @@ from simulator.model import Generation
 Said = tuple[str, str, int]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 @pytest.mark.parametrize("name", peculiar.every())
 def test_each_change_is_seen(name: str, generation: Generation, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -26,6 +26,7 @@ PRINTERS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 def test_the_collector_gets_what_the_generator_prints(generation: Generation, tmp_path: Path) -> None:
     api = topology.api(generate.fleet(6, generation, 1)[0])

@@ -48,6 +48,7 @@ def _told(before: Mapping[str, Any], after: Mapping[str, Any]) -> bool:
     return all(after[name] == value for name, value in before.items())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 def test_a_line_that_is_not_understood_is_told(generation: Any) -> None:
     made, _expected = generate.fleet(12, generation, 1)

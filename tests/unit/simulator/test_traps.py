@@ -253,6 +253,7 @@ def test_every_number_of_the_list_has_a_predicate() -> None:
     assert [int(number) for number in re.findall(r"^\| ([0-9]+) \|", page, re.MULTILINE)] == sorted(TRAPS)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 @pytest.mark.parametrize("number", TRAPS)
 def test_the_trap_is_in_healthy_fleets(number: int, generation: Generation) -> None:
@@ -260,6 +261,7 @@ def test_the_trap_is_in_healthy_fleets(number: int, generation: Generation) -> N
     assert any(found) if number in BY_THE_SEED else all(found), found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 def test_fleets_without_traps_have_none(generation: Generation) -> None:
     """So that a predicate that is always true is seen."""

@@ -46,6 +46,7 @@ def test_a_rewording_is_listed(tmp_path: Path, capsys: pytest.CaptureFixture[str
     assert "wording: 'way' → 'path' (1)" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_the_writer_of_inputs_starts_without_pytests_search_path(tmp_path: Path) -> None:
     subprocess.run([sys.executable, "-E", inputs.__file__, str(tmp_path)], check=True)
 

@@ -63,6 +63,7 @@ def mismatches(returned, documented, place=""):
                 yield from mismatches(value, documented["contains"][key], f"{place}.{key}")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", MODULES)
 @pytest.mark.parametrize("record", RECORDS, ids=lambda path: path.name)
 def test_what_is_returned_is_what_is_documented(name, record):
@@ -92,6 +93,7 @@ def test_every_value_is_described(name):
     assert list(undescribed(returned)) == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", MODULES)
 def test_what_the_facts_look_for_was_asked(name, monkeypatch):
     query = info.QUERIES[name]

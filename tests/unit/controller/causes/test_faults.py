@@ -65,6 +65,7 @@ def test_a_fault_is_named_and_nothing_else(name: str) -> None:
         assert fault["title"] in naming.causes[0].title
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", [name for name in FAULTS if "labels" not in FAULTS[name]])
 def test_the_same_card_in_a_larger_fleet(name: str) -> None:
     fault = FAULTS[name]

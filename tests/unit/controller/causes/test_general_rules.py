@@ -90,6 +90,7 @@ def hashed_to_bad_path(*flow: str, paths: int) -> bool:
 # ---- one bad path of several
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("paths", [2, 4])
 @also_in_a_large_fleet
 def test_one_bad_spine_is_one_cause(cloud: Cloud, paths: int) -> None:
@@ -103,6 +104,7 @@ def test_one_bad_spine_is_one_cause(cloud: Cloud, paths: int) -> None:
     assert cause["certainty"] != "direct evidence"
 
 
+@pytest.mark.slow
 @also_in_a_large_fleet
 def test_one_bad_member_of_a_bond_is_found_on_its_host(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
@@ -115,6 +117,7 @@ def test_one_bad_member_of_a_bond_is_found_on_its_host(cloud: Cloud) -> None:
     assert f"paths to and from {victim.name} is bad" in only_cause(cloud.diagnose(edit))["title"]
 
 
+@pytest.mark.slow
 @also_in_a_large_fleet
 def test_a_host_that_loses_at_random_has_no_bad_path(cloud: Cloud) -> None:
     """Some pairs lose nothing by chance, and some only a full-size ping."""
@@ -136,6 +139,7 @@ def test_a_host_that_loses_at_random_has_no_bad_path(cloud: Cloud) -> None:
     assert only_cause(cloud.diagnose(edit))["title"].startswith(f"{victim.name}: ")
 
 
+@pytest.mark.slow
 def test_a_second_ping_that_is_answered_marks_a_hashed_path(cloud: Cloud) -> None:
     sender = cloud.of("compute")[0]
 
@@ -152,6 +156,7 @@ def test_a_second_ping_that_is_answered_marks_a_hashed_path(cloud: Cloud) -> Non
 # ---- a host that is cut off
 
 
+@pytest.mark.slow
 @also_in_a_large_fleet
 def test_a_host_that_is_cut_off_explains_all_that_it_fails_to_reach(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
@@ -170,6 +175,7 @@ def test_a_host_that_is_cut_off_explains_all_that_it_fails_to_reach(cloud: Cloud
     assert "underlay.name.resolves" in [group["check"] for group in cause["symptoms"]]
 
 
+@pytest.mark.slow
 @also_in_a_large_fleet
 def test_a_server_that_is_cut_off_explains_what_it_fails_to_reach(cloud: Cloud) -> None:
     victim = next(host for host in cloud.of("cassandra") + cloud.of("zookeeper") if not host.is_agent)
@@ -183,6 +189,7 @@ def test_a_server_that_is_cut_off_explains_what_it_fails_to_reach(cloud: Cloud) 
     assert "underlay.name.resolves" in [group["check"] for group in cause["symptoms"]]
 
 
+@pytest.mark.slow
 @also_in_a_large_fleet
 def test_a_host_that_still_reaches_its_servers_is_not_cut_off(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
@@ -201,6 +208,7 @@ def test_a_host_that_still_reaches_its_servers_is_not_cut_off(cloud: Cloud) -> N
 # ---- one datum with which all hosts disagree
 
 
+@pytest.mark.slow
 @also_in_a_large_fleet
 def test_a_wrong_address_in_the_zone_is_not_a_route_on_every_agent(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]

@@ -73,6 +73,7 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
     return dict(cause)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("host", "changes", "title"),
     [

@@ -555,6 +555,7 @@ def test_work_grows_with_the_findings_and_not_with_their_pairs() -> None:
     assert large < 10 * many
 
 
+@pytest.mark.slow
 def test_a_hundred_thousand_findings_take_seconds() -> None:
     findings = [replace(one, status="fail") if number % 10 == 0 else one for number, one in enumerate(healthy(1000, 20, taps=10))]
     assert len(findings) > 100_000
@@ -564,6 +565,7 @@ def test_a_hundred_thousand_findings_take_seconds() -> None:
     assert causes
 
 
+@pytest.mark.slow
 def test_everything_failing_at_once_is_no_worse() -> None:
     findings = [replace(one, status="fail") for one in healthy(200, 10, taps=5)]
     fleet = Fleet(findings, EDGES.traits)

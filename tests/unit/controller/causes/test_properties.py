@@ -7,6 +7,7 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.root_causes import RootCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Waiver
@@ -45,6 +46,7 @@ def same(findings: list[Finding]) -> list[str]:
     return sorted(map(repr, findings))
 
 
+@pytest.mark.slow
 @given(some_findings)
 def test_every_failed_finding_is_a_root_or_follows_from_one(findings: list[Finding]) -> None:
     naming = find(findings, EDGES, LABELS)

@@ -30,6 +30,7 @@ def write_record(case: dict[str, Any], target: Path) -> Record:
     return write.write(world, target)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", CASES)
 def test_generated_fleet(name: str, tmp_path: Path) -> None:
     case = CASES[name]

@@ -34,6 +34,7 @@ def _bad(every: dict[str, dict[str, Any]]) -> set[tuple[str, str, str]]:
     return {(one.check, one.status, one.message) for one in found if one.status in ("fail", "warn", "error")}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("name", "item"), CASES)
 def test_nothing_fails_because_a_text_was_cut(built: dict[str, dict[str, Any]], name: str, item: str) -> None:
     evidence = healthy.evidence(name)

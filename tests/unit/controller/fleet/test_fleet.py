@@ -77,6 +77,7 @@ def _holes(value: Any, schema: dict[str, Any]) -> Iterator[tuple[Any, Any]]:
         yield from _holes(inner, schema["properties"][key])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["c1", "g1", "z1", "k1", "a1"])
 def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> None:
     place = [one["host"]["name"] for one in every].index(name)
@@ -270,6 +271,7 @@ def _looks(every: list[dict[str, Any]], count: int) -> int:
     return Counting.looks
 
 
+@pytest.mark.slow
 def test_work_grows_with_the_number_of_hosts(every: list[dict[str, Any]]) -> None:
     """Four times the hosts: four times the work, and a little more for the longer lists of sampled peers."""
     small, large = _looks(every, 100), _looks(every, 400)

@@ -73,6 +73,7 @@ def test_a_deleted_group_is_not_an_unread_one() -> None:
     assert through_api(bodies) == WHOLE
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "damage",
     [

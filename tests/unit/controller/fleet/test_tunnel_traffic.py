@@ -91,6 +91,7 @@ def statuses(*hosts: dict) -> dict[str, str]:
     return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet_views(hosts), LIMITS)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("apart_s", [3, 60], ids=["one run", "slices"])
 def test_without_loss_nothing_fails_and_only_arrivals_pass(apart_s: float) -> None:
     seen: Counter[str] = Counter()

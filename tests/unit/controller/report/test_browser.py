@@ -51,6 +51,7 @@ def side(material: Material) -> Side:
     return Side("records/1", diagnosis(material), lambda: material.findings, [host.name for host in material.hosts])
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not CHROMIUM, reason="there is no Chromium")
 def test_what_a_person_sees(tmp_path: Path) -> None:
     pages = {

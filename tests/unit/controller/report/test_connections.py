@@ -61,6 +61,7 @@ def test_one_that_is_newly_open_to_the_outside_does_not_pass(tmp_path):
     assert comparison["verdict"]["exceeded"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("waiver", "exceeded"),
     [
@@ -104,6 +105,7 @@ def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(tmp_path,
     assert comparison["verdict"]["exceeded"] and "disagree about tcp/5432" in comparison["verdict"]["gaps"][0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("case", "counts"), [(NO_POSTGRES, False), ({"variant": "rule-missing"}, True)])
 def test_only_changes_through_neutron_can_be_accepted(case, counts, tmp_path):
     records = cloud_cases.write_record({}, tmp_path / "before"), cloud_cases.write_record(case, tmp_path / "after")

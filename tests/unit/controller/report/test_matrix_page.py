@@ -71,6 +71,7 @@ def named_cloud() -> Topology:
     return topology
 
 
+@pytest.mark.slow
 def test_search_choose_and_follow_a_link_on_a_phone(browser, tmp_path):
     shop, database = uuid("port:web1"), uuid("port:db1")
     browser.resize(360)

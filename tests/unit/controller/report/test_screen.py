@@ -105,6 +105,7 @@ def of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> 
     return Material(hosts=summaries, findings=[*flat, *unknown, *warned], causes=named, times={"seconds": 48})
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("number", "causes"), [(1, 1), (10, 3), (10, 12), (1000, 1), (1000, 12), (3000, 3)])
 def test_it_stays_a_screen(number: int, causes: int) -> None:
     made = diagnosis(of_size(number, causes))

@@ -204,6 +204,7 @@ def expected_kind(before: str, after: str) -> list[str]:
     return ["gained" if order.index(after) > order.index(before) else "lost"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(len(CHANGES)))
 def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
     """A change that alters no connection proves little, so changes are added until one does."""

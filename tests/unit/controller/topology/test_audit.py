@@ -93,6 +93,7 @@ DAMAGE = {
 }
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("words", DAMAGE)
 def test_further_damage(words):
     bodies = recorded_cloud.listings()
@@ -101,6 +102,7 @@ def test_further_damage(words):
     assert any(words in text and vms for _kind, text, vms in problems), problems
 
 
+@pytest.mark.slow
 def test_what_was_not_read_is_not_missing():
     complete = recorded_cloud.listings()
     for ending in ("/rules", "/routes", "/ip_addrs", "/arp_table", "/mac_table", "/dhcp", "/hosts", "/chains", "/pool_members", "/ports"):

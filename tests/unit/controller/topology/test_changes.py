@@ -111,6 +111,7 @@ def test_a_whole_tree_leaves_no_gap(tmp_path):
     assert (diagnosis["verdict"]["not_checked"], diagnosis["causes"], diagnosis["changes"]) == ([], [], [])
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("kind", ["Rule", "Chain", "Route", "Port", "Network", "Router", "IPAddrGroup", "Dhcp", "Host", "NeutronPort"])
 def test_a_malformed_node_is_the_only_thing_that_is_blamed(kind, tmp_path):
     tree = old_tree("5.6.0")

@@ -32,6 +32,7 @@ def tree():
     return recording("5.6.0-agents")["tree"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["5.6.0-agents", "5.6.0-neutron-tree"])
 def test_a_part_gives_the_answer_of_the_whole(name):
     recorded = recording(name)

@@ -116,6 +116,7 @@ def test_the_healthy_cloud_keeps_every_promise():
     assert found(recorded_cloud.listings()) == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("breach", BREACHES)
 def test_a_breach_is_one_problem_with_its_vms(breach):
     change, kind, words, vms = BREACHES[breach]
@@ -228,6 +229,7 @@ def new_rule(group: str, port: int) -> dict[str, Any]:
     return {"path": "security_group_rules", "add": {"id": f"rule-{port}", "security_group_id": uuid(f"sg:{group}"), **fields}}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("case", "status", "words"),
     [

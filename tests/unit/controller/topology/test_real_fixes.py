@@ -33,6 +33,7 @@ def test_the_healthy_cloud_gets_no_advice(recording, tmp_path):
     assert real_fixes.advice(real_fixes.cloud("healthy", recording), None, tmp_path) == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("fault", [fault for fault in TRIALS if fault not in LIKE_LEFTOVERS])
 def test_the_fix_is_the_one_that_was_run(fault, tmp_path):
     cloud = real_fixes.cloud(fault, TRIALS[fault].get("recording", "listings"))

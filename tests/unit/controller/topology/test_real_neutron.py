@@ -45,6 +45,7 @@ def test_without_drift_only_what_is_really_wrong_is_named(tmp_path):
     assert sorted(named) == [["93fa2fd1-da0f-4e45-8c18-006b3e2e9dab"], ["IPv6 subnet"]], found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", [case for case in real_neutron.TRUTH if case != "healthy"])
 def test_a_drift_is_named(case, tmp_path):
     found = problems(real_neutron.cloud(case), tmp_path)

@@ -50,6 +50,7 @@ def problems(topology: Topology) -> set[tuple[str, str]]:
     return {(problem.kind.value, problem.subject.id) for problem in audit.problems(topology)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", TREES)
 def test_a_malformed_node_of_any_kind_is_named_and_causes_no_other_problem(name):
     known = problems(recorded_cloud.from_outputs([reading(name)]))
@@ -59,6 +60,7 @@ def test_a_malformed_node_of_any_kind_is_named_and_causes_no_other_problem(name)
         assert (problems(topology) - known, topology.origin.reason, topology.ports.is_whole) == (set(), "", True), kind
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", TREES)
 @pytest.mark.parametrize("value", [7, "x", [[]], {"a": None}])
 def test_values_of_the_wrong_type_raise_nothing(name, value):

@@ -52,6 +52,7 @@ def test_an_ambiguous_name_lists_projects_and_uuids():
         ports(topology, "shop-1")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", [ONE, "10.0.2.11", "203.0.113.21", "acme/shop-1", "8.8.8.8", "external"])
 def test_no_name_takes_the_place_of_an_identifier(name):
     topology = cloud(web1=SHOP, app1=Owner(TWO, name, "p2", "rival"))

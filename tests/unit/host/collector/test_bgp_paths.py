@@ -28,6 +28,7 @@ def paths(table: Path, network: str, shell: str = "dash") -> Any:
     return vtysh_rib.parse_part(text)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("path", WHOLE, ids=lambda path: path.stem)
 def test_the_same_paths_as_in_the_whole_table(path: Path) -> None:
     routes = vtysh_rib.parse(path.read_text()).data["routes"]

@@ -26,6 +26,7 @@ def scrubbed(text: str, item: str = "agent.log", other: str = "") -> str:
     return Pseudonymiser(b"k").scrub_all(outputs, COMMANDS.values(), 30)[0].stdout
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("secret", ["marmalade", "Winter2024", "snoopy", "Master1", "LetMeIn", "M1d@n3t"])
 def test_a_word_is_removed_from_a_log_whatever_surrounds_it(secret: str) -> None:
     forms = [*FORMS, "Retrying with (mido, @)", "line 40: @: command not found"]
@@ -72,6 +73,7 @@ def test_our_own_messages_and_the_names_of_tools_survive() -> None:
     assert [text for text in messages if scrubbed(text) != text] == []
 
 
+@pytest.mark.slow
 @given(st.recursive(NAMES | st.integers() | st.none(), lambda one: st.dictionaries(WORDS | NAMES, one) | st.lists(one), max_leaves=10))
 def test_an_api_response_keeps_its_structure(value: object) -> None:
     def shape(one: object) -> object:

@@ -60,6 +60,7 @@ def serve_neutron_cloud(server, **replaced: object) -> None:
         server.answers[f"/conf/runtime/{host['id']}"] = (200, "text/plain", SETTINGS.encode())
 
 
+@pytest.mark.slow
 def test_groups_variables_and_cache(tmp_path):
     source = configured(
         tmp_path,
@@ -87,6 +88,7 @@ def test_groups_variables_and_cache(tmp_path):
     assert PASSWORD not in cached and recorded_api.TOKEN not in cached
 
 
+@pytest.mark.slow
 def test_without_keystone_the_hosts_last_seen_are_used(tmp_path):
     source = configured(tmp_path)
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
@@ -100,6 +102,7 @@ def test_without_keystone_the_hosts_last_seen_are_used(tmp_path):
     assert PASSWORD not in saved and recorded_api.TOKEN not in saved
 
 
+@pytest.mark.slow
 def test_the_older_generation_tells_no_servers(tmp_path):
     with recorded_api.api("midonet-2015.06", tmp_path):
         listed = inventory(tmp_path, ROOT / "inventories" / "cloud.midonet.yml")
@@ -109,6 +112,7 @@ def test_the_older_generation_tells_no_servers(tmp_path):
     assert members(listed, "zookeeper") == []
 
 
+@pytest.mark.slow
 def test_names_that_are_no_host_names_and_hosts_that_were_reinstalled(tmp_path):
     first, second, *_others = recorded_cloud.listings()["/hosts"]
     hosts = [{**first, "name": "{{ two words }}"}, second, {**second, "id": "old", "alive": False, "addresses": ["172.16.0.99"]}]
@@ -120,6 +124,7 @@ def test_names_that_are_no_host_names_and_hosts_that_were_reinstalled(tmp_path):
     assert second["id"] in json.dumps(variables[second["name"]]) and "ansible_host" not in variables[second["name"]]
 
 
+@pytest.mark.slow
 def test_a_wrong_password_and_a_dead_api_are_told(tmp_path):
     source = configured(tmp_path)
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
@@ -152,7 +157,7 @@ class KeystoneStandIn(http.server.BaseHTTPRequestHandler):
 def auth(tmp_path):
     """The settings for Keystone, beside an API whose own login refuses everybody."""
     keystone = http.server.ThreadingHTTPServer(("127.0.0.1", 0), KeystoneStandIn)
-    threading.Thread(target=keystone.serve_forever, daemon=True).start()
+    threading.Thread(target=keystone.serve_forever, args=(0.01,), daemon=True).start()
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         serve_neutron_cloud(server)
         server.refuses = (401, "application/json", b"{}")
@@ -175,6 +180,7 @@ def write_clouds(home: Path, auth: dict[str, str], *names: str) -> None:
     (home / "clouds.yaml").write_text(json.dumps({"clouds": {name: {"auth": auth, "auth_type": "v3password"} for name in names}}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("login", ["openrc", "named cloud", "only cloud", "token"])
 def test_logins_of_openstack_users(tmp_path, auth, login):
     variables = {"openrc": openrc(auth), "named cloud": {"OS_CLOUD": "b"}, "token": {"OS_TOKEN": recorded_api.TOKEN}}.get(login, {})
@@ -185,6 +191,7 @@ def test_logins_of_openstack_users(tmp_path, auth, login):
     assert members(json.loads(finished.stdout), "gateway") == ["gw1", "gw2"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "words"),
     [
@@ -202,6 +209,7 @@ def test_a_refusal_says_what_to_set(tmp_path, auth, changes, words):
     assert PASSWORD not in message
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("recipe", "groups"),
     [
@@ -218,6 +226,7 @@ def test_recipes(tmp_path, recipe, groups):
     assert found == {"compute": ["hv1"], "gateway": ["net1"], "api": ["infra1"], "zookeeper": ["infra1"], "cassandra": ["infra1"]}
 
 
+@pytest.mark.slow
 def test_a_dead_agent_is_reached_by_its_name(tmp_path):
     dead = {**recorded_cloud.listings()["/hosts"][0], "alive": False, "addresses": [], "hostInterfaces": []}
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:

@@ -169,6 +169,7 @@ def test_the_controller_masks_a_value_of_any_name(name, newline):
     assert not [clean for text, clean in masked.items() if not is_masked(text, clean)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
 @pytest.mark.parametrize("name", FORMATS)
 def test_a_password_does_not_leave_the_host(name, newline, tmp_path):

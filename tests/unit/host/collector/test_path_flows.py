@@ -23,6 +23,7 @@ ROOT = Path(__file__).parents[4]
 (COMMAND,) = [with_modules_loaded(one) for one in load_commands([ROOT / "roles/overlay/commands.yml"]) if one.id == "overlay.path"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
 def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
     dump = ROOT / "tests/golden/data" / generation / "dump-06.txt"
@@ -58,6 +59,7 @@ def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
     assert [(one["dropped_in"], one["dropped_out"], one["filtered"]) for one in told["counters"] if one["link"] == "lo"] == [(0, 1, 1)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
 def test_a_flow_from_a_tunnel_is_shared_by_all_addresses(generation: str, tmp_path: Path) -> None:
     dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
@@ -80,6 +82,7 @@ def sampled(tmp_path: Path, dumps: list[str], dump: str = "yes") -> Any:
     return facts.build({("overlay.path", 2): output}, {"name": "c1", "groups": ["compute"], "state": "complete"})["path_flows"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
 def test_the_growth_of_all_flows_is_summed_by_port(generation: str, tmp_path: Path) -> None:
     dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
@@ -90,6 +93,7 @@ def test_the_growth_of_all_flows_is_summed_by_port(generation: str, tmp_path: Pa
     assert {(one["number"], side): one[side] / 2 for one in ports for side in ("received", "sent") if one[side]} == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("dump", "unread"), [("no", ""), ("yes", "overlay.path: the flows could not be read twice")])
 def test_counters_are_read_without_flows(dump: str, unread: str, tmp_path: Path) -> None:
     told = sampled(tmp_path, ["", ""], dump)
@@ -97,6 +101,7 @@ def test_counters_are_read_without_flows(dump: str, unread: str, tmp_path: Path)
     assert (tmp_path / "mm-dpctl.calls").exists() == (dump == "yes")
 
 
+@pytest.mark.slow
 def test_the_growth_of_all_flows_is_summed_by_tunnel_key(tmp_path: Path) -> None:
     dump = (ROOT / "tests/recorded/agent-5.6.0/dpctl/dump.pings.txt").read_text()
     grown = re.sub(r"packets=([0-9]+)", lambda found: f"packets={int(found[1]) + 2}", dump)

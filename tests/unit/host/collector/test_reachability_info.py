@@ -33,6 +33,7 @@ def ask(tmp_path, monkeypatch):
     return ask_module
 
 
+@pytest.mark.slow
 def test_web_reaches_db_and_nothing_else_does(ask):
     database, public, balanced = ask(("all", "db1", "tcp/5432"), ("external", "web1", "tcp/80"), ("tool1", "10.0.1.50", "tcp/80"))
     assert database["reaching"] == ["web1", "web2"]
@@ -46,12 +47,14 @@ def test_web_reaches_db_and_nothing_else_does(ask):
     assert set(blocked["decision"]) == set(documented["answers"]["contains"]["decision"]["contains"])
 
 
+@pytest.mark.slow
 def test_a_lost_rule_is_named(ask):
     [question] = ask(("external", "203.0.113.21", "tcp/80"), variant="rule-missing")
     decision = question["answers"][0]["decision"]
     assert (decision["kind"], decision["is_fault"]) == ("security group rule", True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("question", "message"),
     [

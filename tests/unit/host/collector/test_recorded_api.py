@@ -35,6 +35,7 @@ def recorded(release: str, path: str) -> list:
     return json.loads(recorded_api.response(release, path)[2])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("release", RELEASES)
 def test_every_list_is_whole(release, tmp_path):
     with recorded_api.api(release, tmp_path) as server:
@@ -67,6 +68,7 @@ def test_every_list_is_whole(release, tmp_path):
     assert not [accept for _method, _path, accept in server.asked if "," in accept]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("release", RELEASES)
 def test_what_belongs_to_a_router_or_a_bridge(release, tmp_path):
     with recorded_api.api(release, tmp_path):
@@ -102,6 +104,7 @@ def test_a_list_that_stays_refused_is_told(tmp_path):
     assert "/chains: status 406" in found["about"]["topology"]["reason"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("curl", [True, False])
 def test_a_login_without_an_answer(tmp_path, curl):
     """As when Keystone hangs."""
@@ -111,6 +114,7 @@ def test_a_login_without_an_answer(tmp_path, curl):
     assert found["api"]["login"] == {"http_status": None, "accepted": False, "blamed": "silence"}
 
 
+@pytest.mark.slow
 def test_lists_are_asked_for_at_the_same_time(tmp_path):
     """An API that asks Keystone about each request takes a second for the smallest list."""
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:

@@ -79,7 +79,7 @@ class Api(http.server.BaseHTTPRequestHandler):
 def api(tmp_path):
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Api)
     server.asked, server.logins = [], 0
-    thread = threading.Thread(target=server.serve_forever, daemon=True)
+    thread = threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True)
     thread.start()
     write_rc(tmp_path, server.server_port)
     yield server
@@ -109,6 +109,7 @@ def path_without_curl(directory: Path) -> str:
 ITEM = next(one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"]) if one.id == "topology.rest")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("curl", [pytest.param(True, marks=pytest.mark.skipif(not shutil.which("curl"), reason="no curl here")), False])
 @pytest.mark.parametrize("shell", available_shells())
 def test_a_login_and_lists(api, tmp_path, shell, curl):

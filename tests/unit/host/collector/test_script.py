@@ -104,6 +104,7 @@ def test_what_ends_well(shell):
     assert run.left == [] and run.files_left == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lane", ["serial", "slow"])
 def test_a_hanging_family_is_ended(shell, lane):
     hang = "echo begun; trap '' TERM; (trap '' TERM; sleep 301) & sh -c 'trap \"\" TERM; sleep 302; sleep 303'; sleep 304"
@@ -127,6 +128,7 @@ def test_orphans_are_found_by_their_environment(shell):
     assert run.seconds < 55
 
 
+@pytest.mark.slow
 def test_who_escapes_every_mark_does_not_hold_up_the_others(shell):
     escape = "(env -i setsid sleep 17 &); sleep 0.1; echo away"
     run = Run([item("escape", escape, timeout_s=1), item("after", "echo after")], shell)

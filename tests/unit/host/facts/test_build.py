@@ -385,6 +385,7 @@ def test_generation(shown: str, packages: str, seen: str | None, generation: str
     assert _context.generation(outputs, {"generation": seen}) == generation
 
 
+@pytest.mark.slow
 @given(data=st.data())
 def test_garbage_never_raises_and_always_validates(data: st.DataObject) -> None:
     outputs = complete()

@@ -172,6 +172,7 @@ def ends_of(data):
     return {line.end() for line in lines} | {end for line in one_of_each_kind for end in range(*line.span(), 7)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", range(len(TEXTS)))
 def test_a_dump_may_end_anywhere(number):
     data = TEXTS[number]
@@ -262,6 +263,7 @@ def test_a_hostile_dump_costs_bounded_memory_and_result():
 NONSENSE = (b"x", b"\n", b"  Flow:\n", b"{", b"    match keys:\n", b"\x1b[", b"      SetKey{", b"  Flow:\n    match keys:\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("piece", NONSENSE)
 def test_nonsense_takes_linear_time(piece):
     data = b"5 flows\n  Flow:\n" + piece * (3_000_000 // len(piece))

@@ -62,6 +62,7 @@ def reduced(data, size=1 << 18, **wanted):
     return summary.reduce(io.BytesIO(data), top=10**6, size=size, match=Matching(**wanted))
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("path", DUMPS, ids=lambda path: str(path.relative_to(GOLDEN)))
 def test_a_value_is_found_in_exactly_the_flows_that_have_it(path):
     data = path.read_bytes()

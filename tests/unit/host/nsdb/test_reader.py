@@ -110,6 +110,7 @@ def test_another_server_finishes_what_one_began(tree):
     assert without_reading(output) == without_reading(recorded_nsdb.output_of(tree))
 
 
+@pytest.mark.slow
 def test_a_server_that_pauses_for_seconds_is_waited_for(tree):
     pauses_s = iter([0] * 100 + [3])
     with served(tree) as server:
@@ -137,6 +138,7 @@ def test_a_throttled_request_is_repeated(tree):
         assert without_reading(read(server)) == without_reading(recorded_nsdb.output_of(tree))
 
 
+@pytest.mark.slow
 def test_when_time_runs_out_it_says_how_much_is_missing(tree):
     with served(tree) as server:
         server.before = lambda path: time.sleep(0.5) if "/models/Rule/" in path else None
@@ -147,6 +149,7 @@ def test_when_time_runs_out_it_says_how_much_is_missing(tree):
     assert topology.ports.is_whole and not topology.rules.is_whole
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("damage", [lambda text: text[:70], lambda _text: "", lambda _text: "<html>"])
 def test_a_malformed_rule_spoils_only_its_chain(tree, damage):
     rule = recorded_nsdb.topology_of(tree).rules.all()[0]

@@ -62,6 +62,7 @@ def hide_like_the_recording_with_neutron(data: dict[str, Any]) -> None:
         router["bgp_peers"] = router["bgp_networks"] = None
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", PAIRS)
 def test_field_by_field(name):
     from_nsdb, from_api = map(as_data, both(name))

@@ -115,6 +115,7 @@ def _cuts(text: str) -> Iterator[int]:
         yield from {line.start() + at for token in tokens for at in (token.start(), token.end() - 1)}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 def test_a_cut_text_keeps_its_promises(name: tuple[str, str]) -> None:
     """A truncated text gives a valid result, in which only the last record may be incomplete."""
@@ -260,6 +261,7 @@ def test_carriage_returns_and_colours_change_nothing(name: tuple[str, str]) -> N
             )
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 @given(data=st.data())
 def test_mutated_and_random_texts(name: tuple[str, str], data: st.DataObject) -> None:
@@ -305,6 +307,7 @@ PIECES = [
 ]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 def test_work_grows_with_the_text_and_no_faster(name: tuple[str, str]) -> None:
     """As far as it is Python that works: make bench-linear measures what regular expressions cost."""

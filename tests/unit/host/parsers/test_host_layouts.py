@@ -137,6 +137,7 @@ def links_new(many: list[Model]) -> str:
     return "".join(link_lines(number, one, "mode DEFAULT group default qlen 1000") for number, one in enumerate(many, 1))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("layout", [links_old, links_new])
 @given(many=interfaces)
 def test_links(layout: Print, many: list[Model]) -> None:

@@ -242,6 +242,7 @@ def test_deep_documents(depth: int) -> None:
     assert _names(links)[:2] in ([("ok", NAMES)] if depth < 500 else [("ok", NAMES), ("partial", ["lo"])])
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "piece",
     [

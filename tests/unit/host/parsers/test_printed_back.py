@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mn_conf, tools
 from formats import mm_tools
 from formats.mm_dpctl import signed
@@ -39,6 +40,7 @@ listed_hosts = made_up(
 )
 
 
+@pytest.mark.slow
 @given(listed_hosts, st.booleans())
 def test_mm_ctl(hosts: list[dict[str, Any]], resolved: bool) -> None:
     text = ""

@@ -9,6 +9,7 @@ import inspect
 from functools import cache
 from pathlib import Path
 
+import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
 from parser_cases import FILES, FUNCTIONS, NAMES, TESTS
@@ -35,6 +36,7 @@ def names_used_by(path: Path) -> set[tuple[Path, str]]:
     return {(file, name) for file, name in used if file.is_file()}
 
 
+@pytest.mark.slow
 def test_every_parser_is_reached_from_a_command() -> None:
     files = TESTS.parent.glob("roles/*/commands.yml")
     collected = {command["id"] for file in files for command in yaml.load(file.read_text(), yaml.CSafeLoader)["commands"]}

@@ -247,6 +247,7 @@ SESSIONS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("layout", SESSIONS)
 @given(many=st.lists(session, min_size=1, max_size=4, unique_by=lambda one: one["address"]))
 def test_sessions_are_the_same_in_every_layout(layout: str, many: list[dict[str, Any]]) -> None:

@@ -134,6 +134,7 @@ def random_cloud(name, original, seed):
     return saboteur.topology, saboteur.addresses, random
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CLOUDS)
 def test_the_sets_agree_with_the_simulator(name):
     original, tally = CLOUDS[name](), Counter()
@@ -143,6 +144,7 @@ def test_the_sets_agree_with_the_simulator(name):
     assert min(tally["passes"], tally["lost"]) > tally["unknown"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["5.6.0", "2015.06", "Eucalyptus"])
 def test_the_simulator_confirms_each_example_of_compare_and_of_the_promises(name):
     original = CLOUDS[name]()
@@ -190,6 +192,7 @@ def test_the_sets_have_each_real_connection_and_no_other(name, tmp_path):
             assert not answer or (always and (answer == "pong" or found == answer.split()[:1])), connection
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["5.6.0", "real Neutron", "2015.06", "whole"])
 def test_hardly_any_packet_between_the_vms_of_a_real_cloud_is_unknown(name, tmp_path):
     topology = CLOUDS[name]() if name in CLOUDS else whole_cloud("healthy", tmp_path)

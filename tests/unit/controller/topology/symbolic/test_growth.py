@@ -86,6 +86,7 @@ def steps(shape, size):
     return attempt.call_count
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shape", [external_network, provider_router, routed_tenants, one_large_tenant])
 def test_twice_the_vms_take_twice_the_steps(shape):
     assert steps(shape, 24) <= 2.05 * steps(shape, 12)
