@@ -227,7 +227,10 @@ class _Run:
                 top.offer(int(size), flow.group())
 
     def _flush(self):
-        """Flush the fast path's totals to the tally."""
+        """Move the totals that were summed without parsing each flow into the tally.
+
+        Their keys are the groups that a layout's patterns matched, in the order of the text. A lone group is no tuple.
+        """
         tally = self.tally
         port_first = self.layout == layouts.NEW
         for key, sums in self.by_match.items():

@@ -182,7 +182,7 @@ class ActionModule(FleetAction):
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
         """The manifest entries for the run's command line. is_tested: it has a connectivity test, which a recheck must repeat."""
         given = command_line_options(settings.extra_vars)
-        entries = {"given": given, "in_worker": is_in_worker()}
+        entries = {"given": given, "in_worker": is_in_worker()}  # of ansible-runner, as in AWX
         if not is_tested or self._task.check_mode:
             return entries
         return {**entries, "given": {**given, "midonet_connectivity": "true"}, "connectivity": True}

@@ -295,6 +295,7 @@ def crash_finding(check: Check, host: str, error: Exception) -> Finding:
 
 
 def _finding(verdict: Verdict) -> Finding:
+    """Running an expression notes in the frame what it reads, and all of that becomes the finding's values."""
     check, frame = verdict.check, verdict.frame
     finding = Finding(check.id, verdict.subject(), verdict.status, check.layer, check.asserts, reason=verdict.reason)
     _add_message(finding, check, frame)

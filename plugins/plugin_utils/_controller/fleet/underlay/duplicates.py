@@ -112,7 +112,7 @@ def _on_other_machines(name: str, holders: Iterable[str], machines: Mapping[str,
 
 
 def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldAddress]:
-    """One entry per address that should be unique, and a null entry for each host whose addresses are unknown."""
+    """One entry per IP address that should be unique and per repeated MAC, and a null entry for each host whose addresses are unknown."""
     assignments: list[_Assignment] = []
     for host in fleet.hosts:
         if host.facts["addresses"] is None or not host.is_complete("addresses"):

@@ -90,7 +90,7 @@ class Review:
 
     @classmethod
     def begin(cls, record: Record, rules: Rules, results: dict[str, CheckResults]) -> Review:
-        """Find the suspicions among the first results."""
+        """Find the suspicions: problems that come from comparing readings of different moments, grouped by the object they are about."""
         comparing = [check for check in rules.checks_of(*results) if compares_readings(check, record)]
         review = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
         suspected = find_suspected(record, rules, results, review._first_findings())

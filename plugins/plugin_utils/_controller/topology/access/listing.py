@@ -50,6 +50,7 @@ class _Listing:
         self._unknown: dict[tuple[str, Connections], list[str]] = defaultdict(list)
 
     def matrix(self) -> Matrix:
+        """List what the outside reaches, then what each VM does: pair by pair, or in two halves where a fan-out is crowded."""
         guests = self._guests
         self._list_outside()
         branches = {vm: self._passing_branches(vm, guest) for vm, guest in tracked(guests.items(), "computing the connections of VMs")}
@@ -100,6 +101,7 @@ class _Listing:
     # From the outside
 
     def _list_outside(self) -> None:
+        """Add to each destination what the outside gets to it: answered, unanswered on every path, or of a kind that needs no reply."""
         space = self._space
         reach = self._reach_noting_unknown(THE_OUTSIDE, None)
         answered = _without_outside(reach.by_location(Disposition.ANSWERED))

@@ -84,17 +84,18 @@ class NeutronPromises:
     """to_internet, from_internet: the connections whose far end is neither private nor in a subnet of the cloud."""
 
     def __init__(self, neutron: NeutronObjects, grants: Grants, guests: Guests) -> None:
+        """grants: what the security groups allow each port."""
         space = self._space = grants.space
         self._neutron = neutron
         self._grants = grants
         inside = [*PRIVATE_NETWORKS, *(subnet.prefix for subnet in neutron.subnets.values())]
         self.to_internet = ~within_any(space, space.server, inside)
         self.from_internet = ~within_any(space, space.client, inside)
-        self._carried = space.unfragmented | space.protocol.equal_to(UDP)  # only UDP depends on fragments
+        self._carried = space.unfragmented | space.protocol.equal_to(UDP)  # what is promised: no fragments but those of UDP
         self._ports = {(port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()}
         self._on_uplinks = {port.device_id for port in neutron.ports.values() if self._is_uplink(port)}
         self._subnets = {guest: subnet for guest in guests.running if (subnet := self._subnet_of_guest(guest))}
-        # By the UUID of a subnet or router, the addresses by which its VMs are called.
+        # By the UUID of a subnet or router, the addresses at which its VMs are reached.
         self._fixed: dict[str, list[tuple[str, Guest]]] = defaultdict(list)
         self._public: dict[str, list[tuple[str, Guest]]] = defaultdict(list)
         for guest, subnet in self._subnets.items():

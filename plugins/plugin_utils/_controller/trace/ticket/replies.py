@@ -59,9 +59,12 @@ def _services(network: Network, probes: Sequence[GuestProbe]) -> Stage:
     return Stage("replies", _grade(network, failing, expected), text, "guest", t("stage_fix.replies"))
 
 
-def _grade(network: Network, failing: Sequence[GuestProbe], expected: Sequence[GuestProbe]) -> Status:
-    """WARNING if only some services fail, as groups often open unused ports. Never BROKEN: a guest's firewall may admit other clients."""
-    if failing != expected:
+def _grade(network: Network, failing: Sequence[GuestProbe], should_answer: Sequence[GuestProbe]) -> Status:
+    """WARNING if only some services fail, as groups often open unused ports. If all do, SUSPECT, or LIMITED where that is just ping.
+
+    Never BROKEN: a guest's firewall may admit other clients.
+    """
+    if failing != should_answer:
         return Status.WARNING
     is_only_ping = network.service == ANY and failing[0].service == "icmp"
     return Status.LIMITED if is_only_ping else Status.SUSPECT
