@@ -22,5 +22,7 @@ for file in "$@"; do
     shift
     set -- "$@" --requirement "$file"
 done
+# Compiling is much of an installation's time, and the other environments import only a small part of what they have.
+[ "$directory" = .venv ] || set -- "$@" --no-compile
 # The lists are complete. Without --no-deps, older releases of pip take urllib3[socks] for a package that is not pinned.
 "$directory/bin/python" -m pip install --quiet --disable-pip-version-check --no-input --require-hashes --no-deps "$@"

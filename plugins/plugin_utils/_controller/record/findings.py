@@ -71,7 +71,7 @@ class CheckResults:
         """The quiet findings of a check, if they were kept."""
         if not self.quiet_subjects.get(check):
             return
-        layer = next(counted.layer for counted in self.quiet_counts if counted.check == check)
+        [layer] = {counted.layer for counted in self.quiet_counts if counted.check == check}
         for quiet in self.quiet_subjects[check]:
             yield Finding(check, quiet.subject, quiet.status, layer, self.asserts[check], reason=quiet.reason, values=quiet.values)
 
