@@ -121,7 +121,7 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     evidence = finding.evidence[:_MOST_EVIDENCE] if with_evidence else ()
     return {
         "check": finding.check,
-        "subject": cast("SubjectEntry", {**subject._asdict(), "text": str(subject)}),
+        "subject": cast(SubjectEntry, {**subject._asdict(), "text": str(subject)}),
         "status": finding.status,
         "layer": finding.layer,
         "message": finding.message,
