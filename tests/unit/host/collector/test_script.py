@@ -299,6 +299,7 @@ class Server(threading.Thread):
                 self.kept.append(connection)
 
 
+@pytest.mark.slow
 def test_say(only_tool):
     ruok, cql, silent = Server(b"imok", True), Server(b"\x84\x00\x00\x06\x00\x00\x00\x00\xff\n", False), Server(b"", False)
     run = Run(
@@ -633,6 +634,7 @@ FREEZER = Path("/sys/fs/cgroup/freezer")
 
 @pytest.mark.skipif(not os.access(FREEZER, os.W_OK), reason="needs root and the cgroup v1 freezer to make a process that cannot be killed")
 @pytest.mark.parametrize("lane", ["serial", "slow"])
+@pytest.mark.slow
 def test_what_cannot_be_killed_is_left_behind(shell, lane):
     group = FREEZER / f"midonet-test-{os.getpid()}"
     group.mkdir()

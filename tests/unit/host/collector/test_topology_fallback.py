@@ -52,6 +52,7 @@ def test_all_that_the_audit_needs_is_read_and_no_path_twice(tmp_path, shell):
     assert len(details) == len(set(details))
 
 
+@pytest.mark.slow
 def test_a_chain_that_was_made_after_the_listing_is_not_missing(tmp_path):
     bodies = recorded_cloud.listings()
     new = next(chain for chain in bodies["/chains"] if chain["name"] == f"OS_SG_{uuid('sg:db')}_INGRESS")
@@ -61,6 +62,7 @@ def test_a_chain_that_was_made_after_the_listing_is_not_missing(tmp_path):
     assert not topology.is_missing_chain(new["id"])
 
 
+@pytest.mark.slow
 def test_a_cloud_that_is_too_large_is_read_until_the_deadline(tmp_path):
     """At the 37 ms that a request takes behind Keystone, no machine is fast enough to read all."""
     bodies = recorded_cloud.listings()

@@ -69,6 +69,7 @@ def test_a_copy_of_the_mark_is_not_the_mark(shell: str, tool: Tool) -> None:
     assert tool.has_timer()
 
 
+@pytest.mark.slow
 def test_the_tool_ends_without_its_timer(tool: Tool) -> None:
     Run([item("arm", f"undo_later {tool.lock} 1 'echo >>../undone' 'sleep 600' && kill -9 $(cat {tool.lock}/timer)")])
     assert not tool.has_timer()
