@@ -612,9 +612,10 @@ def test_a_guarded_command_takes_its_children_along(shell):
 
 @pytest.mark.parametrize(("send", "number"), [(os.killpg, signal.SIGHUP), (os.kill, signal.SIGKILL)], ids=["hangup", "killed"])
 def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, send, number, tmp_path):
+    forks_meanwhile = "for i in $(seq 100); do sleep 361 & sleep 0.002; done; wait"
     nonce = os.urandom(16).hex()
     key = script.process_key(nonce)
-    text = script.compile_script([item("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; sleep 361; :", timeout_s=2)], nonce, 30)
+    text = script.compile_script([item("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; {forks_meanwhile}", timeout_s=2)], nonce, 30)
     environment = {**os.environ, "MIDONET_COLLECTOR": f"{key}/"}
     command = [*SHELLS[shell], "-s"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0) as process:

@@ -193,8 +193,12 @@ c_keeper() {
       q) break ;;
     esac
   done
-  c_find '[0-9]*' ''
-  [ -z "$victims" ] || kill -KILL $victims
+  # A victim may fork between the search and the signal.
+  for sweep in 1 2 3 4 5; do
+    c_find '[0-9]*' ''
+    [ -n "$victims" ] || break
+    kill -KILL $victims
+  done
 }
 
 # c_watch LANE: send TERM at the limit and KILL on the next two ticks. Survivors are in uninterruptible sleep, so close their pipes and let
