@@ -3,13 +3,14 @@
 #
 # midonet_run_state  open, reopen or merge: see the module record
 # midonet_run_kind   name of the playbook, kept in the record
+# midonet_run_unneeded  true if this run needs no record of its own
 #
 # A play over "localhost:all" with "serial: 1" runs exactly once, on the controller, whatever --limit says, and ends the playbook when it
 # fails. What fails there before our code begins (a connection plugin that does not exist) would end with 2, the exit code of findings:
 # such errors are ignored, and a condition that cannot be evaluated ends ansible-playbook with 1.
 
 - name: Open the record
-  hosts: localhost:all
+  hosts: "{{ '!all' if midonet_run_unneeded | default(false) else 'localhost:all' }}"
   gather_facts: false
   serial: 1
   become: false

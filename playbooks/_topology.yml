@@ -1,6 +1,6 @@
 ---
-# Read the virtual topology once: from NSDB on the first of a few hosts that can, or else from the API. The first attempt also
-# asks Neutron.
+# Read the virtual topology once: from ZooKeeper's files, as its client, or from the API (actions/readers.py). The first
+# attempt also asks Neutron.
 #
 # In a fleet run this follows round 1, so that ZooKeeper's first statistics do not include our own requests.
 #
@@ -26,38 +26,19 @@
       ansible.builtin.meta: end_play
       when: midonet_chosen is success or midonet_chosen.record | mandatory('no host could be chosen, for the reason above')
 
-- name: Read the topology from NSDB
-  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_readers']['nsdb'] | default([]) or '!all' }}"
+- name: Read the topology
+  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_readers'][0]['host'] | default('!all') }}"
   gather_facts: false
-  serial: 1
   any_errors_fatal: false
   tags: [always]
   tasks:
-    - name: Read NSDB
+    - name: Read NSDB, or else ask the API
       midonet.diagnostics.collect:
-        topology: nsdb
+        host: "{{ midonet_reader.host }}"
+        topology: "{{ midonet_reader.source }}"
+      loop: "{{ hostvars['localhost']['ansible_facts']['midonet_readers'] }}"
+      loop_control: {loop_var: midonet_reader}
+      delegate_to: "{{ midonet_reader.host }}"
       register: midonet_read
       ignore_errors: true
       ignore_unreachable: true
-
-    - name: End the play when no other host needs to try
-      ansible.builtin.meta: end_play
-      when: midonet_read.done | default(false)
-
-- name: Read the topology from the API
-  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_readers']['api'] | default([]) or '!all' }}"
-  gather_facts: false
-  serial: 1
-  any_errors_fatal: false
-  tags: [always]
-  tasks:
-    - name: Ask the API, unless NSDB was read
-      midonet.diagnostics.collect:
-        topology: api
-      register: midonet_read
-      ignore_errors: true
-      ignore_unreachable: true
-
-    - name: End the play when no other host needs to try
-      ansible.builtin.meta: end_play
-      when: midonet_read.done | default(false)

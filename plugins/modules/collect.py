@@ -50,7 +50,7 @@ options:
       - Instead of running a round, try to read the virtual topology from this source, unless another host has read it.
       - M(midonet.diagnostics.record) chooses the hosts that try, one after the other.
     type: str
-    choices: [nsdb, api]
+    choices: [part, root, whole, shorter, nsdb, api, unconfirmed]
   guests:
     description: Instead of running a round, return the host's servers that the names in a run of locate or trace may mean.
     type: bool

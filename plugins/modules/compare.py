@@ -15,6 +15,7 @@ description:
     differently.
   - Lists the connections that were lost or gained, each with the change that did it. With C(midonet_accept_neutron_changes), those that
     Neutron's objects account for do not count.
+  - With C(midonet_since), the later record's topology is compared with its own past, and no hosts are compared.
   - A failure that can no longer be checked is not reported as fixed.
   - Writes C(comparison.json) and C(comparison.html) to the later record.
   - Findings never fail the task. RV(exceeded) shows whether anything new is at or above C(midonet_fail_on).

@@ -18,6 +18,22 @@ commands:
     cap: 67108864
     redact: api
 
+  - id: topology.nsdb_files
+    label: the topology from ZooKeeper's files
+    describes: >-
+      The same from a ZooKeeper server's snapshot and transaction log, with the former value of what changed in the last hour. Needs
+      Python, and access to dataDir. A confirmed reading is kept as topology.nsdb.
+    groups: [zookeeper]
+    cost: heavy
+    # actions/nsdb_files.py sets NSDB_REQUEST.
+    command: |
+      c_now
+      left=$((soft - t < c_timeout ? soft - t : c_timeout))
+      run_python "$(include read_nsdb_files.py)" "$((left * 3 / 400)) $(zookeeper_at) $(zookeeper_config)"
+    timeout: 56
+    cap: 67108864
+    redact: api
+
   - id: topology.rest
     label: the topology from the API
     describes: >-

@@ -12,6 +12,9 @@ import zlib
 
 from nsdb_kinds import is_object, place_of
 
+INCOMPLETE = 75
+NEEDS_MORE_TIME = 76
+
 ENTRIES_PER_BLOCK = 2000
 # This many of the newest objects are printed with their time and writer. Each writer costs a request.
 MOST_DATED = 10000
@@ -26,6 +29,7 @@ class Journal(object):
 
     def __init__(self):
         self.block = []
+        self.history_size = 0
         self.written = {}  # by the name of the kind and the key
 
     def add(self, kind, key, node, fields):
@@ -55,10 +59,18 @@ class Journal(object):
             change.update(mtime=write.mtime_ms // 1000, created=write.version == 0)
             self.append("changes", "%09d" % rank, as_json(change))
 
+    def add_history(self, entry):
+        self.history_size += 1
+        self.append("history", "%09d" % self.history_size, as_json(entry))
+
     def add_header(self, server, tree, summary):
         """Print where and when the nodes were read, which replaces an earlier header, and all that is pending."""
         header = {"host": server.address, "state": server.mode, "type": tree.generation, "time": int(time.time())}
-        self.append("reading", "", json.dumps(dict(header, **summary)))
+        self.add_notice(dict(header, **summary))
+
+    def add_notice(self, header):
+        """Print any header."""
+        self.append("reading", "", json.dumps(header))
         self.flush()
 
     def append(self, section, key, text):
@@ -71,3 +83,8 @@ class Journal(object):
         sys.stdout.write(base64.b64encode(packed).decode("ascii") + "\n")
         sys.stdout.flush()
         self.block = []
+
+
+def give_up(reason, exit_code):
+    sys.stderr.write("%s\n" % reason)
+    return exit_code

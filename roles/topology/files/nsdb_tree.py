@@ -71,14 +71,19 @@ class Tree(object):
         return [last_writer(node_in(bodies[path]).data) if bodies.get(path) else {} for path in paths]
 
 
+def layouts(wanted, root=None):
+    """The places where a tree of this generation may be: the generation, its path, its kinds, and a folder that it always has."""
+    root = root or setting("root_key") or OLD_ROOT
+    both = [("v5", ("/midonet" if root == OLD_ROOT else root) + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
+    return [layout for layout in both if wanted in ("-", layout[0])]
+
+
 def find_layout(zookeeper, wanted):
     """The generation, the path of its tree, and its kinds."""
-    root = setting("root_key") or OLD_ROOT
-    layouts = [("v5", ("/midonet" if root == OLD_ROOT else root) + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
-    for generation, top, kinds, landmark in layouts:
-        if wanted in ("-", generation) and zookeeper.one(GET_DATA, top + landmark):
+    for generation, top, kinds, landmark in layouts(wanted):
+        if zookeeper.one(GET_DATA, top + landmark):
             return generation, top, kinds
-    raise ValueError("ZooKeeper has no MidoNet topology under " + root)
+    raise ValueError("ZooKeeper has no MidoNet topology under " + (setting("root_key") or OLD_ROOT))
 
 
 def key_of(kind, path):

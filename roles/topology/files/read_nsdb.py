@@ -9,6 +9,7 @@ SERVER      the server to ask if the host's configuration names none
 GENERATION  legacy, v5 or - (unknown)
 NAME...     the ends of a question, as UTF-8 in hexadecimal. With them, only their part of a topology of 5.x is read
 +copies     with such a part, read all copies of Neutron's objects too
++root       read nothing, and print only the generation and the root that this host uses
 
 The collector puts the modules that this one imports into one text with it, so their names must not clash.
 """
@@ -22,15 +23,14 @@ import struct
 import sys
 import time
 
-from nsdb_output import Journal
+from nsdb_output import INCOMPLETE, NEEDS_MORE_TIME, Journal, give_up
 from nsdb_part import PartReading
 from nsdb_servers import by_preference, why_unfit
 from nsdb_tree import Tree
 from nsdb_whole import NeedsMoreTime, WholeReading
 from zookeeper_client import ZooKeeper, setting
 
-INCOMPLETE = 75
-NEEDS_MORE_TIME = 76
+ONLY_ROOT = "+root"
 WITH_COPIES = "+copies"
 
 
@@ -68,13 +68,11 @@ class Reader(object):
         return PartReading(self.journal, tree, self.names, self.with_copies)
 
 
-def give_up(reason, exit_code):
-    sys.stderr.write("%s\n" % reason)
-    return exit_code
-
-
 def main(seconds, own_server="", generation="-", *question):
     """Print what was read, and if that is not all, one line on standard error. Returns the exit code."""
+    if ONLY_ROOT in question:
+        Journal().add_notice({"type": generation, "name": setting("root_key")})
+        return 0
     names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in question if name != WITH_COPIES]
     reader = Reader(time.time() + float(seconds), generation, names, WITH_COPIES in question)
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()

@@ -55,7 +55,7 @@ class ZooKeeper(object):
         self.replies = self.connection.makefile("rb")
         # Protocol version, last transaction seen, timeout in ms, session ID, an empty password, and "not read-only".
         self.connection.sendall(framed(struct.pack(">iqiqi17x", 0, 0, 20000, 0, 16)))
-        self.receive()
+        self.session = struct.unpack_from(">q", self.receive(), 8)[0]
 
     def receive(self):
         size = struct.unpack(">i", self.take(4))[0]

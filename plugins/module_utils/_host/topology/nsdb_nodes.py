@@ -46,6 +46,7 @@ class Tree(NamedTuple):
     nodes: dict[str, list[Node]]  # by kind; "changes" has the newest objects
     part: Part | None = None  # None: it set out to read everything
     overlaps_writes: bool = False  # objects were written during the reading, so it may be no snapshot
+    history: Node | None = None  # the span of the section "history", which only a reading of the files has
 
 
 _NOTHING = Tree(None, None, None, None, {}, [], {})
@@ -69,6 +70,7 @@ def parse(text: str) -> Parsed[Tree]:
         nodes={kind: _nodes(section, unread) for kind, section in parts.items()},
         part=_part(get_object(about, "part")) if "part" in about else None,
         overlaps_writes=about.get("overlaps_writes") is True,
+        history=get_object(about, "history") or None,
     )
     return outcome(text, tree, True, unread)
 

@@ -16,12 +16,12 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any
+from typing import Any, Literal
 
 from msgspec import structs
 
 from ....module_utils._host.api.rest import RETIRED, RULES
-from ....module_utils._host.collector import script, sources
+from ....module_utils._host.collector import nsdb_journal, script, sources
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.stream import Answer
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
@@ -36,12 +36,14 @@ from ..run import pipeline
 from ..run.host_facts import topology_of
 from ..run.server_names import LIBVIRT_COMMAND, directory_of_lookup
 from ..texts import t
+from ..topology.loading import nsdb_failure
 from ..trace.inquiry import Inquiry, needs_whole
 from . import common, display, lookup, neutron, nsdb_call, nsdb_part, readers, watch
 from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
 from .errors import UserError, one_line
+from .nsdb_files import Accepts, preceded_by
 from .options import HostOptions
 from .transport import HostSlow, NotReached, Transport
 
@@ -190,21 +192,29 @@ class ActionModule(HostAction):
             progress.wants_neutron = False
             self._list_neutron(host.as_reader())
 
-        if progress.wants(source) and not record.failed_to_answer(host.name):
-            if source == "nsdb":
-                outputs = self._read_nsdb(host.as_reader(), with_copies=listing.has_succeeded())
-                progress.add(host.name, source, outputs, succeeded=readers.has_read_nsdb(outputs))
-            else:
-                self._read_api(host, progress)
-            progress.is_final = bool(replayed) and not common.open_record(replayed).looks()
-            if replayed and not record.has_output(host.name, readers.NEUTRON_COMMAND):  # the lists are kept with the reader
-                record.add_evidence(host.name, host.run(host.commands(readers.NEUTRON_COMMAND)).outputs)
+        if progress.wants(host.name, source) and not record.failed_to_answer(host.name):
+            match source:
+                case "part" | "nsdb":
+                    self._read_as_client(host.as_reader(), source, progress, with_copies=listing.has_succeeded())
+                case "api":
+                    self._read_api(host, progress)
+                case _:
+                    self._read_files(host, source, progress)
+            if replayed:
+                self._replay_beside_reading(host, progress)
 
         if progress.reader and (lists := listing.take()):
             record.add_evidence(progress.reader, [lists])
             progress.reading_s += lists.duration_ms / 1000
         progress.save(record)
-        return {"done": not progress.wants(source)}
+        return {"done": bool(progress.source)}
+
+    def _replay_beside_reading(self, host: TaskHost, progress: readers.Progress) -> None:
+        """Take over Neutron's lists, which are kept with the reader, and a reading without a quorum."""
+        record = self._record
+        progress.is_final = not common.open_record(host.options.replay).looks()
+        wanted = [item for item in (readers.NEUTRON_COMMAND, readers.FILES_COMMAND) if not record.has_output(host.name, item)]
+        record.add_evidence(host.name, host.run(host.commands(*wanted)).outputs)
 
     def _list_neutron(self, host: TaskHost) -> None:
         commands = host.commands(readers.NEUTRON_COMMAND)
@@ -233,24 +243,67 @@ class ActionModule(HostAction):
         if has_listed and progress.nsdb_failure:
             self.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
 
-    def _read_nsdb(self, host: TaskHost, with_copies: bool) -> tuple[Output, ...]:
-        """Read and save NSDB. locate and trace first read only the part around their VMs, and all of it if that is not enough."""
-        whole = host.commands(readers.NSDB_COMMAND)
-        playbook = current_run().playbook
-        if playbook.question:
-            options = public.read(public.Options, host.variables, self.template)
-            inquiry = Inquiry(options.question(playbook), options.service)
-            inquiries = [inquiry.with_servers(directory_of_lookup(self._record.run.lookup))]
-            outputs = self._add_to_round_1(host, [nsdb_part.narrowed(command, inquiries, with_copies) for command in whole])
-            if not nsdb_part.has_part(outputs) or not needs_whole(topology_of(Record.open(self._record.path)), inquiries):
-                return outputs
-        return self._add_to_round_1(host, whole)
+    def _read_as_client(self, host: TaskHost, source: readers.Source, progress: readers.Progress, with_copies: bool) -> None:
+        """Read and save NSDB, or the part of it around the VMs of locate and trace."""
+        inquiries = self._inquiries(host) if source == "part" else []
+        if source == "part" and not inquiries:
+            return
+        commands = [nsdb_part.narrowed(command, inquiries, with_copies) for command in host.commands(readers.NSDB_COMMAND)]
+        outputs = self._add_to_round_1(host, commands)
+        if inquiries and nsdb_part.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), inquiries):
+            progress.needs_whole = True
+            return
+        progress.add(host.name, "nsdb", outputs, succeeded=readers.has_read_nsdb(outputs))
+        if progress.source and progress.ensemble.failure:
+            self.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
+
+    def _inquiries(self, host: TaskHost) -> list[Inquiry]:
+        """The run's question, unless it is about the past too, which no part has."""
+        options = public.read(public.Options, host.variables, self.template)
+        names = options.question(current_run().playbook)
+        if not names or options.since:
+            return []
+        return [Inquiry(names, options.service).with_servers(directory_of_lookup(self._record.run.lookup))]
+
+    def _read_files(self, host: TaskHost, source: Literal["root"] | Accepts, progress: readers.Progress) -> None:
+        """Make one of the attempts at ZooKeeper's files. Skipping either of the two commands turns them off."""
+        as_client, from_files = host.commands(readers.NSDB_COMMAND), host.commands(readers.FILES_COMMAND)
+        if not as_client or not from_files:
+            return
+        if host.options.replay:
+            answer = host.run(as_client)
+            if any("history" in nsdb_journal.header_of(output) for output in answer.outputs):
+                self._keep_reading(host, answer, progress)
+        elif source == "root":
+            for output in host.run([preceded_by("nsdb_question=+root", as_client[0])]).outputs:
+                progress.ensemble.add_root(output)
+        else:
+            self._ask_member(host.as_reader(), source, progress)
+
+    def _ask_member(self, host: TaskHost, accepts: Accepts, progress: readers.Progress) -> None:
+        """Let a ZooKeeper server read its files. Of a reading that fails, no node is kept."""
+        ensemble = progress.ensemble
+        since = public.read_one("midonet_since", host.variables, self.template)
+        began = time.monotonic()
+        answer = host.run([ensemble.requested(command, host.name, accepts, since) for command in host.commands(readers.FILES_COMMAND)])
+        ensemble.spent_s += time.monotonic() - began
+        output = next(iter(answer.outputs), Output(readers.FILES_COMMAND, state="not_run", reason=answer.reason))
+        if output.state != "ok" or output.truncated:
+            ensemble.add_survey(host.name, output)
+            ensemble.failure = ensemble.failure or f"{host.name}: {nsdb_failure(output)}"
+        elif accepts == "unconfirmed":
+            self._keep(host, answer)
+        else:
+            self._keep_reading(host, replace(answer, outputs=(replace(output, item=readers.NSDB_COMMAND),)), progress)
+
+    def _keep_reading(self, host: TaskHost, answer: HostAnswer, progress: readers.Progress) -> None:
+        progress.add(host.name, "nsdb", self._keep(host, answer), succeeded=True)
 
     def _add_to_round_1(self, host: TaskHost, commands: list[Command]) -> tuple[Output, ...]:
-        """Run commands and save their output. A host that has answered before keeps its state, because another may stand in for it."""
-        if not commands:
-            return ()
-        answer = host.run(commands)
+        return self._keep(host, host.run(commands)) if commands else ()
+
+    def _keep(self, host: TaskHost, answer: HostAnswer) -> tuple[Output, ...]:
+        """Save outputs under round 1. A host that has answered before keeps its state, because another may stand in for it."""
         if self._record.host(host.name).rounds:
             self._record.forget_outputs(host.name, [output.item for output in answer.outputs])
             self._record.add_evidence(host.name, answer.outputs)

@@ -16,6 +16,9 @@ from ....module_utils._host.collector.command import Command
 from ..record.commands import load_commands
 from ..record.record import Record
 from ..schema import FileError, did_you_mean
+from ..topology.access.past import OutOfReach, Past
+from ..topology.model import Topology
+from ..topology.model.history import Since
 from . import layers
 from .errors import UserError
 from .options import CommandOptions
@@ -55,7 +58,7 @@ def runs_on(command: Command, groups: Iterable[str]) -> bool:
     return not set(command.groups).isdisjoint(groups)
 
 
-_LONG_LISTINGS = ("topology.nsdb", "topology.rest", "topology.subnets", "topology.neutron", "topology.neutron_copy", "topology.rules")
+_LONG_LISTINGS = tuple(f"topology.{name}" for name in ("nsdb", "nsdb_files", "rest", "subnets", "neutron", "neutron_copy", "rules"))
 
 
 def with_limits(command: Command, options: CommandOptions) -> Command:
@@ -72,6 +75,14 @@ def open_record(path: object) -> Record:
     if not path:
         raise UserError("no record specified: use -e midonet_record=PATH")
     return Record.open(str(path))
+
+
+def past_of(topology: Topology, since: Since) -> Past:
+    """The time since midonet_since. Raises UserError if the reading does not reach back so far."""
+    try:
+        return Past(topology, since)
+    except OutOfReach as error:
+        raise UserError(f"midonet_since: {error}") from None
 
 
 def play_hosts(task_vars: Mapping[str, Any]) -> Sequence[str]:

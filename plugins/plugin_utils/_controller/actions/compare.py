@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Report the differences between two records."""
+"""Report the differences between two records, or between a record and its own past."""
 
 from __future__ import annotations
 
@@ -11,9 +11,13 @@ from ..record.record import Record
 from ..report.comparison_screen import comparison_screen
 from ..report.plain import moment
 from ..run import pipeline
+from ..run.garbage import without_garbage_collection
+from ..run.host_facts import topology_of
 from ..texts import t
+from ..topology.model.history import LAST_HOUR
 from . import common, display, errors
 from .base import BaseAction
+from .current_run import current_run
 from .settings import Settings
 
 
@@ -24,13 +28,12 @@ class ActionModule(BaseAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         settings = Settings(self, task_vars)
         options = settings.options
-        before = _open_side("before", arguments.get("before") or options.before)
-        after = _open_side("after", arguments.get("after") or options.after)
-        if before.path.resolve() == after.path.resolve():
-            raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
-        for record in (before, after):
-            record.assume({"judged_by": settings.criteria_for(record, f"{display.short_path(record.path)}: ")})
-        comparison = pipeline.compare(before, after, options.fail_on, options.accept_neutron_changes)
+        earlier_path = arguments.get("before") or options.before
+        if earlier_path and options.since:
+            raise errors.UserError("compare takes either midonet_before or midonet_since")
+        before = None if options.since else _open_side("before", earlier_path)
+        after = _open_side("after", arguments.get("after") or options.after or (current_run().record if options.since else ""))
+        comparison = _compare(before, after, settings)
         text = comparison_screen(comparison, display.width(), display.coloured(options.color))
         report_line = f"{t('word.report'):<7} {display.short_path(after.path / 'comparison.html')}\n"
         self.say(f"\n{text}\n{report_line}")
@@ -45,6 +48,17 @@ class ActionModule(BaseAction):
             "summary": _why_failed(comparison) if exceeded else "",
             "exceeded": exceeded,
         }
+
+
+@without_garbage_collection()
+def _compare(before: Record | None, after: Record, settings: Settings) -> dict[str, Any]:
+    options = settings.options
+    if before and before.path.resolve() == after.path.resolve():
+        raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
+    for record in filter(None, (before, after)):
+        record.assume({"judged_by": settings.criteria_for(record, f"{display.short_path(record.path)}: ")})
+    earlier = before or common.past_of(topology_of(after), options.since or LAST_HOUR)
+    return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
 
 
 def _why_failed(comparison: Mapping[str, Any]) -> str:
@@ -63,5 +77,5 @@ def _open_side(name: str, path: str) -> Record:
     """Open the record "before" or "after"."""
     if not path:
         example = "-e midonet_before=PATH -e midonet_after=PATH"
-        raise errors.UserError(f"midonet_{name} is missing: specify two records with {example}")
+        raise errors.UserError(f"midonet_{name} is missing: specify two records with {example}, or a time with -e midonet_since=2h")
     return common.open_record(path)

@@ -18,12 +18,14 @@ from pathlib import Path
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.stream import Answer
+from ....module_utils._host.parsing.json_text import get_int
 from ..texts import t
-from .readers import NSDB_COMMAND
+from .readers import FILES_COMMAND, NSDB_COMMAND
 
 # Runs commands on the host within a deadline in seconds.
 Call = Callable[[Sequence[Command], float], Answer]
 
+_READERS = (NSDB_COMMAND, FILES_COMMAND)
 _NEEDS_MORE_TIME = 76  # the reader's exit code
 # The reader expects 500 objects a second at worst, and gets three quarters of the command's time.
 _OBJECTS_PER_S = 375
@@ -32,19 +34,22 @@ _USUAL_BYTES_PER_OBJECT = 105  # as they are sent
 _MOST_BYTES_PER_OBJECT = 300
 _REDACTED_BYTES_PER_S = 1_000_000  # on a slow controller
 _PROGRESS_S = 10
+_LONGEST_FOR_FILES_S = 3600
 
 
 def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callable[[str], None]) -> Answer:
     """Run any commands. If one of them reads NSDB, its output is unpacked, and `say` gets its progress. Raises the errors of `call`."""
     answer = _unpacked(call(commands, deadline_s))
     # The output of a reader that only counted the objects, and stopped for lack of time.
-    count = next((output for output in answer.outputs if (output.item, output.exit_code) == (NSDB_COMMAND, _NEEDS_MORE_TIME)), None)
+    count = next((output for output in answer.outputs if output.item in _READERS and output.exit_code == _NEEDS_MORE_TIME), None)
     if count is None:
         return answer
     objects = max(0, min(nsdb_journal.count_listed(count), _MOST_OBJECTS))
-    more_s = objects / _OBJECTS_PER_S
-    reader = next(command for command in commands if command.id == NSDB_COMMAND)
-    patient = replace(reader, timeout_s=reader.timeout_s + more_s, cap_bytes=reader.cap_bytes + objects * _MOST_BYTES_PER_OBJECT)
+    for_files_s = max(0, min(get_int(nsdb_journal.header_of(count), "seconds") or 0, _LONGEST_FOR_FILES_S))
+    more_s = for_files_s or objects / _OBJECTS_PER_S
+    more_bytes = round(more_s * _OBJECTS_PER_S) * _MOST_BYTES_PER_OBJECT
+    reader = next(command for command in commands if command.id == count.item)
+    patient = replace(reader, timeout_s=reader.timeout_s + more_s, cap_bytes=reader.cap_bytes + more_bytes)
     with _showing_progress(objects, say):
         reading = call([patient], deadline_s + more_s)
     others = [output for output in answer.outputs if output is not count]
@@ -53,11 +58,11 @@ def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callabl
 
 def time_to_redact_s(outputs: Iterable[Output], deadline_s: float) -> float:
     """The host's deadline, and more for a large reading of NSDB."""
-    return deadline_s + sum(len(output.stdout) for output in outputs if output.item == NSDB_COMMAND) / _REDACTED_BYTES_PER_S
+    return deadline_s + sum(len(output.stdout) for output in outputs if output.item in _READERS) / _REDACTED_BYTES_PER_S
 
 
 def _unpacked(answer: Answer) -> Answer:
-    return replace(answer, outputs=[nsdb_journal.unpack(output) if output.item == NSDB_COMMAND else output for output in answer.outputs])
+    return replace(answer, outputs=[nsdb_journal.unpack(output) if output.item in _READERS else output for output in answer.outputs])
 
 
 @contextlib.contextmanager
@@ -72,7 +77,7 @@ def _showing_progress(objects: int, say: Callable[[str], None]) -> Iterator[None
         while not done.wait(_PROGRESS_S):
             arrived_mb = round((_bytes_read() - bytes_before) / 1e6)
             seconds = round(time.monotonic() - began)
-            say(t("progress.nsdb_so_far", seconds=seconds, arrived=arrived_mb, expected=max(arrived_mb, expected_mb)))
+            say(t("progress.nsdb_so_far", seconds=seconds, arrived=arrived_mb, expected=objects and max(arrived_mb, expected_mb)))
 
     say(t("progress.nsdb", n=objects))
     reporter = threading.Thread(target=report, daemon=True)

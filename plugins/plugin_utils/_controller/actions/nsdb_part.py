@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
 from ..trace.inquiry import Inquiry
+from .nsdb_files import preceded_by
 from .readers import NSDB_COMMAND
 
 # The names must fit into a command line. The part for more would be much of the cloud anyway.
@@ -27,7 +27,7 @@ def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool =
         return command
     if with_copies:
         question += " +copies"
-    return replace(command, commands={generation: f"nsdb_question='{question}'\n{text}" for generation, text in command.commands.items()})
+    return preceded_by(f"nsdb_question='{question}'", command)
 
 
 def has_part(outputs: Iterable[Output]) -> bool:

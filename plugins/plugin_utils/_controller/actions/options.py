@@ -15,6 +15,7 @@ import difflib
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from datetime import datetime, timezone
 from inspect import isfunction
 from pathlib import Path
 from typing import Annotated, Any, Literal, TypeVar, get_args, get_type_hints
@@ -28,6 +29,7 @@ from ..network.ip import is_ipv4_address
 from ..network.service import ANY, Service, parse_service
 from ..record.playbooks import Playbook
 from ..schema import did_you_mean
+from ..topology.model.history import Since
 from .errors import UserError
 from .layers import GROUPS, LAYERS, ROLES
 
@@ -36,6 +38,7 @@ SECRET = "midonet_pseudonym_key"  # its value is never shown
 
 # Our own artifacts, which AWX passes to the next job as extra variables.
 _ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_functions", "midonet_causes", "midonet_unexplained", "midonet_report")
+_SECONDS = {"S": 1, "M": 60, "H": 3600, "D": 86400}
 _SWITCH_WORDS = {"always": True, "true": True, "yes": True, "never": False, "false": False, "no": False}
 
 Template = Callable[[Any], Any]
@@ -82,6 +85,22 @@ def _paths(value: Any) -> list[str]:
 
 def _service(value: Any) -> Service:
     return parse_service(_word(value)) if _text(value) else ANY
+
+
+def _since(value: Any) -> Since:
+    """A duration, a date with a time, or the last such time of day. Times are in UTC unless they have an offset."""
+    text = str(value).strip().upper().removesuffix(" UTC").removesuffix("Z")
+    if match := re.fullmatch(r"([1-9]\d{0,6}) ?(S|M|MIN|H|D)", text):
+        return Since(ago_s=int(match[1]) * _SECONDS[match[2][0]])
+    now = datetime.now(timezone.utc)
+    is_time_of_day = re.match(r"\d\d:", text)
+    moment = datetime.fromisoformat(f"{now.date()}T{text}" if is_time_of_day else text)
+    ago_s = (now - moment.replace(tzinfo=moment.tzinfo or timezone.utc)).total_seconds()
+    if is_time_of_day:
+        ago_s %= _SECONDS["D"]
+    if not 0 <= ago_s < now.timestamp():
+        raise ValueError
+    return Since(since_s=round(now.timestamp() - ago_s, 3))
 
 
 def _address(value: Any) -> str:
@@ -172,6 +191,7 @@ class Options(CommandOptions, frozen=True):
     records: _Paths = []  # to merge, as directories or tar archives
     before: _Path = ""  # the earlier record to compare
     after: _Path = ""  # the later one
+    since: Annotated[Since, _since, Meta(description="a duration such as 2h, or a past time such as 2026-11-22T03:00")] | None = None
     anonymise: _Switch = False  # analyse a copy without names and addresses, for sharing
     color: Annotated[Literal["auto", "always", "never"], _word, Meta(description="one of")] = "auto"
 

@@ -28,8 +28,9 @@ from ..run.facts import LoadedFacts
 from ..run.garbage import without_garbage_collection
 from ..run.host_facts import facts_of, topology_of
 from ..texts import t
+from ..topology.access.past import Past
 from ..topology.model import Topology
-from ..trace import diagnose
+from ..trace import diagnose, earlier
 from ..trace.conclude.causes import match_causes, unless_in_flux
 from ..trace.conclude.conclusion import downgrade_silence_without_probes
 from ..trace.conclude.firewall import add_firewall_rule
@@ -45,6 +46,7 @@ from ..trace.endpoints.resolve import (
     resolve_server,
     with_missing_ports,
 )
+from ..trace.expected import Traffic
 from ..trace.observe.attachment import Attachment, find_attachments
 from ..trace.observe.probes import can_probe
 from ..trace.observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
@@ -80,6 +82,7 @@ class ActionModule(FleetAction):
         if is_first_step and not readers.Progress.of(record).is_final:
             lookup.ask_for_states(record, _servers_meant(topology, names), self.note)
             topology = _topology(record)
+        past = common.past_of(topology, options.since) if options.since else None
         endpoints, choices = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if is_find:
@@ -95,8 +98,8 @@ class ActionModule(FleetAction):
         for choice in choices:
             self.note(plain(choice))
         if options.vm:
-            return self._locate(record, topology, list(zip(endpoints, hosts, strict=True)), options)
-        return self._trace(record, topology, list(zip(endpoints, hosts, strict=True)), options)
+            return self._locate(record, topology, list(zip(endpoints, hosts, strict=True)), options, past)
+        return self._trace(record, topology, list(zip(endpoints, hosts, strict=True)), options, past)
 
     def _plan(
         self,
@@ -146,6 +149,7 @@ class ActionModule(FleetAction):
         topology: Topology,
         ports_with_hosts: Sequence[tuple[ResolvedEndpoint, str | None]],
         options: Options,
+        past: Past | None,
     ) -> dict[str, Any]:
         """Show where a VM is, whether it works, and who has to act."""
         diagnosis = pipeline.diagnose(record)
@@ -155,9 +159,10 @@ class ActionModule(FleetAction):
         verdict = ticket.verdict.as_dict()
 
         tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
-        notes = _notes(tool_results, diagnosis)
+        of_past = _dated(past, earlier.of_server(past, [port.vm for port in evidence], options.service)) if past else []
+        notes = _notes(tool_results, diagnosis) + of_past
         self.say("\n" + server_screen(ports, verdict, notes, display.width(), display.coloured(options.color)))
-        self._write_report(record, "locate.html", server_page(topology, ports, verdict, str(record.run.started)))
+        self._write_report(record, "locate.html", server_page(topology, ports, verdict, str(record.run.started), of_past))
 
         outcome = "faults" if ticket.has_warning and options.fail_on == "warn" else ticket.verdict.outcome
         return _result(record, diagnosis, outcome, ticket.verdict.summary, options, ports=ports, answer=verdict)
@@ -175,6 +180,7 @@ class ActionModule(FleetAction):
         topology: Topology,
         endpoints_with_hosts: Sequence[tuple[ResolvedEndpoint, str | None]],
         options: Options,
+        past: Past | None,
     ) -> dict[str, Any]:
         """Show each hop, where packets end, and the causes on the hosts where they do."""
         facts = {host: facts_of(record, host) for host in record.hosts() if _has_host_evidence(record, host)}
@@ -197,7 +203,9 @@ class ActionModule(FleetAction):
             firewall_findings = underlay.not_quiet(_FIREWALL_CHECK)
             verdict = add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
         path = render_result(verdict)
-        notes = _notes(tool_results, diagnosis)
+        traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
+        of_past = _dated(past, earlier.of_trace(past, endpoints, traffic)) if past else []
+        notes = _notes(tool_results, diagnosis) + of_past
 
         self.say("\n" + path_screen(endpoints, path, causes, notes, display.width(), display.coloured(options.color)))
         self._write_report(record, "trace.html", path_html(endpoints, path, causes, notes))
@@ -281,6 +289,11 @@ def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Mapping[str, Any]
             notes.append(("Neutron", t("trace.not_compared", why=unknown["reason"])))
             break
     return notes
+
+
+def _dated(past: Past, clauses: Iterable[str]) -> list[tuple[str, str]]:
+    """Notes about the time of midonet_since."""
+    return [*((t("past.at", when=past.when), clause) for clause in clauses), (t("word.log"), past.reach)]
 
 
 def _has_host_evidence(record: Record, host: str) -> bool:

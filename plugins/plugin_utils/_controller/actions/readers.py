@@ -2,26 +2,38 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Which host reads the virtual topology, once for the whole run.
 
-A few hosts try NSDB one after the other, until one has read all of it. If none has, an API host reads what the API gives.
+The attempts come in this order, and end when one has read enough:
+
+part         for locate and trace, a client reads what their question needs
+root         a client of NSDB tells where its tree is, which ZooKeeper's hosts need not know
+whole        each ZooKeeper server tries its files, with all the history that is wanted
+shorter      the one whose files reach furthest back makes do with less
+nsdb         a few hosts try as clients
+api          an API host reads what the API gives
+unconfirmed  the server whose files are furthest on reads them without a quorum
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import dataclass, field
 from itertools import islice
 from typing import Literal, TypedDict
+
+import msgspec
 
 from ....module_utils._host.collector.command import Command, Output
 from ..record.record import Record
 from ..topology.loading import nsdb_failure
+from .nsdb_files import Ensemble, preceded_by
 
-Source = Literal["nsdb", "api"]
+Source = Literal["part", "root", "whole", "shorter", "nsdb", "api", "unconfirmed"]
 
 NSDB_COMMAND = "topology.nsdb"
+FILES_COMMAND = "topology.nsdb_files"
 NEUTRON_COMMAND = "topology.neutron"
 # Neutron's lists can only be compared with the topology that was read right after them.
-READING = (NSDB_COMMAND, NEUTRON_COMMAND)
+READING = (NSDB_COMMAND, FILES_COMMAND, NEUTRON_COMMAND)
 # Every API host runs a brief form of this in round 1, which tests the API itself.
 LISTING_COMMAND = "topology.rest"
 API_LISTS = ("api.http", LISTING_COMMAND)
@@ -32,8 +44,10 @@ API_DETAILS = ("topology.host_bindings", "topology.subnets", "topology.neutron_c
 _GROUPS_IN_TURN = ("api", "zookeeper", "gateway", "compute")
 _NSDB_READERS = 4
 _API_READERS = 3
+_FILE_READERS = 7
 # After attempts that took this long, ZooKeeper is slow or the topology is large. Another host would only add to the load.
 _NSDB_PATIENCE_S = 15
+_FILES_PATIENCE_S = 60
 _ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
 _ROLES_WITH_NEUTRON = frozenset({"topology", "vm"})
 _PROGRESS_FILE = "plan/topology.json"
@@ -58,25 +72,37 @@ class Progress:
     nsdb_s: float = 0  # spent on NSDB, by all hosts
     reading_s: float = 0  # spent by the attempt that succeeded, and on Neutron
     is_final: bool = False  # it was replayed from a record that has no second look
+    needs_whole: bool = False  # a part was read, and is not enough
+    failed_clients: list[str] = field(default_factory=list)
+    ensemble: Ensemble = field(default_factory=Ensemble)
 
     @classmethod
     def of(cls, record: Record) -> Progress:
-        return cls(**record.read_json(_PROGRESS_FILE) or {})
+        return msgspec.convert(record.read_json(_PROGRESS_FILE) or {}, cls)
 
     def save(self, record: Record) -> None:
-        record.write_json(_PROGRESS_FILE, asdict(self))
+        record.write_json(_PROGRESS_FILE, msgspec.to_builtins(self))
 
-    def wants(self, source: Source) -> bool:
-        """Whether another host should try this source."""
-        if self.source:
-            return False
-        return source == "api" or self.nsdb_s < _NSDB_PATIENCE_S
+    def wants(self, host: str, source: Source) -> bool:
+        """Whether this attempt should still be made."""
+        may_ask_zookeeper = self.nsdb_s < _NSDB_PATIENCE_S and host not in self.failed_clients
+        is_useful = {
+            "part": may_ask_zookeeper and not self.needs_whole,
+            "root": not self.ensemble.generation,
+            "whole": self.ensemble.spent_s < _FILES_PATIENCE_S,
+            "shorter": self.ensemble.size > 1 and host == self.ensemble.furthest_back(),
+            "nsdb": may_ask_zookeeper,
+            "api": True,
+            "unconfirmed": host == self.ensemble.furthest_on(),
+        }
+        return not self.source and is_useful[source]
 
     def add(self, host: str, source: Source, outputs: Collection[Output], succeeded: bool) -> None:
         """Count an attempt."""
         seconds = sum(output.duration_ms for output in outputs) / 1000
-        if source == "nsdb":
+        if source == "nsdb" and not succeeded:
             self.nsdb_s += seconds
+            self.failed_clients.append(host)
         if source == "nsdb" and outputs and not succeeded:
             self.nsdb_failure = self.nsdb_failure or f"{host}: {nsdb_failure(next(iter(outputs)))}"
         if succeeded:
@@ -93,7 +119,7 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
     """
     attempts = _attempts(record, available)
     api_readers = [attempt["host"] for attempt in attempts if attempt["source"] == "api"]
-    progress = Progress(wants_neutron=wants_neutron(record))
+    progress = Progress(wants_neutron=wants_neutron(record), ensemble=Ensemble(len(record.hosts_in("zookeeper"))))
     if asked_again is not None and attempts:
         _forget_reading(record, (*READING, *API_DETAILS) if api_readers else READING)
         progress.outdated = [host for host in api_readers if host not in asked_again]
@@ -103,21 +129,31 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
 
 def attempts_again(record: Record, available: Collection[str]) -> list[Attempt]:
     """The attempts for a second look. NSDB is skipped if the first reading had to fall back to the API."""
-    has_read_api = Progress.of(record).source == "api"
-    return [attempt for attempt in _attempts(record, available) if attempt["source"] == "api" or not has_read_api]
+    sources = ("api",) if Progress.of(record).source == "api" else ("part", "nsdb", "api")
+    return [attempt for attempt in _attempts(record, available) if attempt["source"] in sources]
 
 
 def wants_neutron(record: Record) -> bool:
-    return not _ROLES_WITH_NEUTRON.isdisjoint(record.run.roles or ["topology"])
+    return not record.run.playbook.reads_only_topology and not _ROLES_WITH_NEUTRON.isdisjoint(record.run.roles or ["topology"])
 
 
 def _attempts(record: Record, available: Collection[str]) -> list[Attempt]:
     if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles or ["topology"]):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
-    nsdb_readers = _in_turn(candidates)[:_NSDB_READERS]
-    api_readers = candidates["api"][:_API_READERS]
-    return [*(Attempt(host=host, source="nsdb") for host in nsdb_readers), *(Attempt(host=host, source="api") for host in api_readers)]
+    clients = _in_turn(candidates)[:_NSDB_READERS]
+    servers = candidates["zookeeper"]
+    of_midonet = {*candidates["api"], *candidates["gateway"], *candidates["compute"]}
+    hosts_by_source: dict[Source, list[str]] = {
+        "part": clients if record.run.playbook.question else [],
+        "root": [host for host in clients if servers and host in of_midonet],
+        "whole": servers,
+        "shorter": servers,
+        "nsdb": clients,
+        "api": candidates["api"][:_API_READERS],
+        "unconfirmed": servers,
+    }
+    return [Attempt(host=host, source=source) for source, hosts in hosts_by_source.items() for host in hosts]
 
 
 def without_api_details(commands: Iterable[Command]) -> list[Command]:
@@ -127,7 +163,7 @@ def without_api_details(commands: Iterable[Command]) -> list[Command]:
 
 def _brief(listing: Command) -> Command:
     """The listing command in its brief mode, because the API of a large cloud needs many seconds to list its ports and chains."""
-    return replace(listing, commands={generation: f"brief=yes\n{text}" for generation, text in listing.commands.items()})
+    return preceded_by("brief=yes", listing)
 
 
 def has_read_nsdb(outputs: Iterable[Output]) -> bool:
@@ -138,7 +174,7 @@ def has_read_nsdb(outputs: Iterable[Output]) -> bool:
 def _candidates(record: Record, available: Collection[str], group: str) -> list[str]:
     """The first few hosts of a group, without those that failed to answer."""
     members = (host for host in record.hosts_in(group) if host in available)
-    return list(islice((host for host in members if not record.failed_to_answer(host)), _NSDB_READERS))
+    return list(islice((host for host in members if not record.failed_to_answer(host)), _FILE_READERS))
 
 
 def _in_turn(candidates: Mapping[str, list[str]]) -> list[str]:

@@ -69,7 +69,7 @@ _MAX_NOTES = 5  # lines to print about a merge, or about causes found in round 1
 
 # Options that only some playbooks take.
 _TOOLS = ("probe", "capture", "mm_trace", "debug_minutes")
-_TIMES = ("minutes", "wait")
+_TIMES = ("minutes", "wait", "since")
 
 
 class ActionModule(FleetAction):
@@ -176,7 +176,7 @@ class ActionModule(FleetAction):
         for pattern in record.run.maintenance:
             if not fnfilter(known, pattern):
                 self.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, known, lists_known=False))
-        if not (_is_replay(task_vars) or record.run.playbook.is_dry_run or record.run.playbook.question):
+        if not (_is_replay(task_vars) or record.run.playbook.is_dry_run or not record.run.playbook.asks_fleet):
             lookup.ask_for_maintenance(record, self.note)
 
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
@@ -191,6 +191,7 @@ class ActionModule(FleetAction):
         """Open an existing record for analysis. Uses a copy if it is read-only or must be anonymised."""
         settings = Settings(self, task_vars)
         settings.refuse_unused(playbook_named("analyse"), _TOOLS, ", and not on a record")
+        settings.refuse_unused(playbook_named(str(arguments.get("kind"))), ["since"])
         record = record_named(settings.options)
         if len(record.hosts()) > _SLOW_HOSTS:
             self.say(t("progress.analysing", n=len(record.hosts())))
@@ -331,8 +332,7 @@ class ActionModule(FleetAction):
         result = {"record": str(record.path), "readers": attempts}
         if record.run.playbook.is_role:
             return result
-        by_source = {source: [attempt["host"] for attempt in attempts if attempt["source"] == source] for source in ("nsdb", "api")}
-        return {**result, "ansible_facts": {"midonet_readers": by_source}}
+        return {**result, "ansible_facts": {"midonet_readers": attempts}}
 
     def _plan(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Write each host's parameters for round 2, based on the answers from round 1."""
@@ -606,7 +606,13 @@ def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[P
         for round_number in (1, 2):
             selected = readers.without_api_details(select(commands, groups, round_number, params=placeholders))
             write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
-    for source, command_ids in (("nsdb", (readers.NSDB_COMMAND,)), ("api", readers.API_DETAILS), ("neutron", (readers.NEUTRON_COMMAND,))):
+    by_source = {
+        "nsdb": (readers.NSDB_COMMAND,),
+        "files": (readers.FILES_COMMAND,),
+        "api": readers.API_DETAILS,
+        "neutron": (readers.NEUTRON_COMMAND,),
+    }
+    for source, command_ids in by_source.items():
         selected = [command for command in commands if command.id in command_ids]
         if any(common.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
             write(f"topology-{source}", selected, 1)

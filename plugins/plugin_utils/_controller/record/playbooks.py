@@ -26,6 +26,7 @@ class Playbook:
     is_brief: bool = False  # it leaves out round 2
     is_dry_run: bool = False  # it only writes the scripts
     is_role: bool = False  # one role in the user's own playbook, without a report
+    reads_only_topology: bool = False
     fetches: str = ""  # a pattern for the files that it needs from midonet_handover
     # On a host that is cut off, each of these commands would run into its timeout.
     skipped_commands: tuple[str, ...] = ()
@@ -37,9 +38,13 @@ class Playbook:
         return "connectivity" in self.options
 
     @property
+    def asks_fleet(self) -> bool:
+        return not self.question and not self.reads_only_topology
+
+    @property
     def has_history(self) -> bool:
         """Whether it sees enough of the cloud to be compared with the runs before and after it."""
-        return not self.question and not self.is_role
+        return self.asks_fleet and not self.is_role
 
 
 PLAYBOOKS = (
@@ -48,15 +53,16 @@ PLAYBOOKS = (
     Playbook("watch", options=("connectivity", "minutes"), collects=True, shows_progress=True, watches=True),
     Playbook("recheck", options=("connectivity", "minutes"), shows_progress=True),
     Playbook("analyse"),
+    Playbook("compare", options=("since",), reads_only_topology=True),
     Playbook("plan", is_dry_run=True),
     Playbook("role", is_role=True),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),
     Playbook("gather", options=("handover", "slice"), collects=True, diagnoses=False, shows_progress=True, fetches=r"plan\.tar\.gz"),
     Playbook("merge", options=("handover",), collects=True, fetches=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
-    Playbook("locate", options=("probe", "debug_minutes"), question=("vm",), skipped_commands=("underlay.names",)),
+    Playbook("locate", options=("probe", "debug_minutes", "since"), question=("vm",), skipped_commands=("underlay.names",)),
     Playbook(
         "trace",
-        options=("probe", "debug_minutes", "capture", "mm_trace"),
+        options=("probe", "debug_minutes", "capture", "mm_trace", "since"),
         question=("from_", "to"),
         simulates_cloud=False,
         skipped_commands=("underlay.names", "underlay.ping_servers"),

@@ -12,6 +12,7 @@ import json
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import Any
 
 from ..model import EVALUATED, Finding, Subject, Threshold
@@ -48,6 +49,12 @@ class Side:
     findings: Callable[[], Iterable[Finding]]
     hosts: Sequence[str]
     limits: Mapping[str, Any] = field(default_factory=dict)
+
+    @classmethod
+    def without_hosts(cls, path: str, time: datetime, version: str) -> Side:
+        """A moment of which only the topology is known."""
+        nothing = {"asserts": {}, "causes": [], "functions": [], "coverage": {"hosts": {"total": 0, "complete": 0, "incomplete": []}}}
+        return cls(path, {**nothing, "times": {"started": time.isoformat()}, "tool": {"version": version}}, tuple, ())
 
 
 @dataclass(frozen=True)
@@ -101,7 +108,9 @@ def without_topology(has_earlier: bool, has_later: bool, is_expected: bool) -> C
 
 def not_compared(reason: str, is_gap: bool) -> ConnectionChanges:
     gaps = [reason] if is_gap else []
-    return ConnectionChanges(not_compared=reason, gaps=gaps, changes=[], came=[], went=[], not_simulated=0, unaddressed=0, counts=False)
+    return ConnectionChanges(
+        not_compared=reason, gaps=gaps, changes=[], came=[], went=[], not_simulated=0, unaddressed=0, counts=False, from_log=""
+    )
 
 
 def _functions_out_of_sight(before: Side, after: Side) -> Iterator[str]:

@@ -43,12 +43,16 @@ class _Comparison(Page):
         self._causes(" -  ", "gone", [cause for cause in causes["gone"] if cause["judged"]], "green")
         self._causes(" ?  ", "unsure", [cause for cause in causes["gone"] if not cause["judged"]], "yellow")
         self._others(compared)
-        self._context(compared)
+        if not connections["from_log"]:
+            self._context(compared)
         self.blank()
         gaps = compared["verdict"]["gaps"]
         for gap in gaps:
             self.put(" ?  ", plain(gap), "yellow", most=3)
         self._connection_coverage(connections, is_green=not gaps and not compared["verdict"]["exceeded"])
+        if connections["from_log"]:
+            self.put(" ~  ", plain(connections["from_log"]), "dim")
+            return self.text()
         has_news = any(causes.values()) or any(compared["findings"].values()) or connections["changes"] or gaps
         if not has_news:
             self.put(" ok ", t("compare.same"), "green")
@@ -68,6 +72,8 @@ class _Comparison(Page):
         """Add one changed connection. Trace commands are long, so at most the first change gets one; the HTML page has them all."""
         excuse = _excuse(change)
         self.put(lead, plain(change["text"]), "dim" if excuse else style, most=5)
+        for event in change["events"]:
+            self.put("      ", plain(event["text"]), most=4)
         if excuse:
             self.put("    ", plain(excuse), "dim", most=1)
         elif is_first and change["command"] and change["kind"] != "gained":
@@ -97,9 +103,10 @@ class _Comparison(Page):
 
     def _head(self, compared: Mapping[str, Any]) -> None:
         sides = []
+        section = "past" if compared["connections"]["from_log"] else "compare"
         for name in ("before", "after"):
             side = compared[name]
-            sides.append(t(f"compare.{name}", when=moment(side["started"]), hosts=side["hosts"], causes=side["causes"]))
+            sides.append(t(f"{section}.{name}", when=moment(side["started"]), hosts=side["hosts"], causes=side["causes"]))
         self.columns([t("compare.title"), *sides], "bold")
 
     def _causes(self, lead: str, kind: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:

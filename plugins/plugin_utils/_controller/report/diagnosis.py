@@ -20,7 +20,7 @@ from . import verdict
 from .account import hurt_ports
 from .check_details import CheckDetails
 from .confirm import look_for, on_hosts, prove, rerun, trace
-from .entries import excused_hosts, finding_key
+from .entries import excused_hosts, finding_key, fix_with_former_value
 from .functions import Functions
 from .material import HostSummary, Material
 from .plain import hosts as host_list
@@ -80,7 +80,8 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
         "kind": material.run.kind,
         "times": material.times,
         "timeline": list(material.timeline),
-        "changes": sorted(material.changes, key=lambda change: (change["writer"] != "api", change["age_s"])),
+        "changes": list(material.changes),
+        "changes_source": material.changes_source,
         "coverage": {
             "hosts": hosts,
             "checks": _check_coverage(material.asserts, index),
@@ -98,7 +99,7 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
         "waived": list(map(finding_dict, index.waived)),
         "waived_causes": [_cause(cause) for cause in material.waived],
         "unknown": _unknown(index.of("unknown"), silent),
-        "notes": _notes(index.of("info"), material.details),
+        "notes": [*_note_on_last_known(material), *_notes(index.of("info"), material.details)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
         "out_of_service": list(material.out_of_service),
         "history": [],
@@ -146,6 +147,10 @@ def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
         on_hosts = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
         notes += map(_note, on_hosts[:_NOTES_PER_CHECK])
     return notes
+
+
+def _note_on_last_known(material: Material) -> list[Note]:
+    return [{"check": "", "message": material.last_known, "remedy": ""}] if material.last_known else []
 
 
 def _in_flux(index: _FindingIndex) -> list[FindingEntry]:
@@ -370,6 +375,7 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
             "look_for": look_for(cause, material.details),
             "confirm": [recheck],
             **cause,
+            "remedy": fix_with_former_value(cause, material.changes),
         }
         for number, (cause, impact) in enumerate(entries, start=1)
     ]

@@ -10,7 +10,9 @@ from typing import Any
 from ..model import Finding, Subject
 from ..texts import t
 from ..topology.explain import names
+from ..topology.explain.events import Event
 from ..topology.model import Owner
+from ..topology.model.history import as_datetime
 from .plain import moment, plain
 from .types import RecentChange
 
@@ -69,6 +71,21 @@ def cause_titles(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
     return {entry_key(finding): cause["title"] for cause in reversed(diagnosis["causes"]) for finding in findings_of(cause)}
 
 
+def change_entry(event: Event) -> RecentChange:
+    kind, uuid, name = event.owner
+    time = None if event.time_ms is None else as_datetime(event.time_ms).isoformat()
+    return RecentChange(
+        kind=kind, id=uuid, name=name, age_s=event.age_s, writer=event.writer, text=event.text, time=time, former=event.former
+    )
+
+
+def fix_with_former_value(cause: Mapping[str, Any], changes: Iterable[RecentChange]) -> str:
+    """The cause's fix, with what was taken away by the change that it names, or else by the last one that touches it."""
+    losses = [change for change in changes_touching([cause], changes) if change["former"]]
+    named = [change for change in losses if any(change["text"] in finding["message"] for finding in cause["findings"])]
+    return " ".join([cause["remedy"], *(t("past.fix", time=moment(loss["time"]), former=loss["former"]) for loss in (named or losses)[:1])])
+
+
 def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Iterable[RecentChange]) -> list[RecentChange]:
     """The recent changes to objects that a cause is about, or that its fix would change. The VMs that it affects do not count.
 
@@ -76,8 +93,9 @@ def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Iterable[Rece
     """
     findings = [finding for cause in causes for finding in cause["findings"]]
     text = "\n".join(f"{finding['subject']['key']} {finding['message']} {finding['remedy']}" for finding in findings)
-    # A name alone would not do: every project has a security group "default".
-    return [change for change in changes if change["id"] in text or change["text"] in text]
+    hosts = {("host", finding["subject"]["host"]) for finding in findings}
+    # For other objects a name would not do: every project has a security group "default".
+    return [change for change in changes if change["id"] in text or change["text"] in text or (change["kind"], change["name"]) in hosts]
 
 
 def age_of(cause: Mapping[str, Any]) -> str:

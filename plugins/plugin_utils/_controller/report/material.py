@@ -84,6 +84,8 @@ class Material:
     times: Times = field(default_factory=Times)
     timeline: Sequence[TimelineRow] = ()
     changes: Sequence[RecentChange] = ()
+    changes_source: str = ""
+    last_known: str = ""
 
     @property
     def silent(self) -> set[str]:

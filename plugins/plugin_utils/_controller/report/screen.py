@@ -215,7 +215,7 @@ class _Screen(Page):
         for line in lines[1:]:
             self.line("    ", line, style)
         if changed:
-            self.put("      ", changed, most=2)
+            self.put("      ", changed, most=4)
 
     def _facts(self, cause: Mapping[str, Any]) -> list[_Fact]:
         """The cause's findings. Identical messages share a line."""

@@ -11,18 +11,20 @@ from ..texts import t
 from ..topology.model import Topology
 from .drawing import Drawings
 from .html import Row, locate_html
-from .path_screen import described, reason
+from .path_screen import Notes, described, reason
 
 _SIGN_OF_STATUS = {"broken": "fail", "suspect": "warn", "warning": "warn", "unknown": "unknown", "unconfirmed": "unknown", "works": "pass"}
 _SIGN_OF_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"}
 
 
-def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str) -> str:
+def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str, of_past: Notes = ()) -> str:
     """A complete HTML document. ports and verdict are the `ports` and `answer` of the module `path`; date is in ISO 8601."""
     # A backtick in a tenant's name must not start a command.
     reasons = [reason(stage, index == 0).replace("`", "'") + f". {stage['fix']}" for index, stage in enumerate(verdict["deciding"])]
     answer = Row(verdict["move"], _SIGN_OF_OUTCOME[verdict["outcome"]], " ".join(reasons))
     sections = [(", ".join(port["addresses"]), _rows(port)) for port in ports]
+    if of_past:
+        sections.append((t("past.title"), [Row(when, "", text) for when, text in of_past]))
     first = ports[0]
     drawing = Drawings(topology, _broken(ports)).of(first["project"]) if first["kind"] == "vm" and first["port"] else None
     return locate_html(first["asked"], date, answer, sections, drawing, [port["port"] for port in ports])

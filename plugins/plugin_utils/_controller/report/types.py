@@ -56,14 +56,16 @@ class TimelineRow(TypedDict):
 
 
 class RecentChange(TypedDict):
-    """The last write to a port, network, router or group of the virtual topology, or to a part of it."""
+    """A change to a port, network, router or group of the virtual topology, or to a part of it; or the end of agents' sessions."""
 
     kind: Annotated[str, "The kind of object, such as port or security group."]
     id: Annotated[str, "Its UUID."]
     name: Annotated[str, "Its name, or else its UUID."]
     age_s: Annotated[int, "Seconds from the write until the topology was read."]
-    writer: Annotated[str | None, "api, neutron, containers, binding or health_monitor; null before MidoNet 5.0."]
+    writer: Annotated[str | None, "api, neutron, containers, binding or health_monitor; null if NSDB does not tell."]
     text: Annotated[str, "What was written, when and by whom, in words."]
+    time: Annotated[str | None, "When ZooKeeper logged it, in ISO 8601; null if only the object's last write is known."]
+    former: Annotated[str, "What the log says it was before, in words; empty if there was nothing, or that is not known."]
 
 
 class IncompleteHost(TypedDict):
@@ -361,7 +363,8 @@ class Diagnosis(_WithOwnChecks):
     tool: Annotated[Tool, "The tool that wrote the diagnosis."]
     kind: Annotated[str, "The playbook of the run: troubleshoot, smoke, …"]
     timeline: Annotated[list[TimelineRow], "The outages during a watch; empty without one."]
-    changes: Annotated[list[RecentChange], "The last hour's changes in NSDB: those through MidoNet's API first, then the newest."]
+    changes: Annotated[list[RecentChange], "The last hour's changes in NSDB: those from the log first, then those through the API."]
+    changes_source: Annotated[str, "From when on they come from ZooKeeper's log, as a sentence; empty if that was not read."]
     times: Annotated[Times, "When the run took place. Runs with the same findings differ only here."]
     coverage: Annotated[Coverage, "Host and check coverage."]
     counts: Annotated[Counts, "Finding counts."]
@@ -499,6 +502,7 @@ class ConnectionChange(TypedDict):
     command: Annotated[str, "The trace of that example; empty for IPv6."]
     waiver: Waiver | None
     accepted: Annotated[bool, "It does not count, because of midonet_accept_neutron_changes."]
+    events: Annotated[list[RecentChange], "With midonet_since: the transaction that did it, or the last few to write that object."]
 
 
 class ConnectionChanges(TypedDict):
@@ -510,6 +514,7 @@ class ConnectionChanges(TypedDict):
     not_simulated: Annotated[int, "Senders (VMs, the outside) with connections that could not be simulated in one record or both."]
     unaddressed: Annotated[int, "Running VMs that are left out as senders, because the topology has no IPv4 address for them."]
     counts: Annotated[bool, "A change other than gained is neither waived nor accepted."]
+    from_log: Annotated[str, "With midonet_since: that hosts were not compared, and how far back ZooKeeper's files reach."]
 
 
 class ComparisonVerdict(TypedDict):

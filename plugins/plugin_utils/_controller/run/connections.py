@@ -12,11 +12,13 @@ from ..fleet.topology.problems import coverage_of
 from ..model import Finding, Subject, Waiver
 from ..record.record import Record
 from ..report.comparison import not_compared, without_topology
+from ..report.entries import change_entry
 from ..report.plain import natural
 from ..report.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..texts import t
 from ..topology import access
 from ..topology.access import Cause, Edit, NamedEndpoint
+from ..topology.access.past import Past
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.symbolic import NotComputed
@@ -37,18 +39,32 @@ class _Reading(NamedTuple):
     is_expected: bool
 
 
-def connection_changes(before: Record, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
+class _Context(NamedTuple):
+    """What decides whether a change counts, and what can date it."""
+
+    rules: Rules
+    accepts_neutron_changes: bool
+    past: Past | None
+
+
+def connection_changes(before: Record | Past, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
     """Compare who can reach whom, with the later record's waivers. accepts_neutron_changes: accept changes that Neutron explains."""
-    earlier, later = _reading_of(before), _reading_of(after)
+    if not isinstance(before, Past):
+        return _changes(_reading_of(before), _reading_of(after), _Context(Rules.of(after), accepts_neutron_changes, None))
+    earlier, later = (_Reading(topology, _what_is_left_out(topology), is_expected=True) for topology in (before.then, before.now))
+    changes = _changes(earlier, later, _Context(Rules.of(after), accepts_neutron_changes, before))
+    return {**changes, "from_log": t("past.compared", reach=before.reach)}
+
+
+def _changes(earlier: _Reading, later: _Reading, context: _Context) -> ConnectionChanges:
     if earlier.topology is None or later.topology is None:
         return without_topology(earlier.topology is not None, later.topology is not None, earlier.is_expected or later.is_expected)
     try:
         found = access.changes(earlier.topology, later.topology)
     except NotComputed as error:
         return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
-    rules = Rules.of(after)
-    changes = [_stranded(host, vms, rules, earlier.topology) for host, vms in found.stranded.items()]
-    changes += [_describe_change(change, rules, later.topology, accepts_neutron_changes) for change in found.changes]
+    changes = [_stranded(host, vms, context, earlier.topology) for host, vms in found.stranded.items()]
+    changes += [_describe_change(change, context, later.topology) for change in found.changes]
     return ConnectionChanges(
         not_compared="",
         gaps=list(_gaps(earlier, later, found)),
@@ -58,6 +74,7 @@ def connection_changes(before: Record, after: Record, accepts_neutron_changes: b
         not_simulated=found.not_simulated,
         unaddressed=found.unaddressed,
         counts=any(change["kind"] in WAIVABLE and not (change["waiver"] or change["accepted"]) for change in changes),
+        from_log="",
     )
 
 
@@ -84,19 +101,21 @@ def _gaps(earlier: _Reading, later: _Reading, found: access.Changes) -> Iterator
         yield t("connections.contradicted", example=found.contradicted[0])
 
 
-def _stranded(host: str, vms: list[NamedEndpoint], rules: Rules, topology: Topology) -> ConnectionChange:
+def _stranded(host: str, vms: list[NamedEndpoint], context: _Context, topology: Topology) -> ConnectionChange:
     """The change that reports a failed host's VMs as having lost all connections, rather than as deleted."""
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     reason = t("connections.host_failed", host=host)
-    entry = _describe_change(access.Change("lost", vms, [anywhere], (ALL,), Cause(Edit("", reason), example="")), rules, topology)
+    edit = Edit(topology.ports[vms[0].id].host_id or "", reason)
+    entry = _describe_change(access.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
     return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=reason)}
 
 
-def _describe_change(change: access.Change, rules: Rules, topology: Topology, accepts_neutron_changes: bool = False) -> ConnectionChange:
+def _describe_change(change: access.Change, context: _Context, topology: Topology) -> ConnectionChange:
     sources, destinations = _sorted(change.sources), _sorted(change.destinations)
     edit = change.cause.edit
     may_count = change.kind in WAIVABLE
-    waiver = _waiver(WAIVABLE[change.kind], change, rules, topology) if may_count else None
+    waiver = _waiver(WAIVABLE[change.kind], change, context.rules, topology) if may_count else None
+    events = context.past.events_behind(edit, change.cause.question) if context.past else []
     ends = {"sources": _listed(end.label for end in sources), "destinations": _listed(end.label for end in destinations)}
     return ConnectionChange(
         kind=change.kind,
@@ -112,7 +131,8 @@ def _describe_change(change: access.Change, rules: Rules, topology: Topology, ac
         example=change.cause.example,
         command=change.cause.command,
         waiver={"reason": waiver.reason, "until": waiver.until} if waiver else None,
-        accepted=may_count and accepts_neutron_changes and edit.by_neutron,
+        accepted=may_count and context.accepts_neutron_changes and edit.by_neutron,
+        events=list(map(change_entry, events)),
     )
 
 

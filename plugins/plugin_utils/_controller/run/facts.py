@@ -22,9 +22,12 @@ from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..report import timeline
 from ..report.account import Account
+from ..report.entries import change_entry
 from ..report.material import HostSummary
 from ..report.types import RecentChange, TimelineRow
+from ..texts import t
 from ..topology.model import Topology
+from ..topology.model.history import as_datetime
 from .host_facts import facts_of_hosts, topology_of
 from .rules import Rules
 
@@ -49,6 +52,8 @@ class HostOverview(msgspec.Struct):
     groups: list[RedundancyGroup]
     unknown_hosts: list[str] | None  # as in an Account
     zones: list[str]  # UUIDs of the tunnel zones
+    changes_source: str  # a sentence, if they come from ZooKeeper's log
+    last_known: str  # a clause, if the VMs and changes come from a reading without a quorum
 
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
@@ -93,6 +98,7 @@ class LoadedFacts:
         """The facts as of a second look. A host that did not list all its links in that look keeps its earlier facts."""
         later = LoadedFacts(look)
         renewed = {host.name: host for host in later.hosts if lists_all_links(host)}
+        later.topology.history = self.topology.history  # a look reads as a client, which learns nothing of the past
         later.renewed = set(renewed)
         later.hosts = [renewed.get(host.name, host) for host in self.hosts]
         return later
@@ -113,7 +119,7 @@ class LoadedFacts:
         indexed = cache(self.indexed)
         idle = set(record.run.nova.idle).intersection(record.hosts())
         unknown_hosts = self._guarded("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
-        vms = self._guarded("listing the VMs", lambda: all_vms(indexed(), idle))
+        vms = self._guarded("listing the VMs", lambda: self._last_known_vms(idle) or all_vms(indexed(), idle))
         groups = self._guarded("counting the servers", lambda: list(redundancy_groups(indexed())))
         return HostOverview(
             hosts=hosts,
@@ -126,6 +132,8 @@ class LoadedFacts:
             groups=groups or [],
             unknown_hosts=None if self.errors else unknown_hosts,
             zones=sorted(self.topology.zones),
+            changes_source=_about_log("past.source", self.topology.last_known or self.topology),
+            last_known=_about_log("past.last_known", self.topology.last_known),
         )
 
     def _guarded(self, doing: str, build: Callable[[], T]) -> T | None:
@@ -136,10 +144,14 @@ class LoadedFacts:
             return None
 
     def _changes(self) -> list[RecentChange]:
-        return [
-            RecentChange(kind=owner.kind, id=owner.id, name=owner.name, age_s=change.age_s, writer=change.writer, text=text)
-            for owner, change, text in recent_changes(self.topology)
-        ]
+        return list(map(change_entry, recent_changes(self.topology.last_known or self.topology)))
+
+    def _last_known_vms(self, idle_hosts: set[str]) -> list[Vm]:
+        """The VMs of a reading without a quorum. It tells whom a cause hurts, but proves of none that it works."""
+        if self.topology.last_known is None:
+            return []
+        vms = all_vms(index_hosts(self.hosts, self.topology.last_known), idle_hosts)
+        return [vm._replace(attachment="unproven") if vm.attachment == "plugged" else vm for vm in vms]
 
     def _timeline(self) -> list[TimelineRow]:
         was_watched = any(host.state("watch") in ("known", "partial") for host in self.hosts)
@@ -153,6 +165,14 @@ class LoadedFacts:
         for name, about in self.topology.origin.readers.items():
             if about["crash"]:
                 yield f"facts of {name}, topology: {about['crash']}"
+
+
+def _about_log(key: str, topology: Topology | None) -> str:
+    """A text about the span of a topology's history; empty if it has none."""
+    if topology is None or topology.history is None:
+        return ""
+    since, until = (f"{as_datetime(time_ms):%F %T} UTC" for time_ms in (topology.history.since_ms, topology.history.until_ms))
+    return t(key, host=topology.origin.host, since=since, until=until)
 
 
 def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> HostSummary:

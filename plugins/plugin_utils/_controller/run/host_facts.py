@@ -42,6 +42,8 @@ def topology_of(record: Record) -> Topology:
     run_stamp = record.stamp_of_run()
     if _NAMED_AT.get(topology) != run_stamp:
         topology.directory = directory_of(record)
+        if topology.last_known:
+            topology.last_known.directory = topology.directory
         _NAMED_AT[topology] = run_stamp
     return topology
 

@@ -115,6 +115,8 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         unread=sorted({*record.problems, *overview.unread}),
         timeline=overview.timeline,
         changes=overview.changes,
+        changes_source=overview.changes_source,
+        last_known=overview.last_known,
         providers=overview.providers,
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
         needed={check.id: check.role for check in rules.checks if check.definition.report.needed_for},

@@ -37,6 +37,8 @@ from ..record.record import Record, RecordError
 from ..report.comparison import Side, comparison
 from ..report.diagnosis import diagnosis
 from ..report.html import comparison_html
+from ..topology.access.past import Past
+from ..topology.model.history import as_datetime
 from .connections import connection_changes
 from .facts import LoadedFacts
 from .garbage import without_garbage_collection
@@ -214,14 +216,18 @@ def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH
 
 
 @without_garbage_collection()
-def compare(before: Record, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False) -> dict[str, Any]:
+def compare(before: Record | Past, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False) -> dict[str, Any]:
     """What changed between two records, each evaluated by its own rules. It is kept in the later one, if that can be written.
 
-    Raises RecordError and FileError as diagnose() does.
+    A Past of the later record has only its topology. Raises RecordError and FileError as diagnose() does.
     """
-    sides = _comparison_side(before), _comparison_side(after)
+    if isinstance(before, Past):
+        times_ms = before.time_ms, before.history.until_ms
+        earlier, later = (Side.without_hosts(str(after.path), as_datetime(time_ms), after.run.tool.version) for time_ms in times_ms)
+    else:
+        earlier, later = _comparison_side(before), _comparison_side(after)
     connections = connection_changes(before, after, accepts_neutron_changes)
-    changes = comparison(*sides, threshold, connections, after.run.accept_incomplete)
+    changes = comparison(earlier, later, threshold, connections, after.run.accept_incomplete)
     result: dict[str, Any] = json.loads(json.dumps(changes))
     with contextlib.suppress(RecordError):
         after.write_json("comparison.json", result)

@@ -115,7 +115,8 @@ progress:
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
   looking_up: looking up {names}
-  nsdb: reading {n} objects from NSDB
+  nsdb: ["reading {n} objects from NSDB", "reading ZooKeeper's files"]
+  client_stands_in: the topology was read without its past, because ZooKeeper's files could not be used ({why})
   api_stands_in: the topology comes from the API, because no host could read NSDB ({why})
   nsdb_so_far: ["reading NSDB: {arrived} of about {expected} MB after {seconds} s", "reading NSDB: {seconds} s so far"]
   asking: asking
@@ -1142,6 +1143,27 @@ compare:
   threshold: "threshold changed: {change}"
   secrets: passwords and other secrets cannot be compared
   because: ["Caused by: {cause}", No known cause]
+
+past:
+  title: Earlier
+  before: from {when}
+  after: to {when}
+  reach: ZooKeeper's files on {host} reach back to {oldest}
+  compared: Only the virtual topology was compared, not the hosts. {reach}.
+  no_history:
+    - "the past is not known: {why}"
+    - the past is not known, because no ZooKeeper server's files were read. That needs such a host in the run, and usually --become
+  beyond_files: the topology at {when} is not known. The oldest possible time is {oldest}, and the newest {newest}
+  beyond_reading: the topology at {when} is not known. {reach}, but this reading holds only the changes from {oldest} to {newest}
+  source: From {since} to {until} these are all changes, from ZooKeeper's log on {host}. Before that, only each object's last write is known.
+  last_known: NSDB could not be read, so the affected VMs are taken from ZooKeeper's files on {host}, as of {until}. That state is unconfirmed.
+  fix: Until {time}, {former}.
+  at: at {when}
+  absent: "{port} did not exist yet"
+  still: the topology let {traffic} pass, and it still does
+  ended: "the topology let {traffic} pass. Since then, {change}"
+  none_lost: ["all of this server's simulated traffic that passed then ({n}) still passes", "none of this server's simulated traffic passed"]
+  blocked: the topology did not let {traffic} pass
 
 connections:
   title: Connections

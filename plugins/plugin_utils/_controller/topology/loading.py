@@ -14,6 +14,7 @@ from ....module_utils._host.facts import About, build_subsystem
 from . import sources
 from .model import Topology
 from .sources.nsdb import COMMAND as NSDB_COMMAND
+from .sources.nsdb import FILES_COMMAND, last_known
 
 _LONGEST_REASON = 240  # characters for each host: the reason is repeated in findings about every host
 _MOST_REASONS = 3
@@ -35,6 +36,7 @@ def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
     answers  for each host that may have tried, the arguments of facts.build()
     Never raises: `origin` says what went wrong.
     """
+    answers = list(answers)
     attempts = [_attempt(outputs, host) for outputs, host in answers if _has_tried(outputs, host)]
     attempts.sort(key=lambda attempt: (not attempt.is_api_host, attempt.host))
     best = max(attempts, key=_worth, default=None)
@@ -47,7 +49,17 @@ def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
         topology.origin.nsdb_failure = next((f"{attempt.host}: {attempt.nsdb_failure}" for attempt in attempts if attempt.nsdb_failure), "")
     topology.origin.readers = {attempt.host: attempt.about for attempt in attempts}
     topology.origin.reason = _why_incomplete(topology)
+    if not topology.ports.was_read:
+        topology.last_known = _last_known(answers)
     return topology
+
+
+def _last_known(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology | None:
+    for outputs, host in answers:
+        if (FILES_COMMAND, 1) in outputs and (topology := last_known(outputs[FILES_COMMAND, 1].stdout)):
+            topology.origin.host = host["name"]
+            return topology
+    return None
 
 
 def _has_tried(outputs: Outputs, host: Mapping[str, Any]) -> bool:

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import json
+import shlex
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -14,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
 HOSTS = ("a1", "a2", "c1", "c2", "g1", "z1", "z2")
 NSDB = readers.NSDB_COMMAND
+FILES = readers.FILES_COMMAND
 NEUTRON = readers.NEUTRON_COMMAND
 FROM_THE_API = {readers.LISTING_COMMAND, *readers.API_DETAILS}
 
@@ -26,6 +30,7 @@ class Run:
         self.failing: dict[tuple[str, str], Output] = {}
         self.asked: list[tuple[str, set[str]]] = []
         self.neutron: dict[str, list[str]] = {}  # the listings that each host, or the controller, is going to get
+        self.files: Callable[[str, dict], Output] = lambda _host, _request: Output(FILES, state="failed", stderr="Permission denied")
         monkeypatch.setattr(collect, "ask", self._answer)
         monkeypatch.setattr(neutron, "list_on_controller", lambda _command: self._list_neutron("controller"))
 
@@ -58,6 +63,11 @@ class Run:
         return Output(NEUTRON, stdout=f"### ports\n{self.neutron[host].pop(0)}\n")
 
     def _answer(self, _action, _task_vars, host, commands, *_rest) -> collect.HostAnswer:
+        first_line = next(iter(commands[0].commands.values())).partition("\n")[0]
+        if first_line.endswith("+root"):
+            return collect.HostAnswer("complete", "", (Output(NSDB, stdout='### reading\n{"type": "v5", "name": "/east"}\n'),))
+        if commands[0].id == FILES:
+            return collect.HostAnswer("complete", "", (self.files(host, json.loads(shlex.split(first_line)[1].partition("=")[2])),))
         if commands[0].id == NEUTRON:
             return collect.HostAnswer("complete", "", (self._list_neutron(host),))
         self.asked.append((host, {command.id for command in commands}))
@@ -201,3 +211,40 @@ def test_without_a_listing_only_the_reason_is_kept(run):
     run.read()
     kept = run.record.outputs("a1")[NEUTRON, 1]
     assert (kept.stdout, kept.stderr.strip()) == ("", "controller failed; a1 failed")
+
+
+def refusal(serves: bool = True, zxid: int = 9, reach: int = 0, crossings: tuple = ()) -> Output:
+    survey = {"serves": serves, "zxid": zxid, "reach": reach, "crossings": crossings}
+    return Output(FILES, state="failed", stdout=f"### reading\n{json.dumps(survey)}\n")
+
+
+def test_the_files_are_the_default_and_are_read_under_the_clients_root(run):
+    run.files = lambda _host, request: Output(FILES) if (request["root"], request["generation"]) == ("/east", "v5") else refusal()
+    run.read()
+    assert (run.asked, run.holders(NSDB), run.holders(FILES)) == ([], ["z1"], [])
+    assert {attempt["source"] for attempt in readers.attempts_again(run.record, HOSTS)} == {"nsdb", "api"}
+
+
+def test_the_client_takes_over_with_one_line(run, capsys):
+    run.read()
+    assert capsys.readouterr().out.count("files could not be used (z1: Permission denied)") == 1
+
+
+def test_the_files_can_be_turned_off(run):
+    run.files = lambda _host, _request: pytest.fail("they were read")
+    run.read(midonet_skip_evidence=FILES)
+    assert run.holders(NSDB) == ["a1"]
+
+
+@pytest.mark.parametrize(("last_of_z2", "reader"), [(7, "z2"), (8, "a1")])
+def test_a_change_of_epoch_counts_only_if_another_member_has_logged_the_same(run, last_of_z2, reader):
+    own = {"z1": [7, 2**32 + 1], "z2": [last_of_z2, 2**32 + 1]}
+    run.files = lambda host, request: Output(FILES) if own[host] in request["crossings"] else refusal(crossings=(own[host],))
+    run.read()
+    assert run.holders(NSDB) == [reader]
+
+
+def test_a_shorter_history_comes_from_the_member_that_reaches_furthest_back(run):
+    run.files = lambda host, request: Output(FILES) if request["accepts"] == "shorter" else refusal(reach={"z1": 20, "z2": 10}[host])
+    run.read()
+    assert run.holders(NSDB) == ["z2"]

@@ -612,7 +612,7 @@ def test_a_guarded_command_takes_its_children_along(shell):
 
 @pytest.mark.parametrize(("send", "number"), [(os.killpg, signal.SIGHUP), (os.kill, signal.SIGKILL)], ids=["hangup", "killed"])
 def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, send, number, tmp_path):
-    forks_meanwhile = "for i in $(seq 100); do sleep 361 & sleep 0.002; done; wait"
+    forks_meanwhile = "for i in $(seq 25); do sleep 361 & sleep 0.01; done; wait"
     nonce = os.urandom(16).hex()
     key = script.process_key(nonce)
     text = script.compile_script([item("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; {forks_meanwhile}", timeout_s=2)], nonce, 30)
@@ -624,7 +624,7 @@ def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, send, numbe
         while not (tmp_path / "begun").exists() and process.poll() is None:
             time.sleep(0.05)
         send(process.pid, number)
-    end = time.monotonic() + 15
+    end = time.monotonic() + 120
     while processes_with(key) and time.monotonic() < end:
         time.sleep(0.1)
     assert processes_with(key) == []

@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from ...topology import audit, intent
 from ...topology.explain import changes, names
+from ...topology.explain.events import Event
 from ...topology.model import BrokenObject, Topology
 from ...topology.model.gaps import gaps
 from ..builders import fleet_fact
@@ -100,7 +101,7 @@ def _broken_node(topology: Topology, broken: BrokenObject) -> BrokenNode:
     return BrokenNode(kind=broken.kind, key=broken.id, name=(named and named.name) or broken.id, missing=broken.missing)
 
 
-def recent_changes(topology: Topology) -> list[changes.Written]:
+def recent_changes(topology: Topology) -> list[Event]:
     """What was written to the topology in the hour before it was read, newest first."""
     return changes.recent(topology, _RECENT_S)
 

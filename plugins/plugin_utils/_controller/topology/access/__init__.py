@@ -14,6 +14,7 @@ witness          one connection of a difference, walked by the simulator in both
 edits            the object that differs on its path
 attribution      which part of a difference goes back to which edit
 change           all that one edit did, in words
+past             an earlier version from ZooKeeper's log, and the transaction behind an edit
 """
 
 from __future__ import annotations

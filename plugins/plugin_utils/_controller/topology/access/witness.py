@@ -40,11 +40,13 @@ class Cause(NamedTuple):
     edit: Edit
     example: str
     command: str = ""
+    question: Question | None = None
 
     @classmethod
     def shown_by(cls, edit: Edit, question: Question, example: Example) -> Cause:
         source, _destination, service = question
-        return cls(edit, f"{service} from {source.address} to {example.server}", trace_command(question, example.snat_port))
+        connection = f"{service} from {source.address} to {example.server}"
+        return cls(edit, connection, trace_command(question, example.snat_port), question)
 
 
 def pick_witness(space: Space, labelled: Connections) -> Witness:
@@ -98,6 +100,8 @@ class Examiner:
         """The edit that makes the difference; None if the simulator sees no difference."""
         passed = [trip for trip in _walk(self.passing, sender.passing, witness) if _reaches(trip, witness.receiver)]
         failed = [trip for trip in _walk(self.failing, sender.failing, witness) if not _reaches(trip, witness.receiver)]
+        if passed and sender.passing is None and not self.failing.topology.uplinks:  # there the simulator has nowhere to start
+            return next(map(Found, presence_edits(self.versions, str(passed[0].outcomes[0].steps[0].port))), None)
         if not passed or not failed:
             return None
         found = self._receiver_edit(witness) or self._path_edit(passed, failed)

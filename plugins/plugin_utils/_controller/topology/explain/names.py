@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
@@ -15,6 +16,30 @@ from ..simulation.conditions import set_fields
 PROTOCOL_NUMBERS = {"icmp": ICMP, "tcp": TCP, "udp": UDP, "gre": 47, "esp": 50, "ah": 51, "icmpv6": 58, "vrrp": 112, "sctp": 132}
 _PROTOCOL_NAMES = {number: name for name, number in PROTOCOL_NUMBERS.items()}
 _ETHER_TYPES = {IPV4: "IPv4", ARP: "ARP", IPV6: "IPv6"}
+_NOUNS = {
+    "BgpPeer": "BGP peer",
+    "BgpNetwork": "BGP network",
+    "FloatingIp": "floating IP",
+    "LearnedRoute": "learned route",
+    "ArpEntry": "ARP entry",
+    "MacEntry": "MAC entry",
+    "Lease": "DHCP entry",
+    "LoadBalancer": "load balancer",
+    "Pool": "pool",
+    "PoolMember": "pool member",
+    "PortGroup": "port group",
+    "TraceRequest": "trace request",
+    "Vip": "VIP",
+}
+_CHAINS = {
+    "OS_PORT_INBOUND": "the egress filter",
+    "OS_PORT_OUTBOUND": "the ingress filter",
+    "OS_PORT_ANTI_SPOOF": "the anti-spoofing chain",
+    "OS_SG_INGRESS": "the ingress chain",
+    "OS_SG_EGRESS": "the egress chain",
+    "OS_PRE_ROUTING": "the inbound chain",
+    "OS_POST_ROUTING": "the outbound chain",
+}
 _SHORT_ID = 8
 _LONGEST_NAME = 64
 # Backticks mark the commands in our texts.
@@ -121,6 +146,39 @@ def chain(topology: Topology, chain_id: str | None) -> Named:
     return from_list("chain", str(chain_id), topology.chains)
 
 
+def describe_chain(topology: Topology, chain_id: str) -> tuple[Named, str]:
+    """The object that a chain was made for, and a name for the chain."""
+    role, owner_id = topology.chain_owner(chain_id)
+    if role not in _CHAINS:
+        named = chain(topology, chain_id)
+        return named, str(named)
+    holder = group(topology, owner_id) if role.startswith("OS_SG_") else of_kind(topology, owner_id, "object")
+    return holder, f"{_CHAINS[role]} of {holder}"
+
+
+def of_kind(topology: Topology, identity: str, kind: str) -> Named:
+    """Any object, by its UUID and its class in NSDB."""
+    if identity in topology.ports or identity in topology.neutron.ports:
+        return port(topology, identity)
+    if identity in topology.routers or identity in topology.bridges:
+        return device(topology, identity)
+    if kind in ("Host", "Binding"):
+        return Named("host", identity, host(topology, identity))
+    if kind == "IPAddrGroup":
+        listed = group(topology, identity)
+        return listed if topology.chain_for("OS_SG_INGRESS", identity) else listed._replace(kind="address group")
+    if kind in ("TunnelZone", "ZoneMember"):
+        return from_list("tunnel zone", identity, topology.zones)
+    if kind == "Dhcp":
+        return from_list("subnet", identity, topology.neutron.subnets)
+    return Named(noun_of(kind), identity, identity)
+
+
+def noun_of(kind: str) -> str:
+    """The word for one of NSDB's classes."""
+    return _NOUNS.get(kind) or re.sub(r"(?<=[a-z])(?=[A-Z])", " ", kind.removeprefix("Neutron")).lower()
+
+
 def protocol(number: int) -> str:
     return _PROTOCOL_NAMES.get(number, f"protocol {number}")
 
@@ -178,6 +236,14 @@ def conditions(topology: Topology, rule: Rule) -> str:
         words.append(negation + (f"opcode {value}" if is_opcode else _condition(topology, field, value)))
     text = ", ".join(words) or "everything"
     return f"all but {text}" if "all" in rule.condition.inverted else text
+
+
+def effect(topology: Topology, rule: Rule) -> str:
+    """Such as "snat from 10.0.0.5/32, as 203.0.113.5"."""
+    ports = (f":{target.first_port}-{target.last_port}" if target.last_port else "" for target in rule.nat_targets)
+    targets = "".join(f", as {addresses}{of_target}" for addresses, of_target in zip(rule.targets, ports, strict=True))
+    whole_only = " (no fragments)" if rule.condition.fragments == "unfragmented" else ""
+    return f"{rule.type} {conditions(topology, rule)}{targets}{whole_only}"
 
 
 def _condition(topology: Topology, field: str, value: object) -> str:

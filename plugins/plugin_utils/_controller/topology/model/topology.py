@@ -13,6 +13,7 @@ from typing import Annotated
 from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
 from .chains import Chain, Group, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
+from .history import History
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
 from .listing import Catalog, Listing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
 from .neutron import NeutronAnswer, NeutronObjects, is_neutrons_own
@@ -61,6 +62,8 @@ class Topology:
     overlaps_writes: bool = True  # its objects may be of different moments
     is_part: bool = False  # only what one question needs was read
     searched_names: Collection[str] = ()  # the ends of that question, in lower case
+    history: History[Topology] | None = None  # if it was read from ZooKeeper's files
+    last_known: Topology | None = None  # if nothing could be read: the unconfirmed state of one server's files. No check may use it
     directory: Directory = field(default_factory=Directory)
 
     _missing_chains: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)

@@ -66,6 +66,7 @@ class Answer:
     summary: str
     round_trip: RoundTrip
     round_trips: tuple[RoundTrip, ...]
+    question: Question
 
 
 def ask(topology: Topology, question: Question, world: World | None = None, decider: Decider | None = None) -> Answer:
@@ -73,7 +74,7 @@ def ask(topology: Topology, question: Question, world: World | None = None, deci
     possible = round_trips(topology, question, decider or Decider(topology), world)
     shown = _with_last_change(topology, worst(possible))
     verdict = verdict_of(possible)
-    return Answer(verdict, _summary(question, verdict, shown), shown, possible)
+    return Answer(verdict, _summary(question, verdict, shown), shown, possible, question)
 
 
 def round_trips(topology: Topology, question: Question, decider: Decider, world: World | None = None) -> tuple[RoundTrip, ...]:

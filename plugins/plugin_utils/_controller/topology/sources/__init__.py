@@ -3,6 +3,7 @@
 """From one host's evidence to the model. This package is a builder in the sense of module_utils/_host/facts.
 
 nsdb      ZooKeeper's nodes, with nsdb_v5 and nsdb_legacy for the two layouts, and nodes for what they share
+undo_log  the writes that led to those nodes
 api       the responses of MidoNet's REST API
 neutron   Neutron's own lists, and MidoNet's copy of them
 decoding  one object of any source, validated; rules: what is special about a rule

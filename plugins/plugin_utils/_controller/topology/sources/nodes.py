@@ -17,7 +17,7 @@ from .rules import RuleDecoder
 
 T = TypeVar("T")
 
-_PERSISTENT = 2**31 - 1  # the version of a table entry that was configured, and not learned
+PERSISTENT = 2**31 - 1  # the version of a table entry that was configured, and not learned
 
 
 def uuid_of(node: Node) -> str:
@@ -172,7 +172,7 @@ class NodeSource:
         """
         rows = [self.try_decode(entry_class.__name__, node, _table_row) for node in nodes]
         yield from (None for row in rows if row is None)
-        weakest_first = sorted(filter(None, rows), key=lambda row: (row["version"] != _PERSISTENT, row["version"]))
+        weakest_first = sorted(filter(None, rows), key=lambda row: (row["version"] != PERSISTENT, row["version"]))
         winners = {(row["vlan"], row["key"]): row for row in weakest_first}
         for row in winners.values():
             yield self.try_decode(entry_class.__name__, row, partial(decode, entry_class, self.dialect, bridge_id=uuid_of(row)))

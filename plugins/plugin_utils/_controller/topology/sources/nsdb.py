@@ -5,21 +5,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 
 from .....module_utils._host.connectivity.own_objects import has_test_id
 from .....module_utils._host.facts import Evidence
 from .....module_utils._host.parsing.json_text import get_int, get_str
 from .....module_utils._host.topology import nsdb_nodes
-from ..model import BrokenObject, Change, Origin, Reading, Topology
+from ..model import BrokenObject, Change, Origin, Reading, Rule, Topology
+from ..model.history import History
+from . import undo_log
+from .decoding import Malformed
 from .nodes import uuid_of
 from .nsdb_legacy import LegacySource
 from .nsdb_v5 import V5Source
 
 COMMAND = "topology.nsdb"
+FILES_COMMAND = "topology.nsdb_files"
 
 _SOURCES: dict[str, type[V5Source | LegacySource]] = {"v5": V5Source, "legacy": LegacySource}
-# MidoNet's ZoomOwner and ZoomChange.
-_WRITERS = {0x101: "api", 0x102: "neutron", 0x103: "containers", 0x201: "binding", 0x202: "health_monitor"}
+# MidoNet's ZoomChange.
 _DATA = 1
 _BACK_REFERENCE = 2
 _WRITTEN = {_DATA: "settings", _BACK_REFERENCE: "reference", _DATA | _BACK_REFERENCE: "either"}
@@ -42,6 +46,21 @@ def read(evidence: Evidence) -> Topology | None:
         evidence.note_gap("only the part that one question needs was read")
     if reading.unread or tree.part:
         evidence.truncated.add(COMMAND)
+    return _topology(tree)
+
+
+def last_known(text: str) -> Topology | None:
+    """The topology in the output of FILES_COMMAND, which a record has only if it is unconfirmed; None unless it is whole."""
+    tree = nsdb_nodes.parse(text).data
+    topology = _topology(tree) if tree.generation in _SOURCES else None
+    if topology is None or topology.history is None:
+        return None
+    topology.assign_owners()
+    return topology
+
+
+def _topology(tree: nsdb_nodes.Tree) -> Topology:
+    reading = _reading(tree)
     topology = Topology(Origin("nsdb", reading), changing=frozenset(tree.changing), is_part=bool(tree.part))
     topology.overlaps_writes = tree.overlaps_writes
     for change, written_s in _changes(tree):
@@ -53,8 +72,30 @@ def read(evidence: Evidence) -> Topology | None:
     topology.searched_names = tree.part.names if tree.part else ()
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
-    _SOURCES[tree.generation](tree, topology).read_all()
+    source = _SOURCES[str(tree.generation)](tree, topology)
+    source.read_all()
+    topology.history = None if reading.unread else _history(source)
     return topology
+
+
+def _history(source: V5Source | LegacySource) -> History[Topology] | None:
+    found = undo_log.transactions(source.tree)
+    if found is None:
+        return None
+    span, transactions = found
+
+    def before(zxid: int) -> Topology:
+        earlier = _topology(undo_log.rewound(source.tree, transactions, zxid))
+        earlier.assign_owners()
+        earlier.directory = source.topology.directory
+        return earlier
+
+    def rule_of(node: nsdb_nodes.Node) -> Rule | None:
+        with suppress(Malformed):
+            return None if "malformed" in node else source.rule(node, chain_id="", position=0)
+        return None
+
+    return History(span.since, span.until, span.reach, transactions, before, rule_of)
 
 
 def _reading(tree: nsdb_nodes.Tree) -> Reading:
@@ -81,7 +122,7 @@ def _changes(tree: nsdb_nodes.Tree) -> Iterator[tuple[Change, int]]:
             kind=kind,
             age_s=max(0, tree.time_s - written_s),
             created=node.get("created") is True,
-            writer=_WRITERS.get(get_int(node, "owner") or 0),
+            writer=undo_log.WRITERS.get(get_int(node, "owner") or 0),
             written=_WRITTEN.get(get_int(node, "change") or 0),
         )
         yield change, written_s

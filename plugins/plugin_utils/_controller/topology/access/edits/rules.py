@@ -10,7 +10,6 @@ from operator import attrgetter
 
 from ....network.packet import Packet
 from ...explain import names
-from ...explain.changes import describe_chain
 from ...model import Condition, Rule, Topology
 from . import neutron
 from .versions import Edit, Versions
@@ -29,7 +28,7 @@ def rule_edits(versions: Versions, rule: Rule) -> Iterator[Edit]:
     for other in versions.other.rules_of(rule.chain_id).known:
         if other.id == rule.id:
             later = rule if versions.own_is_later else other
-            text = f"{_name(versions.later, later)} was altered to: {_effect(versions.later, later)}"
+            text = f"{_name(versions.later, later)} was altered to: {names.effect(versions.later, later)}"
     yield Edit(rule.id, text, neutron.accounts_for_rule(versions, rule), prefixes, rule)
 
 
@@ -85,12 +84,4 @@ def _name(topology: Topology, rule: Rule) -> str:
     chain = names.chain(topology, rule.chain_id)
     if chain.kind == "security group" and rule.type == "accept":
         return f"rule {rule.id} of {chain}"
-    return f"{rule.type} rule {rule.id} of {describe_chain(topology, rule.chain_id)[1]}"
-
-
-def _effect(topology: Topology, rule: Rule) -> str:
-    """Such as "snat from 10.0.0.5/32, as 203.0.113.5"."""
-    ports = (f":{target.first_port}-{target.last_port}" if target.last_port else "" for target in rule.nat_targets)
-    targets = "".join(f", as {addresses}{of_target}" for addresses, of_target in zip(rule.targets, ports, strict=True))
-    whole_only = " (no fragments)" if rule.condition.fragments == "unfragmented" else ""
-    return f"{rule.type} {names.conditions(topology, rule)}{targets}{whole_only}"
+    return f"{rule.type} rule {rule.id} of {names.describe_chain(topology, rule.chain_id)[1]}"

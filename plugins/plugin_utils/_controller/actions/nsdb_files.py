@@ -1,0 +1,80 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What to ask of the reader of ZooKeeper's files, and what the members that could not use theirs have told (docs/past.md)."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from contextlib import suppress
+from dataclasses import replace
+from typing import Literal
+
+import msgspec
+
+from ....module_utils._host.collector import nsdb_journal
+from ....module_utils._host.collector.command import Command, Output
+from ....module_utils._host.collector.sources import quote
+from ....module_utils._host.parsing.json_text import get_str
+from ..topology.model.history import LAST_HOUR, Since
+
+Accepts = Literal["whole", "shorter", "unconfirmed"]
+
+
+class Survey(msgspec.Struct):
+    """One member's files."""
+
+    serves: bool
+    zxid: int  # their last
+    crossings: frozenset[tuple[int, int]]  # the last zxid of each epoch, with the first of the next
+    reach: int  # their oldest state, in milliseconds since 1970
+
+
+class Ensemble(msgspec.Struct):
+    """What the attempts so far have shown."""
+
+    size: int = 0  # members in the run
+    generation: str = ""  # of MidoNet, according to one of its hosts; "-" if that does not know
+    root: str | None = None  # that host's root_key
+    surveys: dict[str, Survey] = {}  # by host
+    failure: str = ""  # what the first member has met
+    spent_s: float = 0
+
+    def add_root(self, output: Output) -> None:
+        header = nsdb_journal.header_of(output)
+        self.generation = get_str(header, "type") or ""
+        self.root = get_str(header, "name")
+
+    def add_survey(self, host: str, output: Output) -> None:
+        with suppress(msgspec.ValidationError):
+            self.surveys[host] = msgspec.convert(nsdb_journal.header_of(output), Survey)
+
+    def furthest_back(self) -> str:
+        """The serving member whose files reach furthest back; empty if there is none."""
+        serving = (host for host, survey in self.surveys.items() if survey.serves)
+        return min(serving, key=lambda host: self.surveys[host].reach, default="")
+
+    def furthest_on(self) -> str:
+        return max(self.surveys, key=lambda host: self.surveys[host].zxid, default="")
+
+    def requested(self, command: Command, host: str, accepts: Accepts, since: Since | None) -> Command:
+        """The reader's command for this member."""
+        request = {
+            **(since or LAST_HOUR)._asdict(),
+            "is_asked": since is not None,
+            "generation": self.generation or "-",
+            "root": self.root,
+            "crossings": self._confirmed_for(host),
+            "accepts": "shorter" if accepts == "whole" and self.size == 1 else accepts,
+        }
+        return preceded_by(f"export NSDB_REQUEST={quote(json.dumps(request))}", command)
+
+    def _confirmed_for(self, host: str) -> list[tuple[int, int]]:
+        """The changes of epoch that a majority has logged, if this host has too. Each committed transaction is in a majority's logs."""
+        votes = Counter(crossing for other, survey in self.surveys.items() if other != host for crossing in survey.crossings)
+        return sorted(crossing for crossing, count in votes.items() if count >= self.size // 2)
+
+
+def preceded_by(line: str, command: Command) -> Command:
+    """The command with a line of shell before it."""
+    return replace(command, commands={generation: f"{line}\n{text}" for generation, text in command.commands.items()})

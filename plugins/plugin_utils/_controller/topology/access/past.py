@@ -1,0 +1,112 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A topology as it was at an earlier time, and which transaction since then has changed a connection."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Sequence
+from functools import cached_property, lru_cache
+
+from ...texts import t
+from ..explain.events import Event, Narrator, is_notable
+from ..model import Topology
+from ..model.history import Since, Transaction
+from ..reachability import Question, Reachability, Undecided, round_trips
+from .edits import Edit
+
+# Each version is built anew, in about a second for 100,000 nodes.
+_MOST_NODES_BUILT = 6_000_000
+_MOST_TRIED = 24  # transactions, for one connection
+_MOST_NAMED = 3
+
+
+class OutOfReach(ValueError):
+    """The topology of that time is not known. The message is one line, with the oldest time that is."""
+
+
+class Past:
+    """The time from a moment until a topology was read. Raises OutOfReach."""
+
+    def __init__(self, now: Topology, since: Since) -> None:
+        if now.history is None:
+            raise OutOfReach(t("past.no_history", why=now.origin.reason))
+        self.now = now
+        self.history = history = now.history
+        self.time_ms = history.time_of(since)
+        if not history.since_ms <= self.time_ms <= history.until_ms:
+            key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_reading"
+            oldest = history.clock(history.since_ms + 999)
+            raise OutOfReach(t(key, when=self.when, oldest=oldest, newest=history.clock(history.until_ms), reach=self.reach))
+        first = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), None)
+        self.transactions = [transaction for transaction in history.transactions if first and transaction.zxid >= first]
+        self._before = lru_cache(2)(history.before)
+        self._narrator = Narrator(now, history)
+
+    @cached_property
+    def then(self) -> Topology:
+        return self.history.before(self.transactions[0].zxid) if self.transactions else self.now
+
+    @property
+    def when(self) -> str:
+        return self.history.clock(self.time_ms)
+
+    @property
+    def reach(self) -> str:
+        return t("past.reach", oldest=self.history.clock(self.history.reach_ms + 999), host=self.now.origin.host)
+
+    def events_behind(self, edit: Edit, question: Question | None) -> list[Event]:
+        """The transaction that made an edit. If several touch its object, and the question cannot tell them apart, the last few."""
+        candidates = self._touching(edit)
+        if question and len(candidates) != 1:
+            turning = self._last_turning(candidates, question) if candidates else self._any_turning(question)
+            candidates = turning or candidates
+        return list(map(self._narrator.event, candidates[-_MOST_NAMED:]))
+
+    def _touching(self, edit: Edit) -> list[Transaction]:
+        """The transactions that write the edit's object or a part of it; only those with its addresses, if there are such."""
+        if edit.object_id in self.now.hosts:  # its agent is gone
+            return [transaction for transaction, event in self._notable if event.owner.id == edit.object_id][-1:]
+        zxids = {transaction.zxid for transaction in self.history.by_object.get(edit.object_id, ())}
+        touching = [transaction for transaction, event in self._notable if transaction.zxid in zxids or event.owner.id == edit.object_id]
+        return [transaction for transaction in touching if any(map(str(transaction.writes).__contains__, edit.prefixes))] or touching
+
+    @cached_property
+    def _notable(self) -> list[tuple[Transaction, Event]]:
+        return [(transaction, self._narrator.event(transaction)) for transaction in self.transactions if is_notable(transaction)]
+
+    def _last_turning(self, candidates: Sequence[Transaction], question: Question) -> list[Transaction]:
+        """The last candidate that changed the answer. Failing that, because of another obstacle, the last that changed the path."""
+        detours = []
+        for transaction in reversed(candidates[-_MOST_TRIED:]):
+            if not self._may_build():
+                return []
+            before, after = self._before(transaction.zxid), self._before(transaction.zxid + 1)
+            if _answer(before, question) != _answer(after, question):
+                return [transaction]
+            if _path(before, question) != _path(after, question):
+                detours.append(transaction)
+        return detours[:1]
+
+    def _any_turning(self, question: Question) -> list[Transaction]:
+        """A transaction that turned another answer into today's, by bisection."""
+        today = _answer(self.now, question)
+        if not self._may_build() or _answer(self.then, question) == today:
+            return []
+        position = bisect_left(self.transactions, True, key=lambda step: _answer(self._before(step.zxid + 1), question) == today)
+        return self.transactions[position : position + 1]
+
+    def _may_build(self) -> bool:
+        reading = self.now.origin.reading
+        return reading is not None and self._before.cache_info().misses * reading.nodes < _MOST_NODES_BUILT
+
+
+def _answer(topology: Topology, question: Question) -> set[object]:
+    """The ports at which the connection succeeds, and "blocked" if it can fail."""
+    trips = round_trips(topology, question, Undecided(topology))
+    return {trip.arrival and trip.arrival.port if trip.verdict is Reachability.REACHES else "blocked" for trip in trips}
+
+
+def _path(topology: Topology, question: Question) -> set[tuple[str, str | None]]:
+    trips = round_trips(topology, question, Undecided(topology))
+    return {(step.device, step.port) for trip in trips for outcome in trip.outcomes for step in outcome.steps}

@@ -1,0 +1,78 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""With midonet_since: whether the topology let the traffic of a trace, or of a server, pass then, and which change ended that."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+
+from ..network.service import Service
+from ..texts import t
+from ..topology.access.edits import Edit, Versions, find_edit
+from ..topology.access.past import Past
+from ..topology.explain import names
+from ..topology.model import group_by
+from ..topology.reachability import Answer, Decider, Reachability, ask
+from .endpoints.resolve import EndpointNotFound, ResolvedEndpoint, resolve_endpoint
+from .expected import Traffic, build_question
+from .needs import simulate_needs
+
+
+def of_trace(past: Past, ends: Sequence[ResolvedEndpoint], traffic: Traffic) -> list[str]:
+    """Clauses about the earlier time."""
+    if absent := _absent(past, ends):
+        return absent
+    source, destination = (_as_it_was(past, end) for end in ends)
+    earlier = ask(past.then, build_question(past.then, source, destination, traffic))
+    if earlier.verdict is not Reachability.REACHES:
+        return [earlier.summary]
+    return _losses(past, [earlier]) or [t("past.still", traffic=_traffic(earlier))]
+
+
+def of_server(past: Past, ports: Sequence[ResolvedEndpoint], service: Service) -> list[str]:
+    """Clauses about what the server's ports needed then: DHCP, metadata, the way out and the way in."""
+    old_ports = [_as_it_was(past, port) for port in ports if port["kind"] == "vm" and port["port"] in past.then.ports]
+    decider = Decider(past.then)
+    answers = [answer for port in old_ports for answer in simulate_needs(past.then, port, service, decider).answers]
+    passed = [answer for answer in answers if answer.verdict is Reachability.REACHES]
+    blocked = [_traffic(answer) for answer in answers if answer.verdict is Reachability.BLOCKED]
+    clauses = [*_absent(past, ports), *(_losses(past, passed) or [t("past.none_lost", n=len(passed))])]
+    return [*clauses, t("past.blocked", traffic=names.listing(blocked))] if blocked else clauses
+
+
+def _absent(past: Past, ends: Iterable[ResolvedEndpoint]) -> list[str]:
+    new_ports = (end["port"] for end in ends if end["kind"] == "vm" and end["port"] and end["port"] not in past.then.ports)
+    return [t("past.absent", port=names.port(past.now, port)) for port in new_ports]
+
+
+def _as_it_was(past: Past, end: ResolvedEndpoint) -> ResolvedEndpoint:
+    """What the user's word meant then, since a floating IP may have led elsewhere. Of a server, it is the same port."""
+    is_by_name = end["kind"] == "vm" and end["asked"].partition("@")[0] not in (*end["floating"], *end["addresses"])
+    with suppress(EndpointNotFound):
+        return resolve_endpoint(past.then, end["port"] if is_by_name else end["asked"])
+    return end
+
+
+def _losses(past: Past, passed: Iterable[Answer]) -> list[str]:
+    """One clause for each change that has ended some of this traffic."""
+    decider = Decider(past.now)
+    pairs = ((earlier, ask(past.now, earlier.question, decider=decider)) for earlier in passed)
+    lost = [(earlier, later) for earlier, later in pairs if later.verdict is not Reachability.REACHES]
+    by_change = group_by(lost, lambda pair: _ended_by(past, *pair))
+    return [t("past.ended", traffic=names.listing(_traffic(old) for old, _new in pairs), change=why) for why, pairs in by_change.items()]
+
+
+def _ended_by(past: Past, earlier: Answer, later: Answer) -> str:
+    if later.verdict is Reachability.UNKNOWN:
+        return later.summary
+    found = find_edit(Versions(past.then, past.now, own_is_later=False), earlier.round_trip.outcomes, later.round_trip.outcomes)
+    events = past.events_behind(found.edit if found else Edit("", ""), earlier.question)
+    return "; ".join(event.text for event in events) or later.summary
+
+
+def _traffic(answer: Answer) -> str:
+    source, destination, service = answer.question
+    if destination.kind in ("dhcp", "metadata"):
+        return destination.label
+    return f"{service} from {source.label} to {destination.label}"

@@ -1,0 +1,229 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Print MidoNet's tree as of one zxid, and what its last transactions changed.
+
+1. The older transactions are reduced to the last version of each node. The newer ones, the window, are kept apart.
+2. The snapshot streams past. A node that no transaction touches is printed at once.
+3. The window is applied, and each node's former value is printed as history.
+
+Only the places of data in the log are kept in memory. Nodes of no known kind are never decoded.
+"""
+
+import collections
+import re
+
+from nsdb_kinds import OF_NAMES, describe, kind_of, last_writer, presence
+from nsdb_tree import key_of
+from zookeeper_client import CLOSE_SESSION
+from zookeeper_files import Unusable, loaded, operations, snapshot_nodes
+
+MOST_NODES_IN_LOG = 280000  # these take about 170 MB
+BYTES_PER_OPERATION = 2000  # what one counts for in the window, besides its data
+# Agents rewrite these all the time, and no packet depends on them.
+STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus")
+NEUTRONS = re.compile(br"/(neutron/|models/(Neutron|SecurityGroup|FloatingIp))")
+BY_NEUTRON = 0x102
+
+# owner: as in an Operation. is_new: the snapshot has no older node with its path.
+Version = collections.namedtuple("Version", "data zxid mtime_ms version owner is_new")
+# A transaction's operations on known nodes. ending: "expired" or "closed" if it ends its session. writer: MidoNet's ZoomOwner.
+Step = collections.namedtuple("Step", "zxid time_ms operations session ending writer")
+
+
+class Replay(object):
+    """log: a function that yields the transactions from the snapshot on. All methods raise Unusable and EnvironmentError."""
+
+    def __init__(self, journal, layout, snapshot, log):
+        self.journal = journal
+        self.generation, root, kinds, landmark = layout
+        self.root = root.encode("utf-8")
+        self.kinds = kinds + [kind_of("", landmark[1:], decode=presence)]
+        patterns = "|".join("(%s)" % kind.pattern.replace("?", "").replace("*", "[^/]+") for kind in self.kinds)
+        self.match = re.compile(re.escape(self.root) + (r"/(?:%s)\Z" % patterns).encode("ascii")).match
+        self.snapshot = snapshot
+        self.log = log
+        self.nodes = {}  # by path, a Version; None if it was deleted
+        self.window = collections.deque()
+        self.ended = set()  # sessions
+        self.listed = collections.OrderedDict((kind.name, 0) for kind in kinds)
+        self.has_landmark = False
+        self.zxid = snapshot.zxid
+        self.history_zxid = snapshot.zxid  # the history is whole after this transaction
+        self.history_ms = snapshot.mtime_ms  # and from this time
+        self.last_ms = snapshot.mtime_ms
+
+    def read_log(self, since_ms, room):
+        """room: for the window, in bytes. If that is too little, the history begins later."""
+        self.history_ms = max(self.history_ms, since_ms)
+        for transaction in self.log():
+            self.zxid, self.last_ms = transaction.zxid, transaction.time_ms
+            step = self.step_of(transaction)
+            if not step.operations and not step.ending:
+                continue
+            self.window.append(step)
+            room -= weight_of(step)
+            while self.window and (room < 0 or self.is_before_history(self.window[0])):
+                oldest = self.window.popleft()
+                room += weight_of(oldest)
+                self.apply(oldest)
+                self.begin_history_after(oldest)
+            if len(self.nodes) > MOST_NODES_IN_LOG:
+                raise Unusable("the log writes more nodes than fit into the reader's memory")
+
+    def is_before_history(self, step):
+        return step.time_ms <= self.history_ms or step.zxid <= self.history_zxid
+
+    def begin_history_after(self, step):
+        self.history_zxid = step.zxid
+        self.history_ms = max(self.history_ms, step.time_ms)
+
+    def step_of(self, transaction):
+        ours = [operation for operation in operations(transaction) if operation.path.startswith(self.root)]
+        known = [operation for operation in ours if self.match(operation.path)]
+        ending = ""
+        if transaction.type == CLOSE_SESSION:
+            ending = "closed" if transaction.cxid else "expired"
+        writer = self.writer_of(ours) if transaction.time_ms > self.history_ms else None
+        return Step(transaction.zxid, transaction.time_ms, known, transaction.session, ending, writer)
+
+    def writer_of(self, ours):
+        """5.x notes an object's writer only when that changes, and 2015.06 never. But only Neutron writes the copies of its objects."""
+        if any(NEUTRONS.match(operation.path, len(self.root)) for operation in ours):
+            return BY_NEUTRON
+        notes = (operation.data for operation in ours if operation.data and operation.path.startswith(self.root + b"/objects/"))
+        return last_writer(loaded(next(notes, b""))).get("owner")
+
+    def apply(self, step):
+        if step.ending:
+            self.ended.add(step.session)
+        for path, data, version, owner in step.operations:
+            former = self.nodes.get(path)
+            if data is None and former and former.is_new:
+                del self.nodes[path]
+            elif data is None:
+                self.nodes[path] = None
+            elif owner is None and former:
+                self.nodes[path] = Version(data, step.zxid, step.time_ms, version, former.owner, former.is_new)
+            else:
+                is_new = owner is not None and path not in self.nodes and step.zxid > self.snapshot.zxid
+                self.nodes[path] = Version(data, step.zxid, step.time_ms, version, owner, is_new)
+
+    def living(self, path):
+        """A node's Version, or None. One whose owner is still unknown was gone when the snapshot got to it."""
+        node = self.nodes.get(path)
+        return node if node and node.owner is not None and node.owner not in self.ended else None
+
+    def read_snapshot(self):
+        touched = {operation.path for step in self.window for operation in step.operations}
+        ending = {step.session for step in self.window if step.ending}
+        for path, data, (created, zxid, mtime_ms, version, owner, children_zxid, _next) in snapshot_nodes(self.snapshot):
+            if zxid > self.zxid or children_zxid > self.zxid:
+                raise Unusable("%s is damaged, or newer than the log" % self.snapshot.path)
+            if created > self.snapshot.zxid or not self.match(path):
+                continue
+            node = Version(data, zxid, mtime_ms, version, owner, False)
+            if path in self.nodes:
+                self.complete(path, owner)
+            elif path in touched or owner in ending:
+                self.nodes[path] = node
+            elif owner not in self.ended:
+                self.print_node(path, node)
+
+    def complete(self, path, owner):
+        node = self.nodes[path]
+        if node and node.owner is None:
+            self.nodes[path] = node._replace(owner=owner)
+
+    def print_window(self):
+        """Print the history, and then the nodes that it or the older log has touched."""
+        owned = collections.defaultdict(set)
+        for path, node in self.nodes.items():
+            if node and node.owner:
+                owned[node.owner].add(path)
+        while self.window:
+            step = self.window.popleft()
+            for operation in step.operations:
+                if operation.owner:
+                    owned[operation.owner].add(operation.path)
+            self.print_step(step, owned.pop(step.session, ()) if step.ending else ())
+        for path in self.nodes:
+            if self.living(path):
+                self.print_node(path, self.nodes[path])
+
+    def print_step(self, step, ephemerals):
+        firsts = {operation.path: operation for operation in reversed(step.operations)}
+        before = {path: self.living(path) for path in ephemerals or firsts}
+        self.apply(step)
+        # The time of a snapshot's file is by another clock than the log's. Here it shows if the snapshot was finished later.
+        if not all(precedes(before[path], operation, step) for path, operation in firsts.items()):
+            self.begin_history_after(step)
+            return
+        for path, former in before.items():
+            self.print_write(step, path, former, self.living(path))
+
+    def print_write(self, step, path, former, node):
+        kind, key = self.identify(path)
+        if not kind.name or kind.name in STATUS_REPORTS:
+            return
+        old, new = (version and fields_of(kind, key, version) for version in (former, node))
+        if old != new:
+            entry = undo_entry(kind, old, new)
+            entry.update(type=kind.name, zxid=step.zxid, time=step.time_ms, owner=step.writer, state=step.ending, at=(old or new)["at"])
+            self.journal.add_history(entry)
+
+    def print_node(self, path, node):
+        kind, key = self.identify(path)
+        if not kind.name:
+            self.has_landmark = True
+            return
+        self.listed[kind.name] += 1
+        self.journal.add(kind, key, node, fields_of(kind, key, node))
+
+    def identify(self, path):
+        kind = self.kinds[self.match(path).lastindex - 1]
+        return kind, key_of(kind, path.decode("utf-8", "replace"))
+
+    def writers(self, objects):
+        """As Tree.writers(). It reads the files again, because keeping the notes of all objects would double the memory."""
+        paths = [self.root + ("/objects/%s/%s" % (kind.name, key)).encode("utf-8") for kind, key in objects]
+        notes = dict.fromkeys(paths)
+        if self.generation == "v5":
+            notes.update((path, data) for path, data, _tail in snapshot_nodes(self.snapshot) if path in notes)
+            noting = (transaction for transaction in self.log() if b"/objects/" in transaction.body)
+            notes.update(operation[:2] for transaction in noting for operation in operations(transaction) if operation.path in notes)
+        return [last_writer(loaded(notes[path] or b"")) for path in paths]
+
+
+def weight_of(step):
+    return sum(BYTES_PER_OPERATION + (operation.data.size if operation.data else 0) for operation in step.operations)
+
+
+def precedes(former, operation, step):
+    """Whether a node was in a state to which this operation can have been applied."""
+    is_creation = operation.owner is not None
+    return former is None if is_creation else former is not None and former.zxid < step.zxid
+
+
+def fields_of(kind, key, node):
+    return describe(kind, key, key.rpartition("/")[2].encode("utf-8") if kind.decode in OF_NAMES else loaded(node.data))
+
+
+def undo_entry(kind, old, new):
+    """The least that turns the new fields back into the old ones. None stands for a node or a field that does not exist."""
+    if new is None:
+        return {"deleted": old}
+    if old is None:
+        return {"created": new if kind.decode in OF_NAMES else {}}
+    former = {name: old.get(name) for name in set(old) | set(new) if old.get(name) != new.get(name)}
+    kept = {}  # of a list, how many elements at its beginning and its end are the same
+    for name, elements in list(former.items()):
+        if isinstance(elements, list) and isinstance(new.get(name), list):
+            head = common_length(elements, new[name])
+            tail = common_length(elements[head:][::-1], new[name][head:][::-1])
+            former[name] = elements[head : len(elements) - tail]
+            kept[name] = [head, tail]
+    return {"former": former, "kept": kept}
+
+
+def common_length(one, other):
+    return next((position for position, pair in enumerate(zip(one, other)) if pair[0] != pair[1]), min(len(one), len(other)))

@@ -1,0 +1,186 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""ZooKeeper's snapshots and transaction logs, as releases 3.4 to 3.9 write them. docs/past.md describes both formats."""
+
+import collections
+import gzip
+import io
+import os
+import re
+import struct
+import zlib
+
+from zookeeper_client import CLOSE_SESSION, take_bytes
+
+DELETE, SET_DATA, MULTI, ERROR = 2, 5, 14, -1
+CREATES = (1, 15)
+CREATES_WITHOUT_OWNER = (19, 21)  # of a container, and of a node with a TTL
+DELETES = (DELETE, 20)
+WITHOUT_WRITES = (CLOSE_SESSION, -10, 7, 13, 16)  # and: a new session, an ACL, a check, the ensemble's members
+END_MARK = b"\0\0\0\1/"
+LONGEST_RECORD = 1 << 25
+
+LENGTH = struct.Struct(">i")
+RECORD_HEAD = struct.Struct(">qi")
+TRANSACTION_HEAD = struct.Struct(">qiqqi")
+# A node's czxid, mzxid, mtime, version, owner and pzxid, and the length of the next path.
+NODE_TAIL = struct.Struct(">8xqq8xqi8xqqi")
+
+# zxid: the first of a log, or the last before a snapshot began. mtime_ms: for a snapshot, when it was finished.
+DataFile = collections.namedtuple("DataFile", "zxid path size mtime_ms")
+# offset: that of its body in the log
+Transaction = collections.namedtuple("Transaction", "session cxid zxid time_ms type body log offset")
+# Data that stay in the log until they are needed.
+Extent = collections.namedtuple("Extent", "log offset size")
+# A deletion has no data. owner: the session of a new ephemeral node, 0 for another new node, and None if the node exists already.
+Operation = collections.namedtuple("Operation", "path data version owner")
+
+
+class Unusable(ValueError):
+    pass
+
+
+def data_files(directory, prefix):
+    """The files "snapshot" or "log" of a directory, oldest first. Raises EnvironmentError."""
+    files = []
+    for name in os.listdir(directory):
+        match = re.match(prefix + r"\.([0-9a-f]+)(\.gz|\.snappy)?\Z", name)
+        if match:
+            path = os.path.join(directory, name)
+            files.append(DataFile(int(match.group(1), 16), path, os.path.getsize(path), int(os.path.getmtime(path) * 1000)))
+    return sorted(files)
+
+
+def is_unfinished(snapshot):
+    """ZooKeeper writes a snapshot under its final name. Of a compressed one, only snapshot_nodes() can tell."""
+    with io.open(snapshot.path, "rb") as stream:
+        is_plain = stream.read(4) in (b"ZKSN", b"")
+        stream.seek(max(0, snapshot.size - len(END_MARK)))
+        return is_plain and stream.read() != END_MARK
+
+
+def transactions(log):
+    """Yield a log's transactions, up to the first that is cut or damaged. The caller sees that as a gap in the zxids."""
+    with io.open(log.path, "rb") as stream:
+        if stream.read(16)[:8] != b"ZKLG\0\0\0\2":
+            return
+        while True:
+            checksum, size = RECORD_HEAD.unpack(stream.read(RECORD_HEAD.size).ljust(RECORD_HEAD.size, b"\0"))
+            if not TRANSACTION_HEAD.size <= size <= LONGEST_RECORD:
+                return
+            offset = stream.tell()
+            body = stream.read(size)
+            if stream.read(1) != b"B" or zlib.adler32(body) & 0xFFFFFFFF != checksum:
+                return
+            yield Transaction(*TRANSACTION_HEAD.unpack_from(body) + (body, log, offset))
+
+
+def operations(transaction):
+    """What a transaction did to nodes. A multi that failed is logged with its first operations in full, and did nothing."""
+    parts = list(parts_of(transaction))
+    if any(code == ERROR for code, _offset in parts):
+        return []
+    return [operation_at(transaction, code, offset) for code, offset in parts if code not in WITHOUT_WRITES]
+
+
+def parts_of(transaction):
+    """Yield the type of each operation, and its offset in the body."""
+    if transaction.type != MULTI:
+        yield transaction.type, TRANSACTION_HEAD.size
+        return
+    offset = TRANSACTION_HEAD.size + 4
+    for _index in range(min(LENGTH.unpack_from(transaction.body, offset - 4)[0], len(transaction.body))):
+        code, size = struct.unpack_from(">ii", transaction.body, offset)
+        yield code, offset + 8
+        offset += 8 + size
+
+
+def operation_at(transaction, code, offset):
+    body = transaction.body
+    path, offset = take_bytes(body, offset)
+    if code in DELETES:
+        return Operation(path, None, 0, None)
+    data = Extent(transaction.log, transaction.offset + offset + 4, max(0, LENGTH.unpack_from(body, offset)[0]))
+    offset += 4 + data.size
+    if code == SET_DATA:
+        return Operation(path, data, LENGTH.unpack_from(body, offset)[0], None)
+    if code in CREATES_WITHOUT_OWNER:
+        return Operation(path, data, 0, 0)
+    if code not in CREATES:
+        raise Unusable("%s has a transaction of the unknown type %d" % (transaction.log.path, code))
+    is_ephemeral = struct.unpack_from(">?", body, after_acl(body, offset))[0]
+    return Operation(path, data, 0, transaction.session if is_ephemeral else 0)
+
+
+def after_acl(body, offset):
+    entries = LENGTH.unpack_from(body, offset)[0]
+    offset += 4
+    for _index in range(min(entries, len(body))):
+        _scheme, offset = take_bytes(body, offset + 4)
+        _identity, offset = take_bytes(body, offset)
+    return offset
+
+
+def loaded(data):
+    """The bytes of an Extent. Bytes are returned as they are."""
+    if not isinstance(data, Extent):
+        return data
+    with io.open(data.log.path, "rb", buffering=0) as stream:
+        stream.seek(data.offset)
+        return stream.read(data.size)
+
+
+class SnapshotStream(object):
+    """Reads a snapshot and keeps its checksum."""
+
+    def __init__(self, stream, path):
+        self.read = stream.read
+        self.damaged = Unusable("%s is cut or damaged" % path)
+        self.checksum = zlib.adler32(b"")
+
+    def take(self, size):
+        data = self.read(size) if 0 <= size <= LONGEST_RECORD else b""
+        if len(data) != size:
+            raise self.damaged
+        self.checksum = zlib.adler32(data, self.checksum)
+        return data
+
+    def number(self):
+        return max(0, LENGTH.unpack(self.take(4))[0])
+
+    def skip_sessions_and_acls(self):
+        self.take(12 * self.number())
+        for _acl in range(min(self.number(), 1 << 20)):  # Python 2 makes a list of a range
+            self.take(8)
+            for _entry in range(min(self.number(), 1 << 20)):
+                self.take(4)
+                self.take(self.number())
+                self.take(self.number())
+
+    def check_seal(self):
+        if self.take(1) != b"/" or self.read(13) != struct.pack(">q", self.checksum & 0xFFFFFFFF) + END_MARK:
+            raise self.damaged
+
+
+def snapshot_nodes(snapshot):
+    """Yield each node's path, data and NODE_TAIL. The checksum comes last, so nothing counts until this has ended without Unusable."""
+    if not snapshot.path:
+        return
+    if snapshot.path.endswith(".snappy"):
+        raise Unusable("%s is compressed with snappy, which Python lacks" % snapshot.path)
+    with io.BufferedReader((gzip.open if snapshot.path.endswith(".gz") else io.FileIO)(snapshot.path), 1 << 18) as opened:
+        stream = SnapshotStream(opened, snapshot.path)
+        if stream.take(16)[:8] != b"ZKSN\0\0\0\2":
+            raise Unusable("%s has an unknown format" % snapshot.path)
+        stream.skip_sessions_and_acls()
+        path_size = stream.number()
+        while path_size != 1:  # the root's path is empty, and "/" marks the end
+            head = stream.take(path_size + 4)
+            data_size = max(0, LENGTH.unpack_from(head, path_size)[0])
+            rest = stream.take(data_size + NODE_TAIL.size)
+            tail = NODE_TAIL.unpack_from(rest, data_size)
+            yield head[:path_size], rest[:data_size], tail
+            path_size = tail[-1]
+        stream.check_seal()
+    if os.path.getsize(snapshot.path) != snapshot.size:
+        raise Unusable("%s was still being written" % snapshot.path)

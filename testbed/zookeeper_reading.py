@@ -1,0 +1,101 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Read the files of ZooKeeper servers on this machine as a run does: with its attempts, its reader and its redaction, but without SSH."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+from pathlib import Path
+from typing import Any, NamedTuple
+from unittest import mock
+
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import nsdb_journal
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, readers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import as_datetime
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources import undo_log
+
+READER = Path(__file__).resolve().parents[1] / "roles/topology/files/read_nsdb_files.py"
+_MAIN = 'if __name__ == "__main__":'
+
+Nodes = dict[str, list[dict[str, Any]]]
+
+
+class Member(NamedTuple):
+    config: Path
+    port: int
+
+
+class Reading:
+    """What the record keeps. With a refusal, it has only `text`, which is empty."""
+
+    def __init__(self, output: Output | None, host: str = "", refusal: str = "") -> None:
+        self.refusal, self.host, self.output = refusal, host, output
+        self.text = output.stdout if output else ""
+        self.is_confirmed = output is not None and output.item == readers.NSDB_COMMAND
+        if output:
+            self._tree = nsdb_nodes.parse(self.text).data
+            span, self._transactions = undo_log.transactions(self._tree)
+            self.zxid, self.oldest_ms, self.nodes = self._tree.history["zxid"], span.since, _nodes(self._tree)
+
+    def at(self, time_ms: int) -> Nodes | None:
+        """The nodes after all transactions up to this time; None if the history does not reach back so far."""
+        if time_ms < self.oldest_ms:
+            return None
+        zxid = next((transaction.zxid for transaction in self._transactions if transaction.time_ms > time_ms), self.zxid + 1)
+        return _nodes(undo_log.rewound(self._tree, self._transactions, zxid))
+
+
+def _nodes(tree: nsdb_nodes.Tree) -> Nodes:
+    return {kind: tree.nodes[kind] for kind in tree.listed}
+
+
+def read(members: Mapping[str, Member], since_s: float | None = None, python: str = sys.executable) -> Reading:
+    """The members' attempts, without the client that would take over. Where it would, the reading is refused."""
+    return _attempts(members, since_s, partial(_run, read_program(READER), python))
+
+
+def read_copy(config: Path, committed_zxid: int | None, since_s: float | None = None, crossings: Iterable[tuple[int, int]] = ()) -> Reading:
+    """Read files without a server, as if one served at that zxid, and others had confirmed these changes of epoch."""
+    program = read_program(READER)
+    if committed_zxid is not None:
+        stand_in = (
+            f"FileReader.read = lambda self: self.read_up_to({committed_zxid}, set({list(map(tuple, crossings))}))\n"
+            "FileReader.survey = lambda self: {}\n"
+        )
+        program = program.replace(_MAIN, stand_in + _MAIN)
+    return _attempts({"copy": Member(config, 1)}, since_s, partial(_run, program, sys.executable))
+
+
+def _run(program: str, python: str, member: Member, command: Command) -> Output:
+    request = command.commands["any"].partition("\n")[0]
+    call = shlex.join([python, "-E", "-S", "-", f"3600 127.0.0.1 {member.port} {member.config}"])
+    ended = subprocess.run(["sh", "-c", f"{request}; {call}"], input=program, capture_output=True, text=True, check=False)
+    assert "Traceback" not in ended.stderr, ended.stderr
+    return nsdb_journal.unpack(Output(command.id, state="failed" if ended.returncode else "ok", stdout=ended.stdout, stderr=ended.stderr))
+
+
+def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callable[[Member, Command], Output]) -> Reading:
+    def ask(_action: object, _variables: object, host: str, commands: list[Command], *_rest: object) -> collect.HostAnswer:
+        return collect.HostAnswer("complete", outputs=(run(members[host], commands[0]),))
+
+    variables = {"midonet_since": as_datetime(int(since_s * 1000)).isoformat()} if since_s else {}
+    with tempfile.TemporaryDirectory() as directory, mock.patch.object(collect, "ask", ask):
+        record = Record.create(Path(directory) / "run", {"kind": "compare", "hosts": {host: {"groups": ["zookeeper"]} for host in members}})
+        action = object.__new__(collect.ActionModule)
+        vars(action).update(template=lambda value: value, record_path=lambda: str(record.path))
+        for attempt in readers.plan(record, members):
+            if attempt["source"] != "nsdb":
+                action.act({"topology": attempt["source"]}, {"inventory_hostname": attempt["host"], **variables})
+            elif readers.Progress.of(record).ensemble.furthest_back():
+                break
+        readings = (Reading(output, host) for host in members for output in record.outputs(host).values())
+        return next(readings, None) or Reading(None, refusal=readers.Progress.of(record).ensemble.failure)

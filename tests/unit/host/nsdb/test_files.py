@@ -1,0 +1,156 @@
+"""The reader of ZooKeeper's files, on those of a real server. benchmarks/past.py adds ensembles, other releases and a busy writer."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import json
+import os
+import shutil
+import struct
+import time
+import zlib
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+import recorded_cloud
+import recorded_nsdb
+import zookeeper_server
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
+from formats.nsdb import Node
+from zookeeper_reading import Member, read, read_copy
+from zookeeper_server import CREATE, DELETE, SET_DATA, Write
+
+pytestmark = pytest.mark.skipif(not zookeeper_server.is_installed(), reason="needs Java and Debian's ZooKeeper")
+
+FOLDERS = {
+    "5.6.0": ("/midonet/zoom/0/models/Rule", "/midonet/zoom/0/models/BgpPeer"),
+    "2015.06": ("/midonet/v1/rules", "/midonet/v1/bgps"),
+}
+PEERS = {"5.6.0": 'as_number: %d\npassword: "planted"\n', "2015.06": '{"data": {"peerAS": %d, "password": "planted"}}'}
+NEW = "00000000-0000-4000-8000-000000000001"
+
+
+def by_client(port: int) -> dict:
+    (output,) = recorded_nsdb.redacted(recorded_nsdb.read(SimpleNamespace(address=f"127.0.0.1:{port}")))
+    return nsdb_nodes.parse(output.stdout).data.nodes
+
+
+def canonical(nodes: dict) -> set[str]:
+    return {json.dumps([kind, node], sort_keys=True) for kind in nodes.keys() - {"changes"} for node in nodes[kind]}
+
+
+@pytest.fixture(scope="module", params=list(FOLDERS))
+def server(request, tmp_path_factory):
+    """A recorded tree after some transactions, with what the client read after each."""
+    tree = recorded_nsdb.recording(f"{request.param}-every-kind")["tree"]
+    nodes = {path: Node(node.get("text", "").encode() or base64.b64decode(node.get("base64", ""))) for path, node in sorted(tree.items())}
+    folders = {str(parent): Node() for path in nodes for parent in reversed(Path(path).parents[:-1])}
+    rules, peers = FOLDERS[request.param]
+    first, second, *_rest = (path for path in nodes if path.rpartition("/")[0] == rules)
+    peer, other_peer = (Node((PEERS[request.param] % number).encode()) for number in (64500, 64501))
+    directory = tmp_path_factory.mktemp("zookeeper")
+    with zookeeper_server.filled(folders | nodes, directory, zookeeper_server.DEBIAN_CLASSPATH) as session:
+        states = []
+        for writes in (
+            [Write(CREATE, "/other", Node(b'name: "planted"\n'))],
+            [Write(DELETE, first)],
+            [Write(CREATE, f"{peers}/{NEW}", peer)],
+            [Write(SET_DATA, f"{peers}/{NEW}", other_peer), Write(CREATE, first, nodes[second])],
+            [Write(DELETE, f"{peers}/{NEW}")],
+        ):
+            session.multi(writes)
+            states.append((int(time.time() * 1000), by_client(session.port)))
+            with pytest.raises(RuntimeError):
+                session.multi([Write(DELETE, second), Write(DELETE, "/missing")])
+        member = Member(directory / "zoo.cfg", session.port)
+        yield SimpleNamespace(member=member, states=states, now=states[-1][1], reading=read({"zk1": member}))
+
+
+@pytest.fixture
+def copy(server, tmp_path):
+    files = tmp_path / "version-2"
+    files.mkdir()
+    for file in (server.member.config.parent / "version-2").iterdir():
+        with file.open("rb") as stream:  # a log ends in 64 MB of zeros
+            (files / file.name).write_bytes(stream.read(100_000 if file.name.startswith("log") else None))
+        shutil.copystat(file, files / file.name)
+    (tmp_path / "zoo.cfg").write_text(f"dataDir=/overridden\ndataDir = {tmp_path}\n")
+    return SimpleNamespace(config=tmp_path / "zoo.cfg", log=next(files.glob("log.*")), snapshot=next(files.glob("snapshot.*")))
+
+
+def rewrite_log(log: Path, edit) -> None:
+    """edit: from the list of the transactions' bodies to another."""
+    data, offset, bodies = log.read_bytes(), 16, []
+    while size := struct.unpack_from(">i", data, offset + 8)[0]:
+        bodies.append(data[offset + 12 : offset + 12 + size])
+        offset += size + 13
+    log.write_bytes(data[:16] + b"".join(struct.pack(">qi", zlib.adler32(body), len(body)) + body + b"B" for body in edit(bodies)))
+
+
+def test_the_present_and_each_past_equal_the_clients_reading(server):
+    assert server.reading.is_confirmed
+    assert canonical(server.reading.nodes) == canonical(server.now)
+    assert nsdb_nodes.parse(server.reading.text).data.nodes["changes"] == server.now["changes"]
+    for time_ms, nodes in server.states:
+        assert canonical(server.reading.at(time_ms)) == canonical(nodes)
+
+
+def test_no_secret_leaves_the_host_and_the_former_value_does(server):
+    assert "planted" not in server.reading.text
+    deletion = events.timeline(recorded_cloud.from_outputs([server.reading.output]))[0]
+    assert "64501, password true" in deletion.former
+
+
+def test_a_compressed_snapshot(server, copy):
+    compressed = copy.snapshot.rename(f"{copy.snapshot}.gz")
+    compressed.write_bytes(gzip.compress(compressed.read_bytes()))
+    assert canonical(read_copy(copy.config, server.reading.zxid).nodes) == canonical(server.now)
+    compressed.rename(f"{copy.snapshot}.snappy")
+    assert "snappy" in read_copy(copy.config, server.reading.zxid).refusal
+
+
+def test_the_past_begins_when_the_snapshot_was_finished(server, copy):
+    time_ms, nodes = server.states[2]
+    os.utime(copy.snapshot, ns=(0, time_ms * 10**6))
+    reading = read_copy(copy.config, server.reading.zxid)
+    assert reading.at(server.states[1][0]) is None
+    assert canonical(reading.at(time_ms)) == canonical(nodes)
+
+
+@pytest.mark.parametrize(
+    ("damage", "reason"),
+    [
+        (lambda files: rewrite_log(files.log, lambda bodies: bodies[:4] + bodies[5:]), "gap"),
+        (lambda files: os.truncate(files.log, 500), "gap"),
+        (lambda files: files.log.write_bytes(files.log.read_bytes().replace(b"64501", b"64502")), "damaged"),
+        (lambda files: rewrite_log(files.log, lambda bodies: [body[:28] + b"\0\0\0\x63" + bytes(8) for body in bodies]), "unknown"),
+        (lambda files: files.snapshot.write_bytes(files.snapshot.read_bytes().replace(b"true", b"null", 1)), "damaged"),
+        (lambda files: os.truncate(files.snapshot, 5000), "no snapshot"),
+    ],
+)
+def test_damaged_files_are_refused_whole(server, copy, damage, reason):
+    damage(copy)
+    reading = read_copy(copy.config, server.reading.zxid)
+    assert reason in reading.refusal and not reading.text
+
+
+def test_a_change_of_epoch_needs_confirmation(server, copy):
+    last, first = server.reading.zxid, (2 << 32) + 1
+    new_session = struct.pack(">qiqqii", 7, 0, first, 0, -10, 30000)
+    rewrite_log(copy.log, lambda bodies: [*(body for body in bodies if int.from_bytes(body[12:20], "big") <= last), new_session])
+    assert "not confirmed" in read_copy(copy.config, first, crossings=[(last + 1, first)]).refusal
+    assert read_copy(copy.config, first, crossings=[(last, first)]).is_confirmed
+
+
+def test_files_that_the_server_does_not_write_are_refused(server, copy):
+    assert read({"zk1": Member(copy.config, server.member.port)}).refusal
+
+
+def test_without_a_quorum_the_member_that_is_furthest_on_gives_an_unconfirmed_state(server, copy):
+    os.truncate(copy.log, 500)
+    reading = read({"behind": Member(copy.config, 1), "ahead": Member(server.member.config, 1)})
+    assert (reading.host, reading.is_confirmed) == ("ahead", False)
+    assert canonical(reading.nodes) == canonical(server.now)
