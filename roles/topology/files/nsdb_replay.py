@@ -18,7 +18,7 @@ from zookeeper_client import CLOSE_SESSION
 from zookeeper_files import Unusable, loaded, operations, snapshot_nodes
 
 MOST_NODES_IN_LOG = 280000  # these take about 170 MB
-BYTES_PER_OPERATION = 2000  # what one counts for in the window, besides its data
+BYTES_PER_OPERATION = 1200
 # Agents rewrite these all the time, and no packet depends on them.
 STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus")
 NEUTRONS = re.compile(br"/(neutron/|models/(Neutron|SecurityGroup|FloatingIp))")
@@ -27,7 +27,7 @@ BY_NEUTRON = 0x102
 # owner: as in an Operation. is_new: the snapshot has no older node with its path.
 Version = collections.namedtuple("Version", "data zxid mtime_ms version owner is_new")
 # A transaction's operations on known nodes. ending: "expired" or "closed" if it ends its session. writer: MidoNet's ZoomOwner.
-Step = collections.namedtuple("Step", "zxid time_ms operations session ending writer")
+Step = collections.namedtuple("Step", "zxid time_ms operations session ending writer weight")
 
 
 class Replay(object):
@@ -61,13 +61,13 @@ class Replay(object):
             if not step.operations and not step.ending:
                 continue
             self.window.append(step)
-            room -= weight_of(step)
+            room -= step.weight
             while self.window and (room < 0 or self.is_before_history(self.window[0])):
                 oldest = self.window.popleft()
-                room += weight_of(oldest)
+                room += oldest.weight
                 self.apply(oldest)
                 self.begin_history_after(oldest)
-            if len(self.nodes) > MOST_NODES_IN_LOG:
+            if len(self.nodes) + len(self.ended) // 8 > MOST_NODES_IN_LOG:
                 raise Unusable("the log writes more nodes than fit into the reader's memory")
 
     def is_before_history(self, step):
@@ -84,7 +84,13 @@ class Replay(object):
         if transaction.type == CLOSE_SESSION:
             ending = "closed" if transaction.cxid else "expired"
         writer = self.writer_of(ours) if transaction.time_ms > self.history_ms else None
-        return Step(transaction.zxid, transaction.time_ms, known, transaction.session, ending, writer)
+        weight = sum(map(self.weight_of, known)) or BYTES_PER_OPERATION
+        return Step(transaction.zxid, transaction.time_ms, known, transaction.session, ending, writer, weight)
+
+    def weight_of(self, operation):
+        """For the memory that an operation takes in the window, and the time to decode its data."""
+        is_decoded = operation.data and self.kind_at(operation.path).name not in STATUS_REPORTS
+        return BYTES_PER_OPERATION + (operation.data.size if is_decoded else 0)
 
     def writer_of(self, ours):
         """5.x notes an object's writer only when that changes, and 2015.06 never. But only Neutron writes the copies of its objects."""
@@ -179,8 +185,11 @@ class Replay(object):
         self.listed[kind.name] += 1
         self.journal.add(kind, key, node, fields_of(kind, key, node))
 
+    def kind_at(self, path):
+        return self.kinds[self.match(path).lastindex - 1]
+
     def identify(self, path):
-        kind = self.kinds[self.match(path).lastindex - 1]
+        kind = self.kind_at(path)
         return kind, key_of(kind, path.decode("utf-8", "replace"))
 
     def writers(self, objects):
@@ -192,10 +201,6 @@ class Replay(object):
             noting = (transaction for transaction in self.log() if b"/objects/" in transaction.body)
             notes.update(operation[:2] for transaction in noting for operation in operations(transaction) if operation.path in notes)
         return [last_writer(loaded(notes[path] or b"")) for path in paths]
-
-
-def weight_of(step):
-    return sum(BYTES_PER_OPERATION + (operation.data.size if operation.data else 0) for operation in step.operations)
 
 
 def precedes(former, operation, step):

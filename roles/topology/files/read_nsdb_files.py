@@ -8,13 +8,13 @@ member (docs/past.md). The argument is "SECONDS ADDRESS PORT ZOO_CFG", and NSDB_
 generation, root  of MidoNet, as one of its clients has them
 ago_s, since_s    where the history should begin: that long ago, or at that time
 is_asked          the operator has named that time, so all logs are searched, and the history may be longer
+members           how many ZooKeeper hosts the run has
 crossings         the changes of epoch that enough other members have logged
 accepts           "whole" history only, a "shorter" one, or the "unconfirmed" last state of a server that does not serve
 """
 
 from __future__ import absolute_import, division, print_function
 
-import contextlib
 import gc
 import json
 import os
@@ -27,14 +27,13 @@ from nsdb_output import INCOMPLETE, NEEDS_MORE_TIME, Journal, give_up
 from nsdb_replay import Replay
 from nsdb_servers import status_of, why_unfit
 from nsdb_tree import layouts
-from zookeeper_client import GET_DATA, ZooKeeper
+from zookeeper_client import ZooKeeper
 from zookeeper_directory import DataDirectory
 from zookeeper_files import Unusable
 
 SLOWEST_BYTES_PER_S = 4e6
 USUAL_WINDOW_BYTES = 40e6
 ASKED_WINDOW_BYTES = 200e6
-FLUSH_WAITS = 5
 ERRORS = (EnvironmentError, EOFError, ValueError, struct.error, zlib.error)
 
 
@@ -47,29 +46,37 @@ class FileReader(object):
         self.request = request
         self.journal = Journal()
         self.now_ms = int(time.time() * 1000)
-        self.since_ms = int(request["since_s"] * 1000 if request["since_s"] else self.now_ms - request["ago_s"] * 1000)
-        self.session = None  # our own, if the server serves
+        self.serves = False
+
+    @property
+    def since_ms(self):
+        if self.request["accepts"] == "unconfirmed":
+            return self.now_ms  # from the newest snapshot, which trusts least in the log
+        return int(self.request["since_s"] * 1000 or self.now_ms - self.request["ago_s"] * 1000)
 
     def read(self):
         if self.request["accepts"] == "unconfirmed":
-            self.since_ms = self.now_ms  # from the newest snapshot, which trusts least in the log
             self.read_up_to(self.directory.last_zxid(), self.directory.crossings())
         else:
             self.read_up_to(self.committed_zxid(), set(map(tuple, self.request["crossings"])))
 
     def committed_zxid(self):
-        """It takes a quorum to open a session, so the zxid that follows is both committed and recent."""
+        """Open a session, and find that transaction in the log.
+
+        It took a quorum, so it is committed. It proves that the running server writes these files. And it has the time by the leader's
+        clock, as all others have.
+        """
         if why_unfit(self.server):
             raise Unusable("ZooKeeper " + why_unfit(self.server))
-        with contextlib.closing(ZooKeeper(self.server.address, time.time() + 20)) as zookeeper:
-            zookeeper.one(GET_DATA, "/zookeeper")
-        self.session = zookeeper.session
-        for _attempt in range(FLUSH_WAITS):  # a follower may answer before it has written
-            self.directory.list_logs()
-            if self.directory.last_zxid() >= zookeeper.zxid:
-                break
-            time.sleep(0.2)
-        return zookeeper.zxid
+        if self.server.mode == "standalone" and self.request["members"] > 1:
+            raise Unusable("ZooKeeper runs standalone, and not with the other members")
+        zookeeper = ZooKeeper(self.server.address, 0)
+        zookeeper.close()
+        self.serves = True
+        opening = self.directory.opening_of(zookeeper.session)
+        self.directory.shift_times(opening.time_ms - self.now_ms)
+        self.now_ms = opening.time_ms
+        return opening.zxid
 
     def starts(self, target, crossings):
         """The usable snapshots, newest first: all of them if the operator has asked, and else as many as the history needs."""
@@ -89,21 +96,12 @@ class FileReader(object):
         others_may_have_more = self.directory.gap or self.request["is_asked"]
         if snapshot.mtime_ms > self.since_ms and others_may_have_more and self.request["accepts"] == "whole":
             raise Unusable(self.directory.gap or "the files do not reach back that far")
-        replay = self.replay(snapshot, lambda: self.with_own_session(self.directory.replayed(snapshot, target, crossings)))
+        replay = self.replay(snapshot, lambda: self.directory.replayed(snapshot, target, crossings))
         self.journal.add_changes(replay)
-        until_ms = self.now_ms if self.session else replay.last_ms
+        until_ms = self.now_ms if self.serves else replay.last_ms
         history = {"after": replay.history_zxid, "zxid": target, "since": replay.history_ms, "until": until_ms, "reach": oldest.mtime_ms}
-        history["size"] = self.journal.history_size
-        self.journal.add_header(self.server, replay, {"listed": replay.listed, "history": history})
-
-    def with_own_session(self, log):
-        """The log. That it has our session proves that the running server writes it, whatever its zoo.cfg says by now."""
-        is_proven = self.session is None
-        for transaction in log:
-            is_proven = is_proven or transaction.session == self.session
-            yield transaction
-        if not is_proven:
-            raise Unusable("the log lacks the reader's own session, so it may be another server's")
+        history.update(size=self.journal.history_size, searched=self.request["is_asked"])
+        self.journal.add_header(self.server, replay, {"listed": replay.listed, "history": history, "time": until_ms // 1000})
 
     def replay(self, snapshot, log):
         for layout in layouts(self.request["generation"], self.request["root"]):
@@ -120,7 +118,7 @@ class FileReader(object):
     def survey(self):
         zxid, crossings = self.directory.last_zxid(), self.directory.crossings()
         reach_ms = min([self.now_ms] + [start.mtime_ms for start in self.starts(zxid, crossings)])
-        return {"serves": bool(self.session), "zxid": zxid, "crossings": sorted(crossings), "reach": reach_ms}
+        return {"serves": self.serves, "zxid": zxid, "crossings": sorted(crossings), "reach": reach_ms}
 
 
 def main(seconds, address, port, config):

@@ -9,8 +9,11 @@ crossing, the last zxid of one epoch with the first of the next, counts as a gap
 import io
 import os
 import re
+import time
 
 from zookeeper_files import DataFile, Unusable, data_files, is_unfinished, transactions
+
+FLUSH_WAITS = 5
 
 
 class DataDirectory(object):
@@ -26,11 +29,25 @@ class DataDirectory(object):
         self.snapshots = [snapshot for snapshot in snapshots if not is_unfinished(snapshot)]
         self.log_directory = os.path.join(container + settings.get("dataLogDir", settings["dataDir"]), "version-2")
         self.gap = ""  # what ended the last search of starts()
-        self.list_logs()
-
-    def list_logs(self):
         self.logs = data_files(self.log_directory, "log")
         self.known_stretches = {}
+
+    def opening_of(self, session):
+        """The first transaction of a session that was just opened. A follower may answer before it has written that."""
+        oldest = max([0] + [log.zxid for log in self.logs])
+        for _attempt in range(FLUSH_WAITS):
+            self.logs = data_files(self.log_directory, "log")
+            for transaction in self.transactions_from(oldest):
+                if transaction.session == session:
+                    return transaction
+            time.sleep(0.2)
+        raise Unusable("the log lacks the reader's own session, so it is damaged, has an unknown format or is another server's")
+
+    def transactions_from(self, oldest):
+        return (transaction for log in self.logs if log.zxid >= oldest for transaction in transactions(log))
+
+    def shift_times(self, offset_ms):
+        self.snapshots = [snapshot._replace(mtime_ms=snapshot.mtime_ms + offset_ms) for snapshot in self.snapshots]
 
     def stretches(self, log):
         """The [first, last] zxid of each run of consecutive transactions in a log."""
@@ -89,7 +106,7 @@ class DataDirectory(object):
         """Yield the transactions up to `target`. They begin with the one in the snapshot's name, of which it may have only a part."""
         previous = snapshot.zxid
         oldest = max([0] + [log.zxid for log in self.logs if log.zxid <= snapshot.zxid])
-        for transaction in (transaction for log in self.logs if log.zxid >= oldest for transaction in transactions(log)):
+        for transaction in self.transactions_from(oldest):
             if transaction.zxid == previous == snapshot.zxid or (previous < target and adjoins(previous, transaction.zxid, crossings)):
                 previous = transaction.zxid
                 yield transaction

@@ -36,7 +36,6 @@ from ..run import pipeline
 from ..run.host_facts import topology_of
 from ..run.server_names import LIBVIRT_COMMAND, directory_of_lookup
 from ..texts import t
-from ..topology.loading import nsdb_failure
 from ..trace.inquiry import Inquiry, needs_whole
 from . import common, display, lookup, neutron, nsdb_call, nsdb_part, readers, watch
 from . import options as public
@@ -286,11 +285,9 @@ class ActionModule(HostAction):
         since = public.read_one("midonet_since", host.variables, self.template)
         began = time.monotonic()
         answer = host.run([ensemble.requested(command, host.name, accepts, since) for command in host.commands(readers.FILES_COMMAND)])
-        ensemble.spent_s += time.monotonic() - began
         output = next(iter(answer.outputs), Output(readers.FILES_COMMAND, state="not_run", reason=answer.reason))
         if output.state != "ok" or output.truncated:
-            ensemble.add_survey(host.name, output)
-            ensemble.failure = ensemble.failure or f"{host.name}: {nsdb_failure(output)}"
+            ensemble.add_failure(host.name, accepts, output, time.monotonic() - began)
         elif accepts == "unconfirmed":
             self._keep(host, answer)
         else:

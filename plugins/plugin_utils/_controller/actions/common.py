@@ -15,11 +15,11 @@ from typing import Any
 from ....module_utils._host.collector.command import Command
 from ..record.commands import load_commands
 from ..record.record import Record
+from ..run.host_facts import topology_of
 from ..schema import FileError, did_you_mean
 from ..topology.access.past import OutOfReach, Past
-from ..topology.model import Topology
 from ..topology.model.history import Since
-from . import layers
+from . import layers, readers
 from .errors import UserError
 from .options import CommandOptions
 
@@ -77,10 +77,10 @@ def open_record(path: object) -> Record:
     return Record.open(str(path))
 
 
-def past_of(topology: Topology, since: Since) -> Past:
+def past_of(record: Record, since: Since) -> Past:
     """The time since midonet_since. Raises UserError if the reading does not reach back so far."""
     try:
-        return Past(topology, since)
+        return Past(topology_of(record), since, readers.Progress.of(record).ensemble.failure)
     except OutOfReach as error:
         raise UserError(f"midonet_since: {error}") from None
 

@@ -12,7 +12,6 @@ from ..report.comparison_screen import comparison_screen
 from ..report.plain import moment
 from ..run import pipeline
 from ..run.garbage import without_garbage_collection
-from ..run.host_facts import topology_of
 from ..texts import t
 from ..topology.model.history import LAST_HOUR
 from . import common, display, errors
@@ -57,7 +56,7 @@ def _compare(before: Record | None, after: Record, settings: Settings) -> dict[s
         raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
     for record in filter(None, (before, after)):
         record.assume({"judged_by": settings.criteria_for(record, f"{display.short_path(record.path)}: ")})
-    earlier = before or common.past_of(topology_of(after), options.since or LAST_HOUR)
+    earlier = before or common.past_of(after, options.since or LAST_HOUR)
     return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
 
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from contextlib import suppress
 from dataclasses import replace
 from typing import Literal
 
@@ -16,6 +15,7 @@ from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.sources import quote
 from ....module_utils._host.parsing.json_text import get_str
+from ..topology.loading import nsdb_failure
 from ..topology.model.history import LAST_HOUR, Since
 
 Accepts = Literal["whole", "shorter", "unconfirmed"]
@@ -38,16 +38,22 @@ class Ensemble(msgspec.Struct):
     root: str | None = None  # that host's root_key
     surveys: dict[str, Survey] = {}  # by host
     failure: str = ""  # what the first member has met
-    spent_s: float = 0
+    wasted_s: float = 0  # on members that told nothing
 
     def add_root(self, output: Output) -> None:
         header = nsdb_journal.header_of(output)
         self.generation = get_str(header, "type") or ""
         self.root = get_str(header, "name")
 
-    def add_survey(self, host: str, output: Output) -> None:
-        with suppress(msgspec.ValidationError):
-            self.surveys[host] = msgspec.convert(nsdb_journal.header_of(output), Survey)
+    def add_failure(self, host: str, accepts: Accepts, output: Output, seconds: float) -> None:
+        """A member that fails at its second attempt gives way to the next best."""
+        self.failure = self.failure or f"{host}: {nsdb_failure(output)}"
+        self.surveys.pop(host, None)
+        try:
+            if accepts == "whole":
+                self.surveys[host] = msgspec.convert(nsdb_journal.header_of(output), Survey)
+        except msgspec.ValidationError:
+            self.wasted_s += seconds
 
     def furthest_back(self) -> str:
         """The serving member whose files reach furthest back; empty if there is none."""
@@ -63,6 +69,7 @@ class Ensemble(msgspec.Struct):
             **(since or LAST_HOUR)._asdict(),
             "is_asked": since is not None,
             "generation": self.generation or "-",
+            "members": self.size,
             "root": self.root,
             "crossings": self._confirmed_for(host),
             "accepts": "shorter" if accepts == "whole" and self.size == 1 else accepts,

@@ -82,7 +82,7 @@ class ActionModule(FleetAction):
         if is_first_step and not readers.Progress.of(record).is_final:
             lookup.ask_for_states(record, _servers_meant(topology, names), self.note)
             topology = _topology(record)
-        past = common.past_of(topology, options.since) if options.since else None
+        past = common.past_of(record, options.since) if options.since else None
         endpoints, choices = _resolve_endpoints(topology, names)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if is_find:

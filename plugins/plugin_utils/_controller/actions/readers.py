@@ -78,7 +78,10 @@ class Progress:
 
     @classmethod
     def of(cls, record: Record) -> Progress:
-        return msgspec.convert(record.read_json(_PROGRESS_FILE) or {}, cls)
+        try:
+            return msgspec.convert(record.read_json(_PROGRESS_FILE) or {}, cls)
+        except msgspec.ValidationError:  # a foreign record, in which nothing is going to be read
+            return cls()
 
     def save(self, record: Record) -> None:
         record.write_json(_PROGRESS_FILE, msgspec.to_builtins(self))
@@ -89,7 +92,7 @@ class Progress:
         is_useful = {
             "part": may_ask_zookeeper and not self.needs_whole,
             "root": not self.ensemble.generation,
-            "whole": self.ensemble.spent_s < _FILES_PATIENCE_S,
+            "whole": self.ensemble.wasted_s < _FILES_PATIENCE_S,
             "shorter": self.ensemble.size > 1 and host == self.ensemble.furthest_back(),
             "nsdb": may_ask_zookeeper,
             "api": True,

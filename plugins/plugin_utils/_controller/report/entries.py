@@ -80,10 +80,11 @@ def change_entry(event: Event) -> RecentChange:
 
 
 def fix_with_former_value(cause: Mapping[str, Any], changes: Iterable[RecentChange]) -> str:
-    """The cause's fix, with what was taken away by the change that it names, or else by the last one that touches it."""
-    losses = [change for change in changes_touching([cause], changes) if change["former"]]
-    named = [change for change in losses if any(change["text"] in finding["message"] for finding in cause["findings"])]
-    return " ".join([cause["remedy"], *(t("past.fix", time=moment(loss["time"]), former=loss["former"]) for loss in (named or losses)[:1])])
+    """The cause's fix, with what was taken away by the change that it names. If it names none, by the last one that touches it."""
+    touching = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
+    named = [change for change in touching if any(change["text"] in finding["message"] for finding in cause["findings"])]
+    losses = [change for change in named or touching if change["former"]]
+    return " ".join([cause["remedy"], *(t("past.fix", time=moment(loss["time"]), former=loss["former"]) for loss in losses[:1])])
 
 
 def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Iterable[RecentChange]) -> list[RecentChange]:

@@ -19,6 +19,7 @@ from .plain import plain, shorten
 Quote = Callable[[str, str], tuple[str, str]]
 
 _NSDB_COMMAND = "topology.nsdb"
+_PRESENT = re.compile("^### (?!history)")
 _PLACES = 3  # outputs searched per finding
 _MARKED = 6
 _KEY_LINES = 3
@@ -39,7 +40,7 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
     for host, command_id in sources[:_PLACES]:
         file, output = quote(host, command_id)
         if command_id == _NSDB_COMMAND:
-            output = _one_object_a_line(output)
+            output = _one_object_a_line(_sections(output, _PRESENT))
         lines = _excerpt(_sections(output, section_pattern), line_pattern)
         if not lines:
             continue

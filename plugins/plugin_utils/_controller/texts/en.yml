@@ -1149,6 +1149,8 @@ past:
   before: from {when}
   after: to {when}
   reach: ZooKeeper's files on {host} reach back to {oldest}
+  reach_at_least: ZooKeeper's files on {host} reach back at least to {oldest}
+  perhaps: "perhaps (one of {n} writes to that object): {change}"
   compared: Only the virtual topology was compared, not the hosts. {reach}.
   no_history:
     - "the past is not known: {why}"

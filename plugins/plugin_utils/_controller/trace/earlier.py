@@ -21,9 +21,9 @@ from .needs import simulate_needs
 
 def of_trace(past: Past, ends: Sequence[ResolvedEndpoint], traffic: Traffic) -> list[str]:
     """Clauses about the earlier time."""
-    if absent := _absent(past, ends):
-        return absent
     source, destination = (_as_it_was(past, end) for end in ends)
+    if absent := _absent(past, (source, destination)):
+        return absent
     earlier = ask(past.then, build_question(past.then, source, destination, traffic))
     if earlier.verdict is not Reachability.REACHES:
         return [earlier.summary]

@@ -150,7 +150,7 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
         nodes=" ".join(filter(None, problem.nodes)),
-        changed=changes.last_change(topology, problem.nodes),
+        changed=changes.last_change(topology, problem.nodes, f"{problem.text} {problem.fix}"),
     )
 
 

@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import math
 from bisect import bisect_left
 from collections.abc import Sequence
 from functools import cached_property, lru_cache
 
 from ...texts import t
-from ..explain.events import Event, Narrator, is_notable
-from ..model import Topology
+from ..explain.events import Event, Narrator, may_matter
+from ..model import Topology, group_by
 from ..model.history import Since, Transaction
 from ..reachability import Question, Reachability, Undecided, round_trips
 from .edits import Edit
@@ -26,11 +27,11 @@ class OutOfReach(ValueError):
 
 
 class Past:
-    """The time from a moment until a topology was read. Raises OutOfReach."""
+    """The time from a moment until a topology was read. failure: why ZooKeeper's files were not used. Raises OutOfReach."""
 
-    def __init__(self, now: Topology, since: Since) -> None:
+    def __init__(self, now: Topology, since: Since, failure: str = "") -> None:
         if now.history is None:
-            raise OutOfReach(t("past.no_history", why=now.origin.reason))
+            raise OutOfReach(t("past.no_history", why=failure or now.origin.reason))
         self.now = now
         self.history = history = now.history
         self.time_ms = history.time_of(since)
@@ -38,8 +39,8 @@ class Past:
             key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_reading"
             oldest = history.clock(history.since_ms + 999)
             raise OutOfReach(t(key, when=self.when, oldest=oldest, newest=history.clock(history.until_ms), reach=self.reach))
-        first = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), None)
-        self.transactions = [transaction for transaction in history.transactions if first and transaction.zxid >= first]
+        self._first_zxid = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), math.inf)
+        self.transactions = [transaction for transaction in history.transactions if transaction.zxid >= self._first_zxid]
         self._before = lru_cache(2)(history.before)
         self._narrator = Narrator(now, history)
 
@@ -53,7 +54,8 @@ class Past:
 
     @property
     def reach(self) -> str:
-        return t("past.reach", oldest=self.history.clock(self.history.reach_ms + 999), host=self.now.origin.host)
+        key = "past.reach" if self.history.is_reach_exact else "past.reach_at_least"
+        return t(key, oldest=self.history.clock(self.history.reach_ms + 999), host=self.now.origin.host)
 
     def events_behind(self, edit: Edit, question: Question | None) -> list[Event]:
         """The transaction that made an edit. If several touch its object, and the question cannot tell them apart, the last few."""
@@ -61,19 +63,21 @@ class Past:
         if question and len(candidates) != 1:
             turning = self._last_turning(candidates, question) if candidates else self._any_turning(question)
             candidates = turning or candidates
-        return list(map(self._narrator.event, candidates[-_MOST_NAMED:]))
+        events = list(map(self._narrator.event, candidates[-_MOST_NAMED:]))
+        return [event._replace(text=t("past.perhaps", change=event.text, n=len(candidates))) for event in events] if events[1:] else events
 
     def _touching(self, edit: Edit) -> list[Transaction]:
         """The transactions that write the edit's object or a part of it; only those with its addresses, if there are such."""
+        owned = self._by_owner.get(edit.object_id, [])
         if edit.object_id in self.now.hosts:  # its agent is gone
-            return [transaction for transaction, event in self._notable if event.owner.id == edit.object_id][-1:]
-        zxids = {transaction.zxid for transaction in self.history.by_object.get(edit.object_id, ())}
-        touching = [transaction for transaction, event in self._notable if transaction.zxid in zxids or event.owner.id == edit.object_id]
+            return owned[-1:]
+        by_zxid = {transaction.zxid: transaction for transaction in (*owned, *self.history.by_object.get(edit.object_id, ()))}
+        touching = [by_zxid[zxid] for zxid in sorted(by_zxid) if zxid >= self._first_zxid and may_matter(by_zxid[zxid])]
         return [transaction for transaction in touching if any(map(str(transaction.writes).__contains__, edit.prefixes))] or touching
 
     @cached_property
-    def _notable(self) -> list[tuple[Transaction, Event]]:
-        return [(transaction, self._narrator.event(transaction)) for transaction in self.transactions if is_notable(transaction)]
+    def _by_owner(self) -> dict[str, list[Transaction]]:
+        return group_by(filter(may_matter, self.transactions), lambda transaction: self._narrator.event(transaction).owner.id)
 
     def _last_turning(self, candidates: Sequence[Transaction], question: Question) -> list[Transaction]:
         """The last candidate that changed the answer. Failing that, because of another obstacle, the last that changed the path."""
@@ -89,7 +93,7 @@ class Past:
         return detours[:1]
 
     def _any_turning(self, question: Question) -> list[Transaction]:
-        """A transaction that turned another answer into today's, by bisection."""
+        """A transaction that turned another answer into today's, by bisection. If that happened several times, it may not be the last."""
         today = _answer(self.now, question)
         if not self._may_build() or _answer(self.then, question) == today:
             return []

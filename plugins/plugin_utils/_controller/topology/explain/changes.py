@@ -21,10 +21,10 @@ _PARTS = {
 }
 
 
-def last_change(topology: Topology, nodes: Iterable[str | None]) -> str:
+def last_change(topology: Topology, nodes: Iterable[str | None], problem: str = "") -> str:
     """The change to one of these objects that the log shows, or else the newest write, as a clause; empty if NSDB does not tell."""
     nodes = list(nodes)
-    if logged := events.likeliest(topology, nodes):
+    if logged := events.likeliest(topology, nodes, problem):
         return logged.text
     changes = [topology.last_changes[node] for node in nodes if node in topology.last_changes]
     if not changes:

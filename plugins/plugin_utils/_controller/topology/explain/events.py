@@ -12,6 +12,7 @@ from typing import NamedTuple
 from .....module_utils._host.connectivity.own_objects import has_test_id
 from .....module_utils._host.parsing.json_text import get_objects, get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node
+from ...model import UUID
 from ..model import Topology, group_by
 from ..model.history import History, Transaction, Write
 from ..sources.nodes import PERSISTENT, uuid_of
@@ -37,6 +38,7 @@ _VERBS = {(False, True): "created", (True, True): "changed", (True, False): "del
 _OWNERS = ("chainId", "router_id", "routerId", "network_id", "security_group_id", "next_hop_port_id")
 _LABELS = ("name", "floating_ip_address", "subnet", "dst_subnet", "cidr", "address", "port_address", "ip_address")
 _BACK_REFERENCE = re.compile(r"\w+_ids|subnets|ruleList")
+_MARK = re.compile(rf"{UUID.pattern}|\b\d[\d.]*\d\b")
 _UNSHOWN = ("at", "id", "tenant_id", "tunnel_key", "version", "security_group_id")
 _LONGEST_VALUE = 240
 _TOGETHER_MS = 30_000  # agents that are cut off at once expire within their session timeout
@@ -64,14 +66,33 @@ def timeline(topology: Topology) -> list[Event]:
     return sorted(found, key=lambda event: event.time_ms or 0)[::-1]
 
 
-def likeliest(topology: Topology, uuids: Iterable[str | None]) -> Event | None:
-    """Of the logged changes to these objects, the last. One that took something away goes first, and then one that bypassed Neutron."""
+def likeliest(topology: Topology, uuids: Sequence[str | None], problem: str = "") -> Event | None:
+    """The logged change to these objects that shares most addresses, numbers and UUIDs with the problem's text; of equals, the last.
+
+    None also if a second look has seen a write that is newer than the log.
+    """
     history = topology.history
-    if history is None:
+    if history is None or any(topology.versions.get(uuid or "", 0) * 1000 > history.until_ms for uuid in uuids):
         return None
-    touching = [transaction for uuid in uuids for transaction in history.by_object.get(uuid, ()) if is_notable(transaction)]
-    found = map(Narrator(topology, history).event, touching)
-    return max(found, key=lambda event: (bool(event.former), event.writer != "neutron", event.time_ms), default=None)
+    narrator = Narrator(topology, history)
+    marks = set(_MARK.findall(problem))
+
+    def rank(transaction: Transaction) -> tuple[int, bool, int]:
+        written = " ".join(uuid_of(write.node) for write in transaction.writes if write.new is None)
+        shared = marks.intersection(_MARK.findall(f"{narrator.event(transaction).former} {written}"))
+        return len(shared), any(write.kind not in _STATES for write in transaction.writes), transaction.zxid
+
+    touching = [transaction for uuid in uuids for transaction in history.by_object.get(uuid, ()) if may_matter(transaction)]
+    return narrator.event(max(touching, key=rank)) if touching else None
+
+
+def may_matter(transaction: Transaction) -> bool:
+    """Whether it is notable, and does more than rename something."""
+    return is_notable(transaction) and not all(map(_is_cosmetic, transaction.writes))
+
+
+def _is_cosmetic(write: Write) -> bool:
+    return set(_changed_fields(write)) <= ({"name", "status"} if write.kind.startswith("Neutron") else {"name"})
 
 
 def is_notable(transaction: Transaction) -> bool:
@@ -126,7 +147,7 @@ class Narrator(NamedTuple):
         lost, gained = self._difference(write)
         details = "; ".join(filter(None, (lost and f"before: {lost}", gained and f"after: {gained}")))
         text = f"{subject} was {_VERBS[bool(write.old), bool(write.new)]} {at}{by}" + (details and f" ({details})")
-        return self._event(transaction, owner, text, lost and f"{subject} had {lost}")
+        return self._event(transaction, owner, text, f"{subject} had {lost}" if lost and not _is_cosmetic(write) else "")
 
     def sessions(self, endings: Sequence[Transaction]) -> Event:
         """Agents' sessions that ended in the same way."""

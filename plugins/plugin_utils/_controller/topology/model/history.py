@@ -52,6 +52,7 @@ class History(Generic[T]):
     since_ms: int
     until_ms: int
     reach_ms: int  # the files go back at least this far
+    is_reach_exact: bool
     transactions: Sequence[Transaction]
     before: Callable[[int], T]  # builds the topology as it was before a zxid
     rule_of: Callable[[Node], Rule | None]  # decodes a node; None if it is malformed

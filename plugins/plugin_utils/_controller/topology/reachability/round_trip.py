@@ -106,7 +106,7 @@ def _with_last_change(topology: Topology, round_trip: RoundTrip) -> RoundTrip:
     decision = round_trip.decision
     if decision is None:
         return round_trip
-    changed = changes.last_change(topology, decision.nodes)
+    changed = changes.last_change(topology, decision.nodes, f"{decision.text} {decision.fix}")
     return replace(round_trip, decision=replace(decision, text=f"{decision.text}; {changed}")) if changed else round_trip
 
 

@@ -95,7 +95,7 @@ def _history(source: V5Source | LegacySource) -> History[Topology] | None:
             return None if "malformed" in node else source.rule(node, chain_id="", position=0)
         return None
 
-    return History(span.since, span.until, span.reach, transactions, before, rule_of)
+    return History(span.since, span.until, span.reach, span.searched, transactions, before, rule_of)
 
 
 def _reading(tree: nsdb_nodes.Tree) -> Reading:

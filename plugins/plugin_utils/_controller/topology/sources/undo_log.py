@@ -29,6 +29,7 @@ class Span(msgspec.Struct):
     since: _Time
     until: _Time
     reach: _Time
+    searched: bool
 
 
 class _Entry(msgspec.Struct):
