@@ -59,7 +59,7 @@ def _nodes(tree: nsdb_nodes.Tree) -> Nodes:
 
 
 def read(members: Mapping[str, Member], since_s: float | None = None, python: str = sys.executable) -> Reading:
-    """The members' attempts, without the client that would take over. Where it would, the reading is refused."""
+    """The members' attempts, without the client that would take over. Where it would, the reading is refused. since_s: since 1970."""
     return _attempts(members, since_s, partial(_run, read_program(READER), python))
 
 

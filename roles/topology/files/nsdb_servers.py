@@ -45,5 +45,5 @@ def by_preference(addresses):
 def why_unfit(server):
     """Empty if the server may be asked."""
     if server.latency_ms >= OVERLOADED_MS:
-        return "was spared, because its requests take %d ms on average" % server.latency_ms
+        return "was not asked, because its requests take %d ms on average" % server.latency_ms
     return {"silent": "is unreachable", "read-only": "is read-only, so it has no quorum"}.get(server.mode, "")

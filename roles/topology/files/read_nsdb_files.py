@@ -104,9 +104,10 @@ class FileReader(object):
         self.journal.add_header(self.server, replay, {"listed": replay.listed, "history": history, "time": until_ms // 1000})
 
     def replay(self, snapshot, log):
+        since_ms = min(self.since_ms, self.now_ms - 3600 * 1000)  # causes tell of the last hour, whatever was asked
         for layout in layouts(self.request["generation"], self.request["root"]):
             replay = Replay(self.journal, layout, snapshot, log)
-            replay.read_log(self.since_ms, ASKED_WINDOW_BYTES if self.request["is_asked"] else USUAL_WINDOW_BYTES)
+            replay.read_log(since_ms, ASKED_WINDOW_BYTES if self.request["is_asked"] else USUAL_WINDOW_BYTES)
             replay.read_snapshot()
             replay.print_window()
             if replay.has_landmark:

@@ -37,7 +37,7 @@ class Ensemble(msgspec.Struct):
     generation: str = ""  # of MidoNet, according to one of its hosts; "-" if that does not know
     root: str | None = None  # that host's root_key
     surveys: dict[str, Survey] = {}  # by host
-    failure: str = ""  # what the first member has met
+    failure: str = ""  # what the first member has met, or the best at its second attempt
     wasted_s: float = 0  # on members that told nothing
 
     def add_root(self, output: Output) -> None:
@@ -47,7 +47,8 @@ class Ensemble(msgspec.Struct):
 
     def add_failure(self, host: str, accepts: Accepts, output: Output, seconds: float) -> None:
         """A member that fails at its second attempt gives way to the next best."""
-        self.failure = self.failure or f"{host}: {nsdb_failure(output)}"
+        if accepts != "whole" or not self.failure:
+            self.failure = f"{host}: {nsdb_failure(output)}"
         self.surveys.pop(host, None)
         try:
             if accepts == "whole":

@@ -16,6 +16,7 @@ from ....module_utils._host.collector.command import is_word
 from ..fleet.agent.guests import Guests
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..model import UUID
+from ..network.service import Service
 from ..record.playbooks import playbook_named
 from ..record.record import ANSWERED, Record, RecordError, evidence_file_of
 from ..report.html import path_html
@@ -83,7 +84,10 @@ class ActionModule(FleetAction):
             lookup.ask_for_states(record, _servers_meant(topology, names), self.note)
             topology = _topology(record)
         past = common.past_of(record, options.since) if options.since else None
-        endpoints, choices = _resolve_endpoints(topology, names)
+        try:
+            endpoints, choices = _resolve_endpoints(topology, names)
+        except UserError as error:
+            raise UserError("; ".join([str(error), *(_of_former_ends(past, names, options.service) if past else ())])) from None
         addresses = {host: record.host(host).address for host in record.hosts()}
         if is_find:
             if arguments.get("searched"):
@@ -289,6 +293,16 @@ def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Mapping[str, Any]
             notes.append(("Neutron", t("trace.not_compared", why=unknown["reason"])))
             break
     return notes
+
+
+def _of_former_ends(past: Past, names: Sequence[str], service: Service) -> list[str]:
+    """What became of a VM or a floating IP that is no longer found; nothing if it was not there then either."""
+    try:
+        ends, _choices = _resolve_endpoints(past.then, names)
+    except UserError:
+        return []
+    clauses = earlier.of_trace(past, ends, Traffic(service)) if len(names) == 2 else earlier.of_server(past, ends, service)
+    return [plain(f"{label}: {text}") for label, text in _dated(past, clauses)]
 
 
 def _dated(past: Past, clauses: Iterable[str]) -> list[tuple[str, str]]:

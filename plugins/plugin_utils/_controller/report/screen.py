@@ -88,7 +88,7 @@ class _Screen(Page):
             failures = sum(cause["explains"]["findings"] for cause in rest)
             self.blank()
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
-        self._changes(changes_touching(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())))
+        self._changes(_worth_a_line(changes_touching(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())), causes[:_FULL_CAUSES]))
         if not playbook_named(diagnosis["kind"]).is_role:  # a single role checks hardly any of the functions
             self._functions(diagnosis["functions"], most_lines=1 if causes else 2)
         self.blank()
@@ -348,6 +348,16 @@ class _Screen(Page):
             self.line(f"{t('word.report'):<7} ", plain(report))
         for step in diagnosis["next"][:1]:
             self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
+
+
+def _worth_a_line(changes: Sequence[Mapping[str, Any]], shown_causes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    """Of the log's many events, only those that took something away or concern an agent, unless a cause has just told them."""
+    told = {_title_and_change(cause)[1] for cause in shown_causes}
+
+    def is_news(change: Mapping[str, Any]) -> bool:
+        return bool(change["former"] or change["kind"] == "host") and plain(change["text"]) not in told
+
+    return [change for change in changes if not change.get("time") or is_news(change)]
 
 
 def _title_and_change(cause: Mapping[str, Any]) -> tuple[str, str]:

@@ -64,6 +64,7 @@ def _changes(earlier: _Reading, later: _Reading, context: _Context) -> Connectio
     except NotComputed as error:
         return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
     changes = [_stranded(host, vms, context, earlier.topology) for host, vms in found.stranded.items()]
+    changes += _unbound(context.past, context) if context.past else []
     changes += [_describe_change(change, context, later.topology) for change in found.changes]
     return ConnectionChanges(
         not_compared="",
@@ -103,11 +104,20 @@ def _gaps(earlier: _Reading, later: _Reading, found: access.Changes) -> Iterator
 
 def _stranded(host: str, vms: list[NamedEndpoint], context: _Context, topology: Topology) -> ConnectionChange:
     """The change that reports a failed host's VMs as having lost all connections, rather than as deleted."""
+    return _all_lost(vms, Edit(topology.ports[vms[0].id].host_id or "", t("connections.host_failed", host=host)), context, topology)
+
+
+def _unbound(past: Past, context: _Context) -> Iterator[ConnectionChange]:
+    """Between two records, a VM that has lost its binding is a cause on its host. Here no host is asked."""
+    for guest in past.unbound():
+        change = _all_lost([NamedEndpoint.of_guest(guest)], Edit(guest.port_id, t("past.unbound")), context, past.then)
+        yield {**change, "events": list(map(change_entry, past.unbinding_of(guest.port_id)))}
+
+
+def _all_lost(vms: list[NamedEndpoint], edit: Edit, context: _Context, topology: Topology) -> ConnectionChange:
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
-    reason = t("connections.host_failed", host=host)
-    edit = Edit(topology.ports[vms[0].id].host_id or "", reason)
     entry = _describe_change(access.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
-    return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=reason)}
+    return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=edit.text)}
 
 
 def _describe_change(change: access.Change, context: _Context, topology: Topology) -> ConnectionChange:

@@ -1151,6 +1151,7 @@ past:
   reach: ZooKeeper's files on {host} reach back to {oldest}
   reach_at_least: ZooKeeper's files on {host} reach back at least to {oldest}
   perhaps: "perhaps (one of {n} writes to that object): {change}"
+  unbound: its port is no longer bound to a host
   compared: Only the virtual topology was compared, not the hosts. {reach}.
   no_history:
     - "the past is not known: {why}"
@@ -1158,7 +1159,7 @@ past:
   beyond_files: the topology at {when} is not known. The oldest possible time is {oldest}, and the newest {newest}
   beyond_reading: the topology at {when} is not known. {reach}, but this reading holds only the changes from {oldest} to {newest}
   source: From {since} to {until} these are all changes, from ZooKeeper's log on {host}. Before that, only each object's last write is known.
-  last_known: NSDB could not be read, so the affected VMs are taken from ZooKeeper's files on {host}, as of {until}. That state is unconfirmed.
+  last_known: NSDB could not be read, so the affected VMs are taken from ZooKeeper's files on {host}, as of {until}. That state is unconfirmed
   fix: Until {time}, {former}.
   at: at {when}
   absent: "{port} did not exist yet"

@@ -64,6 +64,9 @@ def _losses(past: Past, passed: Iterable[Answer]) -> list[str]:
 
 
 def _ended_by(past: Past, earlier: Answer, later: Answer) -> str:
+    ends = earlier.question.source, earlier.question.destination
+    if deleted := next((end.port for end in ends if end.port in past.then.ports and end.port not in past.now.ports), None):
+        return past.last_event(deleted).text
     if later.verdict is Reachability.UNKNOWN:
         return later.summary
     found = find_edit(Versions(past.then, past.now, own_is_later=False), earlier.round_trip.outcomes, later.round_trip.outcomes)

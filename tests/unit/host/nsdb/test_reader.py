@@ -80,7 +80,7 @@ def test_the_average_of_a_slow_server_is_not_diluted(tree):
         follower.latency_ms = 211
         assert read(leader, follower).exit_code == 0
         follower.latency_ms = 600
-        assert "was spared, because its requests take 600 ms on average" in read(follower).stderr
+        assert "was not asked, because its requests take 600 ms on average" in read(follower).stderr
     assert follower.requests == []
 
 

@@ -11,6 +11,7 @@ from functools import cached_property, lru_cache
 
 from ...texts import t
 from ..explain.events import Event, Narrator, may_matter
+from ..guests import Guest, Guests
 from ..model import Topology, group_by
 from ..model.history import Since, Transaction
 from ..reachability import Question, Reachability, Undecided, round_trips
@@ -56,6 +57,26 @@ class Past:
     def reach(self) -> str:
         key = "past.reach" if self.history.is_reach_exact else "past.reach_at_least"
         return t(key, oldest=self.history.clock(self.history.reach_ms + 999), host=self.now.origin.host)
+
+    def unbound(self) -> list[Guest]:
+        """The VMs that ran then, and whose port still exists but has lost its binding. One that is shut off keeps it."""
+        by_port = {guest.port_id: guest for guest in Guests(self.then).running}
+        return [guest for port, guest in by_port.items() if port in self.now.ports and not self.now.ports[port].host_id]
+
+    def unbinding_of(self, port: str) -> list[Event]:
+        """The last transaction that found the port bound, which is the one that unbound it."""
+        bound = [
+            transaction
+            for transaction in self.history.by_object.get(port, ())
+            for write in transaction.writes
+            if write.kind == "Port" and write.node["at"] == [port] and {"host_id", "hostId"}.intersection(write.old or ())
+        ]
+        return list(map(self._narrator.event, bound[-1:]))
+
+    def last_event(self, uuid: str) -> Event:
+        """The last transaction that wrote an object's own node. There must be one."""
+        own = (step for step in reversed(self.history.by_object[uuid]) if any(write.node["at"] == [uuid] for write in step.writes))
+        return self._narrator.event(next(own))
 
     def events_behind(self, edit: Edit, question: Question | None) -> list[Event]:
         """The transaction that made an edit. If several touch its object, and the question cannot tell them apart, the last few."""

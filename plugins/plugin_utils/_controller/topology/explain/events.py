@@ -77,18 +77,24 @@ def likeliest(topology: Topology, uuids: Sequence[str | None], problem: str = ""
     narrator = Narrator(topology, history)
     marks = set(_MARK.findall(problem))
 
-    def rank(transaction: Transaction) -> tuple[int, bool, int]:
+    def rank(transaction: Transaction) -> tuple[int, int]:
         written = " ".join(uuid_of(write.node) for write in transaction.writes if write.new is None)
         shared = marks.intersection(_MARK.findall(f"{narrator.event(transaction).former} {written}"))
-        return len(shared), any(write.kind not in _STATES for write in transaction.writes), transaction.zxid
+        return len(shared), transaction.zxid
 
-    touching = [transaction for uuid in uuids for transaction in history.by_object.get(uuid, ()) if may_matter(transaction)]
-    return narrator.event(max(touching, key=rank)) if touching else None
+    touching = (transaction for uuid in uuids for transaction in history.by_object.get(uuid, ()))
+    edits = [transaction for transaction in touching if may_matter(transaction) and not _is_agents(transaction)]
+    return narrator.event(max(edits, key=rank)) if edits else None
 
 
 def may_matter(transaction: Transaction) -> bool:
-    """Whether it is notable, and does more than rename something."""
-    return is_notable(transaction) and not all(map(_is_cosmetic, transaction.writes))
+    """Whether it is notable, and does more than rename something. Even for that, Neutron makes a port's rules anew."""
+    return is_notable(transaction) and not _is_cosmetic(min(transaction.writes, key=_rank))
+
+
+def _is_agents(transaction: Transaction) -> bool:
+    """Whether it only changes the state that agents report."""
+    return bool(transaction.ending) or all(write.kind in (*_STATES, "LearnedRoute", "MemberStatus") for write in transaction.writes)
 
 
 def _is_cosmetic(write: Write) -> bool:
@@ -141,13 +147,14 @@ class Narrator(NamedTuple):
             owner = self._owner_of_state(write)
             return self._event(transaction, owner, f"{owner} {_STATES[write.kind][bool(write.new)]} {at}")
         owner, subject = self._subject(write, transaction)
-        by = self._by(transaction, write)
+        by = self._by(transaction)
         if write.old is None and write.kind in _LEADING_KINDS:
             return self._event(transaction, owner, f"{subject} was created {at}{by}")
         lost, gained = self._difference(write)
         details = "; ".join(filter(None, (lost and f"before: {lost}", gained and f"after: {gained}")))
         text = f"{subject} was {_VERBS[bool(write.old), bool(write.new)]} {at}{by}" + (details and f" ({details})")
-        return self._event(transaction, owner, text, f"{subject} had {lost}" if lost and not _is_cosmetic(write) else "")
+        former = f"{subject} {'was:' if write.kind == 'Rule' else 'had'} {lost}"
+        return self._event(transaction, owner, text, former if lost and not _is_cosmetic(write) else "")
 
     def sessions(self, endings: Sequence[Transaction]) -> Event:
         """Agents' sessions that ended in the same way."""
@@ -163,11 +170,10 @@ class Narrator(NamedTuple):
         # A backtick in a tenant's name must not start a command.
         return Event(owner, age_s, transaction.writer, text.replace("`", "'"), transaction.time_ms, former.replace("`", "'"))
 
-    def _by(self, transaction: Transaction, write: Write) -> str:
+    def _by(self, transaction: Transaction) -> str:
         if transaction.writer not in (None, "api"):
             return f" {WRITERS[str(transaction.writer)]}"
-        is_agents = transaction.ending or write.kind in ("LearnedRoute", "MemberStatus")
-        return ", not through Neutron" if self.topology.neutron.ports and not is_agents else ""
+        return ", not through Neutron" if self.topology.neutron.ports and not _is_agents(transaction) else ""
 
     def _subject(self, write: Write, transaction: Transaction) -> tuple[Named, str]:
         """The owner of a node, and a name for the node."""

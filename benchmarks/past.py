@@ -1,0 +1,444 @@
+#!/usr/bin/env python3
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether the reader of ZooKeeper's files gives the present and the past as their writer remembers them, on real servers.
+
+It was written without sight of the reader. The writer's account has its zxids and times from the servers' replies, never from the files.
+Fails if a reading is wrong or has a secret, or if more than 1 in 20 of those within reach is refused.
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import itertools
+import json
+import os
+import random
+import re
+import runpy
+import shutil
+import socket
+import struct
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import uuid
+from collections import Counter
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any, NamedTuple
+
+ROOT = Path(__file__).resolve().parents[1]
+sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "testbed")]
+
+from formats import nsdb, nsdb_legacy  # noqa: E402
+from formats.nsdb import Node  # noqa: E402
+from zookeeper_reading import Member, Reading, read, read_copy  # noqa: E402
+from zookeeper_server import CREATE, DEBIAN_CLASSPATH, DELETE, EXISTS, SET_DATA, Session, Write, _packed, _sized  # noqa: E402
+
+KINDS = runpy.run_path(str(ROOT / "roles/topology/files/nsdb_kinds.py"))
+# 3.4.8 damages its own log if a transaction is larger than preAllocSize, which is in kilobytes.
+JAVA = "java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dzookeeper.snapCount=200 -Dzookeeper.preAllocSize=1024".split()
+SETTINGS = """tickTime=200 initLimit=100 syncLimit=50 maxSessionTimeout=60000 forceSync=no clientPortAddress=127.0.0.1
+admin.enableServer=false 4lw.commands.whitelist=*""".split()
+CREATE_CONTAINER, CLOSE_SESSION = 19, -11
+CLOCK = "/other/clock"  # every multi writes it, so its stat tells whether and when the multi counted
+SECRET = "zebra7quartz"
+PATIENCE_S = 60
+
+
+class Server:
+    def __init__(self, folder: Path, port: int, java: list[str]) -> None:
+        self.folder, self.port, self.java = folder, port, java
+        self.start()
+
+    def start(self) -> None:
+        command = [*self.java, "org.apache.zookeeper.server.quorum.QuorumPeerMain", str(self.folder / "zoo.cfg")]
+        with (self.folder / "output").open("a") as output:
+            self.process = subprocess.Popen(command, stdout=output, stderr=output)
+
+    def kill(self) -> None:
+        self.process.kill()
+        self.process.wait()
+
+    def purge(self) -> None:
+        command = [*self.java, "org.apache.zookeeper.server.PurgeTxnLog", str(self.folder / "log"), str(self.folder / "data"), "-n", "3"]
+        subprocess.run(command, capture_output=True, check=True)
+
+    def mode(self) -> str:
+        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.port), 2) as connection:
+            connection.sendall(b"srvr")
+            return "".join(re.findall(r"Mode: (\w+)", connection.makefile().read()))
+        return ""
+
+
+def configure(folder: Path, lines: list[str]) -> Path:
+    for name in ("data", "log"):
+        (folder / name).mkdir(parents=True, exist_ok=True)
+    (folder / "data/myid").write_text(folder.name)
+    (folder / "zoo.cfg").write_text("\n".join([*SETTINGS, f"dataDir={folder}/data", f"dataLogDir={folder}/log", *lines, ""]))
+    return folder / "zoo.cfg"
+
+
+def wait_for(servers: list[Server], to_serve: bool = True) -> None:
+    deadline = time.monotonic() + PATIENCE_S
+    while any(bool(server.mode()) != to_serve for server in servers):
+        if time.monotonic() > deadline:
+            raise SystemExit("ZooKeeper did not settle:\n" + "".join((one.folder / "output").read_text()[-900:] for one in servers))
+        time.sleep(0.2)
+
+
+def logged_zxids(folder: Path) -> Iterator[int]:
+    for log in folder.glob("log/*/log.*"):
+        data, offset = log.read_bytes(), 16
+        while length := int.from_bytes(data[offset + 8 : offset + 12], "big"):
+            yield int.from_bytes(data[offset + 24 : offset + 32], "big")
+            offset += 13 + length
+
+
+def zxid_in_name(file: Path) -> int:
+    return int(file.name.split(".")[1], 16)
+
+
+def text_of(kind: str, node: dict[str, Any]) -> str:
+    return f"{kind} {json.dumps(node, sort_keys=True)}"
+
+
+class Client(Session):
+    """A session that can expire, and send any request."""
+
+    def __init__(self, port: int, timeout_ms: int) -> None:
+        self._socket = socket.create_connection(("127.0.0.1", port), timeout=10)
+        self._replies = self._socket.makefile("rb")
+        self._socket.sendall(_sized(struct.pack("!iqiq", 0, 0, timeout_ms, 0) + _sized(bytes(16)) + b"\0"))
+        self._reply()
+
+    def ask(self, operation: int, body: bytes = b"") -> bytes:
+        self._socket.sendall(_sized(struct.pack("!ii", 1, operation) + body))
+        return self._reply()[16:]
+
+    def stat(self, path: str) -> tuple[int, ...]:
+        """mzxid, mtime, the number of children and pzxid."""
+        return struct.unpack("!8xq8xq24xiq", self.ask(EXISTS, _sized(path.encode()) + b"\0") or bytes(68))
+
+
+class Event(NamedTuple):
+    zxid: int
+    time_ms: int | None  # no client learns when a session ended
+    changes: dict[str, str | None]
+
+
+class Writer:
+    def __init__(self, servers: list[Server], options: argparse.Namespace) -> None:
+        self.servers, self.options, self.random = servers, options, random.Random(options.seed)
+        self.root = nsdb_legacy.ROOT if options.legacy else nsdb.ROOT
+        self.kinds = {kind.name: kind for kind in KINDS["LEGACY" if options.legacy else "V5"]}
+        self.lock, self.done = threading.Lock(), threading.Event()
+        self.bursts = threading.Semaphore(0)  # rationed, or on a busy machine each slow reading would make the next one slower
+        self.client = Client(servers[0].port, 60000)
+        self.ids = [self.new_id() for _ in range(25)]
+        self.events: list[Event] = []
+        self.paths = {""}
+        self.places: dict[str, tuple[str, str]] = {}
+        self.lists: dict[str, list[str]] = {}
+        self.agents: dict[str, list[str]] = {}  # each session's ephemerals, by a node whose pzxid will date its end
+        self.counts: Counter[str] = Counter()
+        self.last_zxid = 0
+        # Ballast between the kinds makes a snapshot slow enough to be torn.
+        ballast = {f"{self.root}/{'' if options.legacy else 'models/'}Ballast{number % 20}/{number}": Node() for number in range(4000)}
+        self.commit(self.client, self.writes({CLOCK: Node(), **ballast, **dict(self.new_object("Port", one) for one in self.ids)}))
+
+    def new_id(self) -> str:
+        return str(uuid.UUID(int=self.random.getrandbits(128)))
+
+    def path_of(self, kind: str, *steps: str) -> str:
+        path = f"{self.root}/" + self.kinds[kind].pattern.replace("?", "").replace("*", "{}").format(*steps)
+        self.places[path] = kind, "/".join(steps)
+        return path
+
+    def new_object(self, kind: str, identity: str) -> tuple[str, Node]:
+        path, number = self.path_of(kind, identity), self.random.randrange(1, 4)
+        listed = self.lists.setdefault(path, [])
+        start = self.random.randint(0, len(listed))
+        listed[start : start + self.random.randrange(3)] = self.random.choices(self.ids, k=self.random.randrange(4))
+        if self.random.random() < 0.2:
+            self.random.shuffle(listed)
+        row: dict[str, Any] = dict.fromkeys(("ruleIds", "routeIds", "ruleList", "security_groups"), listed)
+        row |= {"name": f"name{number}", "tunnelKey": number, "adminStateUp": number > 1, "asNumber": number, "peerAS": number}
+        row |= {"action": ("drop", "accept")[number % 2], "condition": {"nwProto": number}}
+        row = {name: value for name, value in row.items() if self.random.random() < 0.9} | {"id": identity}
+        hidden = {"password" if kind == "BgpPeer" else "remark": f"{SECRET}{number}"}
+        if self.options.legacy:
+            return path, Node(json.dumps({"data": row | hidden, "version": "1.9"}).encode())
+        return path, Node((nsdb.text(kind, row) + "".join(f'{name}: "{value}"\n' for name, value in hidden.items())).encode())
+
+    def writes(self, nodes: dict[str, Node]) -> list[Write]:
+        tree: dict[str, Node] = {}
+        for path, node in nodes.items():
+            nsdb.add(tree, path, node)
+        needed = [path for path in tree if path in nodes or path not in self.paths]
+        return [Write(SET_DATA if path in self.paths else CREATE, path, tree[path]) for path in needed]
+
+    def stat(self, path: str, reconnect: bool = False) -> tuple[int, ...]:
+        """A new session is itself a transaction, so it sees all earlier ones."""
+        for attempt in range(PATIENCE_S * 5):
+            with contextlib.suppress(OSError):
+                if attempt or reconnect:
+                    self.client = Client(self.random.choice(self.servers).port, 60000)
+                return self.client.stat(path)
+            time.sleep(0.2)
+        raise TimeoutError("no server serves the writer")
+
+    def commit(self, client: Client, writes: list[Write]) -> bool:
+        with contextlib.suppress(OSError, RuntimeError):
+            client.multi([*writes, Write(SET_DATA, CLOCK, Node(SECRET.encode()))])
+        zxid, time_ms, *_ = self.stat(CLOCK, reconnect=client is not self.client)
+        self.counts["failed multis" if zxid == self.last_zxid else "multis"] += 1
+        if zxid == self.last_zxid:
+            return False
+        self.last_zxid = zxid
+        changes: dict[str, str | None] = {}
+        for operation, path, node in writes:
+            (self.paths.discard if operation == DELETE else self.paths.add)(path)
+            if path in self.places:
+                name, key = self.places[path]
+                kind = self.kinds[name]
+                data = path.rpartition("/")[2].encode() if kind.decode in KINDS["OF_NAMES"] else node.data
+                changes[path] = None if operation == DELETE else text_of(name, KINDS["describe"](kind, key, data))
+        self.events.append(Event(zxid, time_ms, changes))
+        return True
+
+    def change_objects(self) -> None:
+        kinds = self.random.sample(["Port", "Chain", "Router", "BgpPeer", "Rule", "NeutronPort"], 3)
+        nodes = dict(self.new_object(kind, self.random.choice(self.ids)) for kind in kinds)
+        path, node = next(iter(nodes.items()))
+        writes = self.writes(nodes | {f"/other{path}": node})
+        if not path.endswith(self.ids[0]):
+            writes += [Write(DELETE, path), Write(CREATE, path, node)][: self.random.randrange(3)]
+        if self.random.random() < 0.12:
+            writes.insert(self.random.randint(0, len(writes)), Write(DELETE, "/missing"))
+        self.commit(self.client, writes)
+
+    def start_agent(self) -> None:
+        """It also has an entry that another session makes anew as a lasting one, which must outlive it."""
+        host, first, is_legacy = self.new_id(), self.ids[0], self.options.legacy
+        agent, marker = Client(self.random.choice(self.servers).port, 1500), f"/other/agents/{host}"
+        active = self.path_of("PortActive", *((first, host) if is_legacy else (host, first)))
+        entry = self.path_of("MacEntry", first, *(() if is_legacy else ("0",)), f"02:00:00:00:00:01,{host},0000000001")
+        nodes = dict([self.new_object("Network", first)]) | dict.fromkeys((active, entry, f"{marker}/alive"), Node(is_ephemeral=True))
+        if not self.commit(agent, self.writes(nodes)):
+            return
+        is_taken = self.random.random() < 0.3 and self.commit(self.client, [Write(DELETE, entry), Write(CREATE, entry)])
+        self.agents[marker] = [active] if is_taken else [active, entry]
+        if self.random.random() < 0.4:
+            agent.ask(CLOSE_SESSION)
+            self.counts["sessions closed"] += 1
+        if self.options.containers:
+            create = _packed(Write(CREATE, f"/other/{host}", Node(SECRET.encode())))[9:-4]  # without a multi's header, and the flags
+            self.counts["containers"] += bool(self.client.ask(CREATE_CONTAINER, create + struct.pack("!i", 4)))
+            self.commit(self.client, [Write(CREATE, f"/other/{host}/lock"), Write(DELETE, f"/other/{host}/lock")])
+
+    def run(self) -> None:
+        while not self.done.wait(0.15):
+            if not self.bursts.acquire(blocking=False):
+                continue
+            with self.lock, contextlib.suppress(ConnectionError):
+                for _ in range(8):
+                    self.change_objects()
+                if self.random.random() < 0.4:
+                    self.start_agent()
+
+    def account(self) -> list[Event]:
+        with self.lock:
+            self.stat(CLOCK, reconnect=True)
+            for marker in list(self.agents):
+                *_, children, zxid = self.stat(marker)
+                if not children:
+                    self.events.append(Event(zxid, None, dict.fromkeys(self.agents.pop(marker))))
+                    self.counts["sessions ended"] += 1
+            return sorted(self.events, key=lambda event: event.zxid)
+
+
+class Trial:
+    def __init__(self, servers: list[Server], options: argparse.Namespace) -> None:
+        self.servers, self.options, self.random = servers, options, random.Random(options.seed)
+        self.members = {server.folder.name: Member(server.folder / "zoo.cfg", server.port) for server in servers}
+        self.writer = Writer(servers, options)
+        self.events = self.writer.account()
+        self.counts: Counter[str] = Counter()
+
+    def difference(self, nodes: dict[str, list[Any]], zxid: int) -> list[str]:
+        state = {path: text for event in self.events if event.zxid <= zxid for path, text in event.changes.items()}
+        written = Counter(filter(None, state.values()))
+        given = Counter(text_of(kind, node) for kind in self.writer.kinds for node in nodes.get(kind, ()))
+        return sorted([f"{text} is lacking" for text in written - given] + [f"{text} is extra" for text in given - written])
+
+    def errors(self, reading: Reading, *times: int) -> list[str]:
+        """Of the present, of these times and of the oldest. A session that ended between two multis may count from either."""
+        errors = ["a secret"] * (SECRET in reading.text + reading.refusal)
+        if reading.refusal:
+            return errors
+        errors += self.difference(reading.nodes, reading.zxid)
+        events = [event for event in self.events if event.zxid <= reading.zxid]
+        for time_ms in filter(None, (*times, reading.oldest_ms)):
+            if (nodes := reading.at(time_ms)) is not None:
+                first = max((event.zxid for event in events if event.time_ms and event.time_ms <= time_ms), default=0)
+                end = min((event.zxid for event in events if event.time_ms and event.zxid > first), default=reading.zxid + 1)
+                zxids = [first, *(event.zxid for event in events if first < event.zxid < end)]
+                errors += [f"at {time_ms} ({first:#x}): {one}" for one in min((self.difference(nodes, zxid) for zxid in zxids), key=len)]
+        return errors
+
+    def reaches(self, folder: Path, time_ms: int, zxid: int) -> bool:
+        """Whether the logs have all writes up to the zxid, from the beginning or from a snapshot that was finished by that time."""
+        start = max((zxid_in_name(file) for file in folder.glob("data/*/snapshot.*") if file.stat().st_mtime * 1000 <= time_ms), default=0)
+        return {event.zxid for event in self.events if start < event.zxid <= zxid} <= set(logged_zxids(folder))
+
+    def note(self, subject: str, verdict: str, detail: str, reading: Reading, errors: list[str]) -> None:
+        verdict = "WRONG" if errors else verdict
+        self.counts[f"{subject}: {verdict}"] += 1
+        outcome = reading.refusal or f"member {reading.host} at {reading.zxid:#x}, back to {reading.oldest_ms}"
+        print(f"{self.counts.total()} {subject}: {verdict}; {detail}; {outcome}", *errors[:4], sep="\n    ", flush=True)
+        if self.options.keep and verdict in ("WRONG", "refused within reach"):
+            kept = shutil.copytree(self.servers[0].folder.parent, self.options.keep / str(self.counts.total()), dirs_exist_ok=True)
+            (kept / "reading").write_text(reading.text)
+            (kept / "account.json").write_text(json.dumps({"errors": errors, "events": self.events}))
+
+    def some_time(self) -> int:
+        return self.random.choice([event.time_ms for event in self.events if event.time_ms]) - self.random.randrange(2)
+
+    def read_once(self, phase: str) -> None:
+        times = [self.some_time()] if self.random.random() < 0.65 else []
+        python, floor = self.random.choice([sys.executable, *self.options.python]), self.writer.last_zxid
+        self.writer.bursts.release(5)
+        reading = read(self.members, times[0] / 1000 if times else None, python)
+        self.events = self.writer.account()
+        errors, detail = self.errors(reading, *times), f"{phase}, {times or 'now'}, {Path(python).name}"
+        if not reading.refusal and reading.is_confirmed and reading.zxid < floor:
+            errors.append(f"older than {floor:#x}, which was written before")
+        if reading.refusal or (times and reading.at(times[0]) is None):
+            able = [one.folder.name for one in self.servers if one.mode() and (not times or self.reaches(one.folder, times[0], floor))]
+            verdict, detail = "refused within reach" if able else "refused out of reach", f"{detail}, in reach of {able}"
+        else:
+            verdict = "equal" if reading.is_confirmed else "equal, unconfirmed"
+        self.note("reading", verdict, detail, reading, errors)
+
+    def phases(self) -> Iterator[str]:
+        yield "young"
+        restarted = next(server for server in self.servers if server.mode() != "leader")
+        restarted.kill()
+        restarted.start()
+        wait_for(self.servers)
+        yield "restarted"
+        leader = next(server for server in self.servers if server.mode() != "follower")
+        if others := [server for server in self.servers if server is not leader]:
+            leader.kill()
+            time.sleep(1)
+            wait_for(others)
+        yield "leader dead" if others else "older"
+        leader.kill()
+        leader.start()
+        wait_for(self.servers)
+        yield "leader back"
+        for server in self.servers:
+            server.purge()
+        yield "purged"
+
+    def read_without_quorum(self) -> None:
+        """The leader is left alone, and is sent a write that never counts. Then it stops too."""
+        *followers, leader = sorted(self.servers, key=Server.mode)
+        client = Client(leader.port, 60000)
+        for server in followers or [leader]:
+            server.kill()
+        with contextlib.suppress(OSError, RuntimeError):
+            client.multi([Write(SET_DATA, CLOCK)])
+        wait_for(self.servers, to_serve=False)
+        for detail in ("leader alone", "all dead")[not followers :]:
+            reading = read(self.members, time.time() - 3600)
+            errors = self.errors(reading, self.some_time())
+            if not reading.refusal and (reading.is_confirmed or reading.zxid < self.events[-1].zxid):
+                errors.append("confirmed, or not the furthest")
+            self.note("no quorum", "refused" if reading.refusal else "equal, unconfirmed", detail, reading, errors)
+            leader.kill()
+
+    def read_damaged(self, damage: str) -> None:
+        source = self.random.choice(self.servers).folder
+        copy = shutil.copytree(source, source.with_name("copy"))
+        zxids = sorted(set(logged_zxids(copy)))
+        crossings = [(last, following) for last, following in itertools.pairwise(zxids) if last >> 32 != following >> 32]
+        files = sorted(copy.glob(self.random.choice(["log/*/log.*", "data/*/snapshot.*"])), key=zxid_in_name)
+        file = self.random.choice([files[-1], self.random.choice(files)])
+        data, stat = file.read_bytes(), file.stat()
+        offset = self.random.randrange(len(data.rstrip(b"\0")) or 1)
+        rest = data[offset:]
+        flipped = bytes(byte ^ 1 for byte in rest[:1]) + rest[1:]
+        ends = {"cut": b"", "zeroed": bytes(len(rest)), "holed": bytes(4096) + rest[4096:], "flipped": flipped}
+        file.write_bytes(data[:offset] + ends.get(damage, rest))
+        os.utime(file, ns=(stat.st_atime_ns, stat.st_mtime_ns))
+        if damage == "removed":
+            file.unlink()
+        committed = self.events[-1].zxid if self.random.random() < 0.7 else None
+        reading = read_copy(configure(copy, []), committed, time.time() - 3600, crossings)
+        errors = self.errors(reading, *(self.some_time() for _ in range(4)))
+        if not reading.refusal and reading.is_confirmed and reading.zxid != committed:
+            errors.append("confirmed at another zxid")
+        verdict = "refused" if reading.refusal else "equal" if reading.zxid >= self.events[-1].zxid else "earlier, marked"
+        self.note("copy", verdict, f"{file.name} {damage} at {offset}, committed {committed}", reading, errors)
+        shutil.rmtree(copy)
+
+    def run(self) -> None:
+        with ThreadPoolExecutor() as pool:
+            writing = pool.submit(self.writer.run)
+            try:
+                for number, phase in enumerate(self.phases()):
+                    for _ in range(number, self.options.readings, 5):
+                        self.read_once(phase)
+            finally:
+                self.writer.done.set()
+            writing.result()
+        deadline = time.monotonic() + PATIENCE_S
+        while self.writer.agents and time.monotonic() < deadline:
+            time.sleep(0.5)
+            self.writer.account()
+        self.events = self.writer.account()
+        self.read_without_quorum()
+        for damage in ("cut", "zeroed", "holed", "flipped", "removed") * (self.options.readings // 10):
+            self.read_damaged(damage)
+
+
+def main() -> bool:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--classpath", default=DEBIAN_CLASSPATH)
+    parser.add_argument("--members", type=int, choices=(1, 3), default=1)
+    parser.add_argument("--readings", type=int, default=50)
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--port", type=int, default=21800, help="the first of nine")
+    parser.add_argument("--python", action="append", default=[], help="another interpreter, for some of the readings")
+    parser.add_argument("--legacy", action="store_true", help="write the tree of MidoNet 2015.06")
+    parser.add_argument("--containers", action="store_true", help="also write container nodes, which 3.4 lacks")
+    parser.add_argument("--gz", action="store_true", help="compress the snapshots, which 3.4 cannot")
+    parser.add_argument("--keep", type=Path, help="a folder for the files of each failure")
+    options = parser.parse_args()
+    java = [*JAVA, "-Dznode.container.checkIntervalMs=1000", "-cp", options.classpath]
+    ports = {number + 1: options.port + 3 * number for number in range(options.members)}
+    lines = [f"server.{number}=127.0.0.1:{port + 1}:{port + 2}" for number, port in ports.items() if options.members > 1]
+    lines += ["snapshot.compression.method=gz"] * options.gz
+    with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as running:
+        servers = []
+        for number, port in ports.items():
+            servers.append(Server(configure(Path(folder, str(number)), [*lines, f"clientPort={port}"]).parent, port, java))
+            running.callback(servers[-1].kill)
+        wait_for(servers)
+        trial = Trial(servers, options)
+        trial.run()
+    counts = trial.counts
+    print(f"written: {dict(trial.writer.counts)}", *(f"{count:5} {name}" for name, count in sorted(counts.items())), sep="\n")
+    within_reach = options.readings - counts["reading: refused out of reach"]
+    return not any("WRONG" in name for name in counts) and counts["reading: refused within reach"] * 20 <= within_reach
+
+
+if __name__ == "__main__":
+    sys.exit(not main())
