@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of
+from real_records import real_records
 
 from .shop import ROOT
 
@@ -77,3 +78,21 @@ def test_a_module_asks_the_api_only_if_nsdb_fails(shop, cloud, host, source):
     module = ("-m", "midonet.diagnostics.topology_info", "-a", "query=topology.origin.source")
     ended = shop.run("ansible", host, *cloud, *module)
     assert f'"result": "{source}"' in ended.output and "about" not in ended.output, ended.output
+
+
+@pytest.mark.newest_only
+@pytest.mark.parametrize(
+    ("arguments", "code", "words"),
+    [
+        (["compare"], 2, "Only the virtual topology was compared"),
+        (["compare", "-e", "midonet_since=2h"], 4, "The oldest possible time is 16:14:"),
+        (["trace", "-e", "midonet_from=external midonet_to=203.0.113.22"], 4, "let icmp from the outside to web2 pass"),
+    ],
+)
+def test_a_time_takes_the_place_of_the_earlier_record(shop, arguments, code, words):
+    record = real_records()["past-five-faults"].unpack(shop.path)
+    inventory = {group: {"hosts": dict.fromkeys(Record.open(record).hosts_in(group))} for group in ("api", "zookeeper", "compute")}
+    (shop.path / "fleet.yml").write_text(json.dumps(inventory))
+    playbook, *more = arguments
+    ended = shop.play(playbook, "-e", f"midonet_replay={record} midonet_since=12m", *more)
+    assert ended.code == code and words in " ".join(ended.output.split()), ended.output

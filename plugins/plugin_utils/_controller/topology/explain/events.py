@@ -250,7 +250,7 @@ class Narrator(NamedTuple):
             return str(value).lower()
         known = self._first_known([value])
         if known:
-            return known.name
+            return names.chain(self.topology, known.id).name if known.kind == "chain" else known.name
         return "" if value is None else str(value)
 
 

@@ -1,0 +1,140 @@
+"""What a real cloud's transaction log tells (tests/recorded/past/NOTES.md)."""
+
+from __future__ import annotations
+
+import lzma
+import re
+import time
+from dataclasses import replace
+from datetime import datetime
+
+import pytest
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import options
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access.past import OutOfReach, Past
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Since, Transaction, Write
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import earlier
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
+from real_records import real_records
+
+READING = lzma.decompress((recorded_cloud.RECORDED.parent / "past/ten-cuts.nsdb.txt.xz").read_bytes()).decode()
+# By time: whether it went through Neutron, and the value that it took away or added.
+CUTS = {
+    "16:28:09": (True, "before: security_groups db-locked"),
+    "16:28:30": (False, "next_hop BLACKHOLE"),
+    "16:28:41": (True, "port_range_min 443"),
+    "16:28:57": (False, "host_id compute1"),
+    "16:29:15": (True, "port_id web2"),
+    "16:29:31": (False, "before: dnat to 203.0.113.23/32, as 10.0.3.11"),
+    "16:29:49": (True, "nexthop 10.0.1.99"),
+    "16:30:05": (False, "after: inbound_filter_id web-policy"),
+    "16:30:20": (False, "before: ip_addr_ports [ip_address 10.0.1.11"),
+    "16:30:38": (True, "before: admin_state_up true"),
+}
+
+
+def at(clock: str) -> Since:
+    return Since(since_s=datetime.fromisoformat(f"2026-12-31T{clock}+00:00").timestamp())
+
+
+def cloud(text: str = READING):
+    return recorded_cloud.from_outputs([Output("topology.nsdb", exit_code=0, stdout=text)])
+
+
+@pytest.fixture(scope="module")
+def past() -> Past:
+    return Past(cloud(), at("16:28:03"))
+
+
+@pytest.fixture
+def record(tmp_path) -> Record:
+    return Record.open(real_records()["past-five-faults"].unpack(tmp_path))
+
+
+def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(past, record):
+    compared = pipeline.compare(past, record)
+    lost = (change for change in compared["connections"]["changes"] if change["kind"] == "lost")
+    named = {event["time"][11:19]: event for change in lost for event in change["events"]}
+    assert named.keys() == CUTS.keys() and compared["verdict"]["exceeded"]
+    for clock, (by_neutron, value) in CUTS.items():
+        assert (named[clock]["writer"] == "neutron") == by_neutron and value in named[clock]["text"]
+
+
+def test_a_host_that_died_and_came_back_is_no_change(past, record):
+    compared = pipeline.compare(Past(past.now, at("16:31:30")), record)
+    assert not compared["connections"]["changes"] and not compared["verdict"]["exceeded"]
+
+
+def test_a_cloud_that_loses_its_only_uplink_can_be_compared(past):
+    without_uplink = cloud(re.sub(r'"host_id":"[^"]+","interface_name":"eth1",', "", READING))
+    found = access.changes(past.now, without_uplink)
+    assert not without_uplink.uplinks and not found.contradicted
+    assert "uplink eth1" in found.changes[0].cause.edit.text
+
+
+@pytest.mark.parametrize("since", [at("16:28:02"), at("18:00:00"), Since(ago_s=86400)])
+def test_a_time_outside_the_reading_is_refused(past, since):
+    with pytest.raises(OutOfReach, match=r"reach back to 16:14:\d\d UTC.*from 16:28:03"):
+        Past(past.now, since)
+
+
+@pytest.mark.parametrize(
+    ("pattern", "replacement"),
+    [(r"(### history\n).*\n", r"\1"), (r'"time":\d{13}', '"time":-1'), (r'"kept":\{"', '"kept":{"x'), (r'"until": \d', '"until": 9999999')],
+)
+def test_a_damaged_history_is_never_no_change(pattern, replacement):
+    topology = cloud(re.sub(pattern, replacement, READING, count=1))
+    assert topology.ports.is_whole
+    with pytest.raises(OutOfReach):
+        Past(topology, at("16:35:00"))
+
+
+@pytest.mark.parametrize(
+    ("service", "words"), [("tcp/443", "was changed at 16:28:41"), ("tcp/80", "still does"), ("tcp/5432", "cannot reach")]
+)
+def test_a_trace_tells_whether_it_passed_then(past, service, words):
+    ends = [resolve_endpoint(past.now, name) for name in ("external", "web1")]
+    (clause,) = earlier.of_trace(past, ends, Traffic(options.service(service)))
+    assert words in clause
+
+
+def test_a_server_tells_of_the_floating_ip_that_it_had(past):
+    assert "203.0.113.22 was changed at 16:29:15" in str(earlier.of_server(past, [resolve_endpoint(past.now, "web2")], ANY))
+
+
+def test_sessions_that_expired_together_are_one_event():
+    topology = cloud()
+    assert "the session of the agent on gw1 expired at 16:32:36 UTC" in [event.text for event in events.timeline(topology)]
+    first, second = ({"at": [host, host]} for host in topology.hosts)
+    endings = [(1, first, "expired"), (9, second, "expired"), (10, first, "closed"), (300, second, "expired")]
+    log = [Transaction(second, second * 1000, None, how, [Write("HostAlive", node, None, node)]) for second, node, how in endings]
+    topology.history = replace(topology.history, transactions=log)
+    assert [event.text.split()[1] for event in events.timeline(topology)] == ["session", "session", "sessions"]
+
+
+def test_an_anonymised_record_keeps_its_past_without_former_names(record, tmp_path):
+    copy, _aliases = merge.anonymised(record, tmp_path / "anonymised")
+    original, anonymous = (events.timeline(topology_of(each)) for each in (record, copy))
+    assert len(anonymous) == len(original) and "pub1-prod" in str(original) and "pub1-prod" not in str(anonymous)
+
+
+def test_the_forms_of_midonet_since():
+    def read(value):
+        return options.read_one("midonet_since", {"midonet_since": value}, lambda same: same)
+
+    assert read("2h") == read("120 min") == Since(ago_s=7200)
+    assert read("2020-01-01T03:00") == read("2020-01-01 05:00+02:00") == read("2020-01-01 03:00 UTC") == Since(since_s=1577847600)
+    assert 0 <= time.time() - read("23:59").since_s <= 86400
+    for wrong in ("2", "0h", "yesterday", "2999-01-01T03:00", ""):
+        with pytest.raises(UserError, match="such as 2h"):
+            read(wrong)
