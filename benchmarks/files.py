@@ -67,7 +67,8 @@ def measure(program: Path, argument: str, config: Path, is_asked: bool = False) 
     wrapper.write_text(MEASURED_PYTHON)
     environment = {**os.environ, "NSDB_REQUEST": json.dumps({**REQUEST, "is_asked": is_asked})}
     before_s = server_s(config)
-    journal = subprocess.check_output([sys.executable, wrapper, "-S", "-", argument], input=read_program(program), env=environment, text=True)
+    command = [sys.executable, wrapper, "-S", "-", argument]
+    journal = subprocess.check_output(command, input=read_program(program), env=environment, text=True)
     used = json.loads(wrapper.with_suffix(".json").read_text())
     return Cost(used["processor_s"] + server_s(config) - before_s, used["peak_mb"], nsdb_journal.unpack(Output("", stdout=journal)).stdout)
 
@@ -99,7 +100,7 @@ def main() -> int:
         if tree.listed != expected.listed:
             raise SystemExit(f"{label}: the number of nodes differs from the client's reading")
         ratio, in_history = cost.processor_s / client.processor_s, tree.history["zxid"] - tree.history["after"]
-        print(f"{label:20}{cost.processor_s:5.1f} s {cost.peak_mb:4.0f} MB  {ratio:.2f} of the time, {in_history:,} transactions of history")
+        print(f"{label:20}{cost.processor_s:5.1f} s {cost.peak_mb:4.0f} MB  {ratio:.2f} of the time, {in_history:,} zxids of history")
         print(f"{'':20}classes with other fields than the client's: {', '.join(differing) or 'none'}")
     return 0
 

@@ -17,7 +17,8 @@ from nsdb_tree import key_of
 from zookeeper_client import CLOSE_SESSION
 from zookeeper_files import Unusable, loaded, operations, snapshot_nodes
 
-MOST_NODES_IN_LOG = 280000  # these take about 170 MB
+MOST_NODES_IN_LOG = 280000
+MOST_WRITERS = 600000
 BYTES_PER_OPERATION = 1200
 # Agents rewrite these all the time, and no packet depends on them.
 STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus")
@@ -30,10 +31,27 @@ Version = collections.namedtuple("Version", "data zxid mtime_ms version owner is
 Step = collections.namedtuple("Step", "zxid time_ms operations session ending writer weight")
 
 
-class Replay(object):
-    """log: a function that yields the transactions from the snapshot on. All methods raise Unusable and EnvironmentError."""
+class Provenance(object):
+    """The nodes in which 5.x notes who wrote each object. There are as many as objects, but few differ, and only a path's hash is kept."""
 
-    def __init__(self, journal, layout, snapshot, log):
+    def __init__(self, root):
+        self.folder = root + b"/objects/"
+        self.by_hash = {}
+        self.distinct = {}
+
+    def add(self, path, data, is_newer):
+        has_place = is_newer if hash(path) in self.by_hash else len(self.by_hash) < MOST_WRITERS
+        if has_place:
+            self.by_hash[hash(path)] = self.distinct.setdefault(data, data)
+
+    def of(self, kind, key):
+        return last_writer(self.by_hash.get(hash(self.folder + (kind.name + "/" + key).encode("utf-8")), b""))
+
+
+class Replay(object):
+    """All methods raise Unusable and EnvironmentError."""
+
+    def __init__(self, journal, layout, snapshot):
         self.journal = journal
         self.generation, root, kinds, landmark = layout
         self.root = root.encode("utf-8")
@@ -41,7 +59,7 @@ class Replay(object):
         patterns = "|".join("(%s)" % kind.pattern.replace("?", "").replace("*", "[^/]+") for kind in self.kinds)
         self.match = re.compile(re.escape(self.root) + (r"/(?:%s)\Z" % patterns).encode("ascii")).match
         self.snapshot = snapshot
-        self.log = log
+        self.provenance = Provenance(self.root)
         self.nodes = {}  # by path, a Version; None if it was deleted
         self.window = collections.deque()
         self.ended = set()  # sessions
@@ -52,10 +70,10 @@ class Replay(object):
         self.history_ms = snapshot.mtime_ms  # and from this time
         self.last_ms = snapshot.mtime_ms
 
-    def read_log(self, since_ms, room):
+    def read_log(self, log, since_ms, room):
         """room: for the window, in bytes. If that is too little, the history begins later."""
         self.history_ms = max(self.history_ms, since_ms)
-        for transaction in self.log():
+        for transaction in log:
             self.zxid, self.last_ms = transaction.zxid, transaction.time_ms
             step = self.step_of(transaction)
             if not step.operations and not step.ending:
@@ -83,7 +101,7 @@ class Replay(object):
         ending = ""
         if transaction.type == CLOSE_SESSION:
             ending = "closed" if transaction.cxid else "expired"
-        writer = self.writer_of(ours) if transaction.time_ms > self.history_ms else None
+        writer = self.note_writer(transaction, ours)
         weight = sum(map(self.weight_of, known)) or BYTES_PER_OPERATION
         return Step(transaction.zxid, transaction.time_ms, known, transaction.session, ending, writer, weight)
 
@@ -92,12 +110,17 @@ class Replay(object):
         is_decoded = operation.data and self.kind_at(operation.path).name not in STATUS_REPORTS
         return BYTES_PER_OPERATION + (operation.data.size if is_decoded else 0)
 
-    def writer_of(self, ours):
-        """5.x notes an object's writer only when that changes, and 2015.06 never. But only Neutron writes the copies of its objects."""
+    def note_writer(self, transaction, ours):
+        """Returns who wrote, if known. 5.x notes that only when it changes, and 2015.06 never. Only Neutron writes its copies."""
+        note = b""
+        for path, data, _version, _owner in ours:
+            if data and path.startswith(self.provenance.folder):
+                start = data.offset - transaction.offset
+                note = transaction.body[start : start + data.size]
+                self.provenance.add(path, note, is_newer=True)
         if any(NEUTRONS.match(operation.path, len(self.root)) for operation in ours):
             return BY_NEUTRON
-        notes = (operation.data for operation in ours if operation.data and operation.path.startswith(self.root + b"/objects/"))
-        return last_writer(loaded(next(notes, b""))).get("owner")
+        return last_writer(note).get("owner") if note else None
 
     def apply(self, step):
         if step.ending:
@@ -125,6 +148,9 @@ class Replay(object):
         for path, data, (created, zxid, mtime_ms, version, owner, children_zxid, _next) in snapshot_nodes(self.snapshot):
             if zxid > self.zxid or children_zxid > self.zxid:
                 raise Unusable("%s is damaged, or newer than the log" % self.snapshot.path)
+            if path.startswith(self.provenance.folder):
+                self.provenance.add(path, data, is_newer=False)
+                continue
             if created > self.snapshot.zxid or not self.match(path):
                 continue
             node = Version(data, zxid, mtime_ms, version, owner, False)
@@ -193,14 +219,8 @@ class Replay(object):
         return kind, key_of(kind, path.decode("utf-8", "replace"))
 
     def writers(self, objects):
-        """As Tree.writers(). It reads the files again, because keeping the notes of all objects would double the memory."""
-        paths = [self.root + ("/objects/%s/%s" % (kind.name, key)).encode("utf-8") for kind, key in objects]
-        notes = dict.fromkeys(paths)
-        if self.generation == "v5":
-            notes.update((path, data) for path, data, _tail in snapshot_nodes(self.snapshot) if path in notes)
-            noting = (transaction for transaction in self.log() if b"/objects/" in transaction.body)
-            notes.update(operation[:2] for transaction in noting for operation in operations(transaction) if operation.path in notes)
-        return [last_writer(loaded(notes[path] or b"")) for path in paths]
+        """As Tree.writers()."""
+        return [self.provenance.of(kind, key) for kind, key in objects]
 
 
 def precedes(former, operation, step):

@@ -33,7 +33,7 @@ from zookeeper_files import Unusable
 
 SLOWEST_BYTES_PER_S = 4e6
 USUAL_WINDOW_BYTES = 40e6
-ASKED_WINDOW_BYTES = 200e6
+ASKED_WINDOW_BYTES = 150e6
 ERRORS = (EnvironmentError, EOFError, ValueError, struct.error, zlib.error)
 
 
@@ -96,18 +96,19 @@ class FileReader(object):
         others_may_have_more = self.directory.gap or self.request["is_asked"]
         if snapshot.mtime_ms > self.since_ms and others_may_have_more and self.request["accepts"] == "whole":
             raise Unusable(self.directory.gap or "the files do not reach back that far")
-        replay = self.replay(snapshot, lambda: self.directory.replayed(snapshot, target, crossings))
+        replay = self.replay(snapshot, target, crossings)
         self.journal.add_changes(replay)
         until_ms = self.now_ms if self.serves else replay.last_ms
         history = {"after": replay.history_zxid, "zxid": target, "since": replay.history_ms, "until": until_ms, "reach": oldest.mtime_ms}
         history.update(size=self.journal.history_size, searched=self.request["is_asked"])
         self.journal.add_header(self.server, replay, {"listed": replay.listed, "history": history, "time": until_ms // 1000})
 
-    def replay(self, snapshot, log):
+    def replay(self, snapshot, target, crossings):
         since_ms = min(self.since_ms, self.now_ms - 3600 * 1000)  # causes tell of the last hour, whatever was asked
         for layout in layouts(self.request["generation"], self.request["root"]):
-            replay = Replay(self.journal, layout, snapshot, log)
-            replay.read_log(since_ms, ASKED_WINDOW_BYTES if self.request["is_asked"] else USUAL_WINDOW_BYTES)
+            replay = Replay(self.journal, layout, snapshot)
+            log = self.directory.replayed(snapshot, target, crossings)
+            replay.read_log(log, since_ms, ASKED_WINDOW_BYTES if self.request["is_asked"] else USUAL_WINDOW_BYTES)
             replay.read_snapshot()
             replay.print_window()
             if replay.has_landmark:

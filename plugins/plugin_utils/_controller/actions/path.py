@@ -84,10 +84,7 @@ class ActionModule(FleetAction):
             lookup.ask_for_states(record, _servers_meant(topology, names), self.note)
             topology = _topology(record)
         past = common.past_of(record, options.since) if options.since else None
-        try:
-            endpoints, choices = _resolve_endpoints(topology, names)
-        except UserError as error:
-            raise UserError("; ".join([str(error), *(_of_former_ends(past, names, options.service) if past else ())])) from None
+        endpoints, choices = _resolve_or_tell_past(topology, names, past, options.service)
         addresses = {host: record.host(host).address for host in record.hosts()}
         if is_find:
             if arguments.get("searched"):
@@ -293,6 +290,15 @@ def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Mapping[str, Any]
             notes.append(("Neutron", t("trace.not_compared", why=unknown["reason"])))
             break
     return notes
+
+
+def _resolve_or_tell_past(
+    topology: Topology, names: Sequence[str], past: Past | None, service: Service
+) -> tuple[list[ResolvedEndpoint], list[str]]:
+    try:
+        return _resolve_endpoints(topology, names)
+    except UserError as error:
+        raise UserError("; ".join([str(error), *(_of_former_ends(past, names, service) if past else ())])) from None
 
 
 def _of_former_ends(past: Past, names: Sequence[str], service: Service) -> list[str]:
