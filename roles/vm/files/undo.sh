@@ -27,9 +27,10 @@ cd /
 for directory in /var/run/midonet-undo.*; do
   undo_abandoned "$directory"
 done
+# A directory that is being removed has lost its timer already, and must not pass for abandoned.
 is_undoing() {
   for directory in "/var/run/midonet-undo.$tool_run".*; do
-    ! has_timer "$directory" || return 0
+    [ ! -e "$directory" ] || return 0
   done
   return 1
 }

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from support import Run, available_shells, item, processes_with
 
 
@@ -98,3 +99,12 @@ def test_a_timer_that_cannot_undo_no_longer_counts(tool: Tool) -> None:
     (tool.path / "possible").touch()
     subprocess.run(["sh", tool.lock / "undo"], check=True)
     assert tool.is_undone()
+
+
+def test_a_directory_that_is_being_removed_is_not_called_abandoned(tmp_path: Path) -> None:
+    directory = tmp_path / "midonet-undo.run.tool"
+    directory.mkdir()
+    (directory / "undo").write_text("exit 1")
+    program = read_program(Path(__file__).parents[4] / "roles/vm/files/undo.sh").replace("/var/run", str(tmp_path))
+    removed_while_it_waits = f"tool_run=run; sleep() {{ rm -r {directory}; }}"
+    assert Run([item("undo", f"{removed_while_it_waits}\n{program}")]).outputs["undo"].stdout.endswith("### left\n### end\n")
