@@ -120,6 +120,7 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
         "bgp.zebra",
         "overlay.open_vswitch",
         "overlay.path",
+        "topology.nsdb_files",
         "underlay.firewalld",
         "underlay.watch",
     }

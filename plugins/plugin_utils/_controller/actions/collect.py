@@ -96,7 +96,9 @@ class TaskHost:
         """Raises UserError for an invalid option."""
         options = public.read(HostOptions, task_vars, action.template)
         groups = [group for group, name in options.group_names.items() if name in task_vars.get("group_names", ())]
-        return cls(action, task_vars, options, str(task_vars["inventory_hostname"]), groups or list(default_groups))
+        # Before 2.19, a templated name is of a subclass that str() keeps, and that msgspec cannot encode.
+        name = "".join(str(task_vars["inventory_hostname"]))
+        return cls(action, task_vars, options, name, groups or list(default_groups))
 
     def with_options(self, **changes: Any) -> TaskHost:
         return replace(self, options=structs.replace(self.options, **changes))

@@ -12,6 +12,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, TCP, UDP, Packet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.drops import Decision
@@ -19,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
     Answer,
     Narration,
+    Question,
     Reachability,
     RoundTrip,
 )
@@ -164,7 +166,7 @@ def expectation(verdict: str = "unknown", rule: bool = False, reply: bool = Fals
     outcome = Outcome((), (ending,), None, (), State())
     decision = None if verdict == "reaches" else Decision(Named("port", subject, subject), "the reason", "the fix", is_fault=fault)
     trip = RoundTrip(Reachability(verdict), outcome, outcome if reply else None, ending if reply else None, decision)
-    return Expectation(Traffic(ANY), Answer(trip.verdict, "the summary", trip, (trip,)), Narration([], []))
+    return Expectation(Traffic(ANY), Answer(trip.verdict, "the summary", trip, (trip,), Question(DHCP, DHCP)), Narration([], []))
 
 
 @dataclass

@@ -512,7 +512,7 @@ def test_all_items_of_the_roles_fit_into_arguments():
         command = script.compile_argument([items[i] for i in group], "ab" * 16, 30, params, numbers=group)
         assert len(command.encode()) <= script.ARGUMENT_LIMIT * (2 if len(group) == 1 else 1)
     # The commands of the connectivity test are sent one at a time anyway.
-    assert len(script.split([item for item in items if item.role != "connectivity"], params)) <= 10
+    assert len(script.split([item for item in items if item.role != "connectivity"], params)) <= 11
     call = {items[position].id: number for number, group in enumerate(groups) for position in group}
     assert all(call[one.id] == call[one.after] for one in items if one.after in call)
 
