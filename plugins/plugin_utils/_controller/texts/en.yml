@@ -1158,7 +1158,7 @@ past:
     - the past is not known, because no ZooKeeper server's files were read. That needs such a host in the run, and usually --become
   beyond_files: the topology at {when} is not known. The oldest possible time is {oldest}, and the newest {newest}
   beyond_reading: the topology at {when} is not known. {reach}, but this reading holds only the changes from {oldest} to {newest}
-  source: From {since} to {until} these are all changes, from ZooKeeper's log on {host}. Before that, only each object's last write is known.
+  source: From {since} to {until}, the changes come from ZooKeeper's log on {host}. Before that, only each object's last write is known.
   last_known: NSDB could not be read, so the affected VMs are taken from ZooKeeper's files on {host}, as of {until}. That state is unconfirmed
   fix: Until {time}, {former}.
   at: at {when}
