@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The call that reads NSDB. Its time and its size follow the size of the cloud.
 
-The reader first counts the objects. If they need more time than it has, it stops at once, and is called again with enough. So a host that
-hangs delays the run by the usual deadline only.
+The reader first counts the objects, or the bytes of ZooKeeper's files. If they need more time than it has, it stops at once, and is called
+again with enough. So a host that hangs delays the run by the usual deadline only.
 """
 
 from __future__ import annotations

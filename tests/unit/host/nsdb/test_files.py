@@ -16,6 +16,7 @@ from types import SimpleNamespace
 import pytest
 import recorded_cloud
 import recorded_nsdb
+import zookeeper_reading
 import zookeeper_server
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
@@ -53,6 +54,9 @@ def server(request, tmp_path_factory):
     peer, other_peer = (Node((PEERS[request.param] % number).encode()) for number in (64500, 64501))
     directory = tmp_path_factory.mktemp("zookeeper")
     with zookeeper_server.filled(folders | nodes, directory, zookeeper_server.DEBIAN_CLASSPATH) as session:
+        # The reader adds the time that its session took to open to a snapshot's, and on a busy machine that is long.
+        for snapshot in directory.glob("version-2/snapshot.*"):
+            os.utime(snapshot, (0, time.time() - 600))
         states = []
         for writes in (
             [Write(CREATE, "/other", Node(b'name: "planted"\n'))],
@@ -114,7 +118,7 @@ def test_a_compressed_snapshot(server, copy):
 
 def test_the_past_begins_when_the_snapshot_was_finished(server, copy):
     time_ms, nodes = server.states[2]
-    os.utime(copy.snapshot, ns=(0, time_ms * 10**6))
+    os.utime(copy.snapshot, ns=(0, time_ms * 10**6 + 500_000))
     reading = read_copy(copy.config, server.reading.zxid)
     assert reading.at(server.states[1][0]) is None
     assert canonical(reading.at(time_ms)) == canonical(nodes)
@@ -154,3 +158,16 @@ def test_without_a_quorum_the_member_that_is_furthest_on_gives_an_unconfirmed_st
     reading = read({"behind": Member(copy.config, 1), "ahead": Member(server.member.config, 1)})
     assert (reading.host, reading.is_confirmed) == ("ahead", False)
     assert canonical(reading.nodes) == canonical(server.now)
+
+
+def test_a_member_that_runs_standalone_confirms_nothing(server, copy):
+    reading = read({"alone": server.member, "other": Member(copy.config, 1)})
+    assert (reading.host, reading.is_confirmed) == ("alone", False)
+
+
+def test_the_last_hour_is_by_zookeepers_clock(server, monkeypatch):
+    two_hours_ahead = "import time\ntime.time = lambda now=time.time: now() + 7200\n"
+    program = zookeeper_reading.read_program(zookeeper_reading.READER).replace("import time\n", two_hours_ahead, 1)
+    monkeypatch.setattr(zookeeper_reading, "read_program", lambda _path: program)
+    time_ms, nodes = server.states[0]
+    assert canonical(read({"zk1": server.member}).at(time_ms)) == canonical(nodes)
