@@ -100,9 +100,9 @@ class Benchmark:
     def healthy(self) -> Iterator[Result]:
         for interval_s in self.given.rates:
             runs = []
-            with self._scene(interval_s) as scene:
+            with self.scene(interval_s) as scene:
                 for number in range(1, self.given.runs + 1):
-                    run = self._run(self.build, scene, self.given.lag)
+                    run = self.run(self.build, scene, self.given.lag)
                     self._note(f"healthy-{interval_s:g}s-{number}", run, is_right=run.exit_code == 0 and not run.causes)
                     runs.append(run)
             with_cause = sum(bool(run.causes) for run in runs)
@@ -118,8 +118,8 @@ class Benchmark:
     def faults(self) -> Iterator[Result]:
         named = alone = green = 0
         for name, interval_s in zip(self.given.faults, itertools.cycle(sorted(self.given.rates))):
-            with self._scene(interval_s, name) as scene:
-                run = self._run(self.build, scene, self.given.lag)
+            with self.scene(interval_s, name) as scene:
+                run = self.run(self.build, scene, self.given.lag)
             is_named = any(map(scene.fault.is_named_by, run.causes))
             is_alone = is_named and len(run.causes) == 1
             self._note(f"{name}-{interval_s:g}s", run, is_right=is_alone and run.exit_code != 0)
@@ -134,8 +134,8 @@ class Benchmark:
 
     def still(self) -> Iterator[Result]:
         earlier = whole.export(self.given.commit, self.given.commit, self.build.directory.with_name("earlier"), appended="")
-        with self._scene(interval_s=0) as scene:
-            turns = [(self._run(earlier, scene), self._run(self.build, scene)) for _turn in range(self.given.repeat + 1)]
+        with self.scene(interval_s=0) as scene:
+            turns = [(self.run(earlier, scene), self.run(self.build, scene)) for _turn in range(self.given.repeat + 1)]
             del turns[0]  # it compiles the bytecode, and warms ZooKeeper up
             for number, (old, new) in enumerate(turns, start=1):
                 self._note(f"still-{earlier.name}-{number}", old, is_right=old.exit_code == 0)
@@ -149,7 +149,7 @@ class Benchmark:
         )
 
     @contextlib.contextmanager
-    def _scene(self, interval_s: float, fault_name: str = "") -> Iterator[Scene]:
+    def scene(self, interval_s: float, fault_name: str = "") -> Iterator[Scene]:
         cloud, fault = self._generate(interval_s, fault_name)
         schedule = Schedule(cloud, interval_s)
         schedule.add(fault.meanwhile)
@@ -173,7 +173,7 @@ class Benchmark:
             return cloud, planted.plant(cloud, fault_name)
         return cloud, planted.Planted(tuple(root.removesuffix("*") for root in expected.roots))
 
-    def _run(self, build: Build, scene: Scene, lag_s: float = 0) -> Run:
+    def run(self, build: Build, scene: Scene, lag_s: float = 0) -> Run:
         work = Path(tempfile.mkdtemp(dir=build.directory))
         inventory = hosts.write_inventory(scene.cloud.fleet, work / "inventory.json")
         command = [Path(sys.executable).with_name("ansible-playbook"), f"midonet.diagnostics.{self.given.playbook}", "-i", inventory]

@@ -701,7 +701,7 @@ ansible_facts:
             log:
               description: Summary of the end of midolman.log; null if it could not be read.
               type: dict
-              contains: &id005
+              contains: &id006
                 files: {description: The logs that were read; empty when the record does not show their names., type: list,
                   elements: str}
                 reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
@@ -882,6 +882,37 @@ ansible_facts:
         datapath: {description: 'See RV(midonet.diagnostics.datapath_info#module:datapath).', type: dict}
         upcalls: {description: 'See RV(midonet.diagnostics.datapath_info#module:upcalls).', type: dict}
         tunnels: {description: 'See RV(midonet.diagnostics.datapath_info#module:tunnels).', type: dict}
+        flow_sample:
+          description: A sample of the flows that enter at local ports.
+          type: dict
+          contains:
+            installed: {description: Number of all flows of the datapath., type: int}
+            flows:
+              description: One flow for each sampled conversation.
+              type: list
+              elements: dict
+              contains:
+                in_port: {description: Number of the ingress datapath port., type: int}
+                is_opening: {description: 'Whether it cannot be a reply: a TCP SYN, or a request of ping or ARP.', type: bool}
+                protocol: {description: 'tcp, udp, icmp or arp.', type: str}
+                tos: {description: 'The type of service, as a number.', type: int}
+                ttl: {description: Number of remaining hops., type: int}
+                received:
+                  description: Its headers on ingress.
+                  type: dict
+                  contains: &id005
+                    source_mac: {description: Source MAC address., type: str}
+                    source: {description: Source address., type: str}
+                    source_port: {description: 'Source port number, or ICMP type.', type: int}
+                    destination_mac: {description: Destination MAC address., type: str}
+                    destination: {description: Destination address., type: str}
+                    destination_port: {description: 'Destination port number, or ICMP code.', type: int}
+                sent:
+                  description: Its headers on egress; null if it is dropped.
+                  type: dict
+                  contains: *id005
+                out_port: {description: Number of the local datapath port that gets it., type: int}
+                tunnel_to: {description: The tunnel address that gets it., type: str}
         path_flows:
           description: Flows between two virtual machines, in both directions.
           type: dict
@@ -970,7 +1001,7 @@ ansible_facts:
             log:
               description: Summary of the server's recent logs; null if they were not read.
               type: dict
-              contains: *id005
+              contains: *id006
             open: {description: Whether it can be read without a token; null unless the status is 200 or 401., type: bool}
             reads_database: {description: Whether it can read NSDB; null if unknown., type: bool}
             host_ids: {description: UUIDs of the hosts that it lists; null unless the whole list was read., type: list,

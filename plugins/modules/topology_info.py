@@ -134,6 +134,7 @@ topology:
         container_id: {description: UUID of its service container., type: str}
         redirects: {description: 'Whether it has a service insertion, or puts frames into VXLAN for a peered router.',
           type: bool}
+        is_mirrored: {description: Whether a mirror may copy its packets., type: bool}
         bgp_sessions:
           description: Sessions of its BGP daemon (5.x).
           type: list
@@ -152,6 +153,7 @@ topology:
         admin_up: {description: Whether it is enabled., type: bool}
         in_filter: {description: UUID of the inbound chain., type: str}
         out_filter: {description: UUID of the outbound chain., type: str}
+        is_mirrored: {description: Whether a mirror may copy its packets., type: bool}
         subnets:
           description: Its DHCP subnets.
           type: list
@@ -211,6 +213,7 @@ topology:
         admin_up: {description: Whether it is enabled., type: bool}
         in_filter: {description: UUID of the inbound chain., type: str}
         out_filter: {description: UUID of the outbound chain., type: str}
+        is_mirrored: {description: Whether a mirror may copy its packets., type: bool}
         asn: {description: 'AS number; null when it has none, and before 5.0.', type: int}
         redirect_filter: {description: UUID of the chain before the inbound one., type: str}
         forward_filter: {description: UUID of the chain before the outbound one., type: str}
@@ -592,6 +595,7 @@ topology:
         tunnel_key: null
         container_id: null
         redirects: false
+        is_mirrored: false
         bgp_sessions:
           - {address: 203.0.113.2, state: established}
     bridges:
@@ -601,6 +605,7 @@ topology:
         admin_up: true
         in_filter: null
         out_filter: null
+        is_mirrored: false
         subnets:
           - network: 10.0.0.0/16
             gateway: 10.0.0.1
@@ -624,6 +629,7 @@ topology:
         admin_up: true
         in_filter: null
         out_filter: null
+        is_mirrored: false
         asn: 64513
         redirect_filter: null
         forward_filter: null

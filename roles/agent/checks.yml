@@ -228,6 +228,8 @@ checks:
     asserts: The agent handles the packets that match no flow.
     subjects: fleet.packet_processing
     subject: {kind: host}
+    rests_on: []
+    keeps: [needs_watch]
     none_reason: the run has no agent host
     skip_when: activity == 'not_shown'
     skip_reason: the agent's traffic shows neither that it works nor that it does not
@@ -243,20 +245,20 @@ checks:
         - >-
           the agent on {host} handles no packets, so no new connection works there: it got {packets} in {seconds:.0f} s, sent none on, and neither
           added nor expired a flow
-      unknown: the agent on {host} got {packets} packets in {seconds:.0f} s and shows no sign of handling them, but its last metrics do not confirm it
+      unknown: the agent on {host} got {packets} packets in {seconds:.0f} s and shows no sign of handling them
       info: the agent on {host} got {packets} packets in {seconds:.0f} s and sent next to none on
     remedy:
       fail: >-
         Read the end of /var/log/midolman/midolman.log on {host}. If nothing explains it, run `service midolman restart` on {host}, which
         interrupts the VM traffic that still flows.
-      info: Rules may drop them, or it has just stopped. To tell, run again in two minutes, or run midonet.diagnostics.connectivity.
-      unknown: Run again in two minutes, or run midonet.diagnostics.connectivity.
+      info: Rules may drop them. midonet.diagnostics.connectivity tests the agent with packets of its own.
+      unknown: Test the agent with midonet.diagnostics.connectivity, and read the end of /var/log/midolman/midolman.log on {host}.
     report:
       label: agents that handle no packets
       shows: {connections: forwarded first packets}
       needed_for: [tunnels, connections, outside, dhcp, metadata]
       note: true
-      volatile: [activity]
+      volatile: [activity, needs_watch]
       proof:
         run: grep -e notifications -e packetsProcessed /var/log/midolman/midolman.metrics.log | cut -d, -f1-3 | tail -n 20
         run_legacy: mm-dpctl --show-dp midonet
@@ -275,6 +277,64 @@ checks:
       - checks: [overlay.tunnel.delivery]
         join: pair
         because: The agent installs no flows for new tunnel packets.
+      - checks: [agent.flows.topology]
+        join: same
+        because: The agent removes no outdated flows.
+
+  - id: agent.flows.topology
+    asserts: The sampled flows of the agent do what the virtual topology says.
+    subjects: fleet.revalidated_flows
+    subject: {kind: flow, name: interface, key: destination}
+    rests_on: [interface, destination, path]
+    keeps: [source, vm_ports, may_linger]
+    none_reason: the run has no agent host
+    skip_when: confirmed == 0 and actual == ''
+    skip_reason: no flow that forwards packets could be compared with the topology
+    fails_when: actual != '' and not outvotes_us
+    unknown_when: outvotes_us
+    message:
+      fail:
+        - "the agent on {host} has a stale view of the topology: {actual}, but {expected}. It missed that {missed}"
+        - "the agent on {host} does not follow the topology: {actual}, but {expected}"
+      unknown: >-
+        this collection's simulator may be wrong: at least three agents contradict it in the same way, and none agrees with it.
+        On {host}, {actual}, but {expected}
+    remedy:
+      fail: Run `service midolman restart` on {host}, which makes it read the topology again, and interrupts the traffic of its VMs.
+      unknown: Leave the agents running. Check this traffic with midonet.diagnostics.trace and midonet_mm_trace, and report it with an anonymised record.
+    report:
+      label: flows against the topology
+      shows: {connections: flows that follow the topology}
+      breaks: [connections, changes]
+      merges_healthy: true
+      volatile: [confirmed, source, actual, expected, path, missed, may_linger]
+      proof:
+        run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={key},
+        run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={key},
+        look_for: flows from {source} with these actions; one without Output drops its packets
+        output: overlay.flow_sample
+        line: ' {source} .* {key} '
+    explains:
+      - checks: [agent.bindings.port_active, overlay.datapath.bound_ports, vm.tap.datapath, overlay.flow.output_port]
+        join: same
+        because: The agent does not notice changes.
+      - checks: [overlay.tunnel.destination]
+        join: same
+        because: The agent sends packets to where a port used to be.
+      - through: [idle_agent]
+        because: The agent does not notice new ports.
+
+  - id: agent.flows.replayed
+    asserts: The report says how many flows were compared with the topology.
+    subjects: fleet.flow_counts
+    subject: {kind: fleet}
+    skip_when: installed == 0
+    skip_reason: no flows were sampled
+    info_when: installed > 0
+    message: "Replayed {replayed} of {installed} flows: {agreeing} agree with the topology, {undecided} undecided"
+    report:
+      label: replayed flows
+      volatile: [installed, replayed, agreeing, undecided]
 
   - id: agent.jvm.memory
     asserts: The agent has not run out of memory.

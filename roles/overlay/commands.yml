@@ -25,6 +25,18 @@ commands:
     cap: 16384
     redact: table
 
+  - id: overlay.flow_sample
+    label: the sample of flows
+    describes: >-
+      Up to 200 flows from local ports, with the addresses and ports of their first packets, and what the agent decided.
+      Needs Python 2.7 or 3 on the host.
+    groups: [compute, gateway]
+    needs: [sample_size]
+    command: run_python "$(include sample_flows.py)" "$sample_size $sample_addresses"
+    timeout: 15
+    cap: 65536
+    redact: table
+
   - id: overlay.path
     label: the sample of the VMs' flows
     describes: >-

@@ -63,7 +63,7 @@ class Packet(NamedTuple):
 def describe(packet: Packet, handling: Handling, version: str) -> dict[str, Any]:
     """The match and mask of a flow, for `mm_dpctl.flow_a` and `flow_b`."""
     masks = _masks(packet, handling, version)
-    keys = _keys(packet)
+    keys = keys_of(packet)
     return {
         "keys": keys,
         "masks_per_key": [masks[key["key"]] for key in keys],
@@ -90,7 +90,7 @@ def _tunnel_key(tunnel: Tunnel) -> Key:
     return {"key": "Tunnel", "tun_id": tunnel.key, **ends, "tun_flag": 0, "ipv4_tos": 0, "ipv4_ttl": TUNNEL_TTL}
 
 
-def _keys(packet: Packet) -> list[Key]:
+def keys_of(packet: Packet) -> list[Key]:
     keys: list[Key] = [{"key": "Priority", "priority": 0}]
     if packet.tunnel:
         keys.append(_tunnel_key(packet.tunnel))

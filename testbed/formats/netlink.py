@@ -20,6 +20,7 @@ KEYS = {
     "UDP": (10, ">2H", "src dst"),
     "ICMP": (11, "2B", "type code"),
     "ARP": (13, ">4s4sH6s6s2x", "sip tip op sha tha"),
+    "TCPFlags": (18, ">H", "flags"),
 }
 DONE = 3
 UNALIGNED = 1  # the user features that the agent asks for
@@ -73,10 +74,12 @@ def _key(key):
 
 
 def _action(action):
+    if action["action"] == "ToUserspace":
+        return _attribute(2, b"")
     return _number(1, action["port"]) if action["action"] == "Output" else _attribute(3, _key(action["key"]))
 
 
-def _flow(flow):
+def flow_attributes(flow):
     # A packet mark stands for all the other keys, and keeps the flows apart.
     keys = b"".join(map(_key, flow["keys"])) + _number(15, zlib.crc32(repr(flow["keys"]).encode()))
     actions = b"".join(map(_action, flow["actions"]))
@@ -110,4 +113,4 @@ class Socket:
             return [index + _datapath(self._datapath)]
         if family == PORT:
             return [index + _port(port) for port in self._datapath["ports"]]
-        return [index + _flow(flow) for flow in self._flows()]
+        return [index + flow_attributes(flow) for flow in self._flows()]

@@ -27,9 +27,9 @@ _READ_AT_S = 1798685523
 _BY_BINDING = 0x201
 
 
-def record_with(directory: Path, first: list[Edit], *looks: list[Edit]) -> Record:
-    """The record nova-healthy with edits, and a look at all its hosts for each further list of edits."""
-    real = real_records()["nova-healthy"]
+def record_with(directory: Path, first: list[Edit], *looks: list[Edit], name: str = "nova-healthy") -> Record:
+    """A real record with edits, and a look at all its hosts for each further list of edits."""
+    real = real_records()[name]
     path = directory / "record"
     for number, edits in enumerate([first, *looks]):
         target = path / LOOKS / str(number) if number else path

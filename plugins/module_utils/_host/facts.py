@@ -30,6 +30,7 @@ from .connectivity.results import Connectivity
 from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, not_collected, with_detail
 from .nsdb.client import Nsdb
 from .overlay.datapath import Datapath, Upcalls
+from .overlay.flow_sample import FlowSample
 from .overlay.path_flows import PathFlows
 from .overlay.tunnels import Tunnels
 from .underlay.bonds import Bond
@@ -115,6 +116,7 @@ class HostFacts(TypedDict):
     datapath: Datapath | None
     upcalls: Upcalls | None
     tunnels: Tunnels | None
+    flow_sample: FlowSample | None
     path_flows: PathFlows | None
     nsdb: Nsdb | None
     zookeeper: Zookeeper | None

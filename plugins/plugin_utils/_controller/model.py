@@ -149,7 +149,7 @@ class Finding:
     @property
     def is_unsettled(self) -> bool:
         """Whether it may be a fault that no second look could confirm or rule out. That makes a run incomplete."""
-        return self.values.get(SECOND_LOOK) == "unsettled"
+        return self.values.get(SECOND_LOOK) == "unsettled" or (self.subject.kind == "flow" and self.is_doubt)
 
 
 class QuietCount(NamedTuple):

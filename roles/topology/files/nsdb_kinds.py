@@ -182,7 +182,7 @@ def model(name, fields, decode=protobuf):
     return kind_of(name, "models/%s/*" % name, fields, decode)
 
 
-DEVICE = "name tenant_id admin_state_up inbound_filter_id outbound_filter_id "
+DEVICE = "name tenant_id admin_state_up inbound_filter_id outbound_filter_id inbound_mirror_ids outbound_mirror_ids "
 BALANCING = "admin_state_up load_balancer_id pool_id address protocol_port weight status"
 GROUP_RULE = "security_group_id direction ethertype protocol port_range_min port_range_max remote_group_id remote_ip_prefix"
 NEUTRON = (
@@ -212,7 +212,8 @@ V5 = [
     model(
         "Port",
         """network_id router_id vtep_id inbound_filter_id outbound_filter_id tunnel_key peer_id vif_id host_id interface_name admin_state_up
-        vlan_id port_subnet port_address port_mac route_ids service_container_id insertion_ids vni""",
+        vlan_id port_subnet port_address port_mac route_ids service_container_id insertion_ids vni
+        inbound_mirror_ids outbound_mirror_ids post_in_filter_mirror_ids pre_out_filter_mirror_ids""",
     ),
     kind_of("PortActive", "state/*/Port/*/?active", decode=presence),
     kind_of("BgpStatus", "state/*/Port/*/?bgp", decode=bgp_status),

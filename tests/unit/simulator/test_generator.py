@@ -98,7 +98,8 @@ def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) 
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
     # some hosts ping the servers. No simulated agent serves metadata.
     sometimes = {"topology.nsdb", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
-    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "api.keystone", *readers.API_DETAILS} - sometimes
+    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "overlay.flow_sample", "api.keystone", *readers.API_DETAILS}
+    printed -= sometimes
     assert [one.item for first, _second in told.values() for one in first].count("topology.nsdb") == 1
     for name, rounds in told.items():
         for number, outputs in enumerate(rounds, start=1):
@@ -118,6 +119,7 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
         "api.keystone",
         "bgp.paths",
         "bgp.zebra",
+        "overlay.flow_sample",
         "overlay.open_vswitch",
         "overlay.path",
         "topology.nsdb_files",

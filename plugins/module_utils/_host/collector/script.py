@@ -24,7 +24,7 @@ ARGUMENT_LIMIT = 40_000
 MARK = "MIDONET_COLLECTOR"
 
 # Optional parameters.
-OPTIONAL = ("log_bytes", "log_age_s")
+OPTIONAL = ("log_bytes", "log_age_s", "sample_addresses")
 
 # Room in the slow lane's buffer for one command's markers and standard error.
 _FRAME_BYTES = 20_000

@@ -18,7 +18,7 @@ _REDACTION = Path(__file__).parent.parent / "redaction"
 
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 _INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')
-_IMPORT = re.compile(r"^from (\w+) import .*\n", re.MULTILINE)
+_IMPORT = re.compile(r"^from (\w+) import (?:\([^)]*\)|.*)\n", re.MULTILINE)
 _DOCSTRING = re.compile(r'^ *"""(?:(?!""").)*"""\n', re.MULTILINE | re.DOTALL)
 
 

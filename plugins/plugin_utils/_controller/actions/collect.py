@@ -20,6 +20,7 @@ from typing import Any, Literal
 
 from msgspec import structs
 
+from ....module_utils._host.agent.metrics_log import METRICS
 from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import nsdb_journal, script, sources
 from ....module_utils._host.collector.command import Command, Output
@@ -42,6 +43,7 @@ from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
 from .errors import UserError, one_line
+from .focus import WATCH_LIMIT_S, WATCH_STEP_S, Focus
 from .nsdb_files import Accepts, preceded_by
 from .options import HostOptions
 from .transport import HostSlow, NotReached, Transport
@@ -154,11 +156,26 @@ class ActionModule(HostAction):
                 return _task_result(earlier.state, earlier.reason)
         if is_watch:
             return self._watch(host)
+        if round_number == 2 and not host.options.replay and host.name in Focus.of(self._record).watched:
+            return self._watch_agent(host, arguments)
         return self._run_round(host, round_number, arguments)
+
+    def _watch_agent(self, host: TaskHost, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Repeat round 2, with the latest metrics, until the agent shows a result or a failure, or the time is up."""
+        began_s = self._record.answered_at(host.name)
+        next_s = began_s + WATCH_STEP_S
+        while True:
+            time.sleep(max(0, next_s - time.time()))
+            is_last = time.time() >= began_s + WATCH_LIMIT_S
+            next_s = time.time() + WATCH_STEP_S
+            result = self._run_round(host, 2, arguments)
+            self._add_to_round_1(host, host.commands(METRICS))
+            if is_last or not result["answered"] or not pipeline.needs_watch(Record.open(self._record.path), host.name):
+                return result
 
     def _run_round(self, host: TaskHost, round_number: int, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """Run the commands of one round, and save their output."""
-        params = arguments.get("params") or _planned_params(self._record, host.name, round_number)
+        params = arguments.get("params") or _planned_params(self._record, host, round_number)
         commands = self._choose_commands(host, round_number, arguments, params)
         if round_number == 2 and not host.options.replay:
             time.sleep(sample_pause_s(commands, time.time() - self._record.answered_at(host.name)))
@@ -394,11 +411,10 @@ def _task_result(state: str, reason: str, asked: int = 0, answered: int = 0) -> 
     return {"state": state, "reason": reason, "asked": asked, "answered": answered}
 
 
-def _planned_params(record: Record, host: str, round_number: int) -> Mapping[str, Any]:
-    """The parameters that were planned for this host after round 1."""
+def _planned_params(record: Record, host: TaskHost, round_number: int) -> Mapping[str, Any]:
     if round_number <= 1:
-        return {}
-    return record.read_json(f"plan/params/{safe_name(host)}.json") or {}
+        return Focus.of(record).sample_params(host.name, len(host.variables.get("ansible_play_hosts_all", ())))
+    return record.read_json(f"plan/params/{safe_name(host.name)}.json") or {}
 
 
 def redact(answer: HostAnswer, commands: list[Command], options: HostOptions) -> HostAnswer:
@@ -438,7 +454,7 @@ def ask(
     """The host's answer, over its connection or from the record that midonet_replay names."""
     if options.replay:
         return replay(options.replay, host, commands, round_number)
-    optional_params = {name: getattr(options, name) for name in script.OPTIONAL if getattr(options, name) is not None}
+    optional_params = {name: getattr(options, name) for name in script.OPTIONAL if getattr(options, name, None) is not None}
     token_key = Pseudonymiser(key_of(options.pseudonym_key)).host_key
     transport = Transport(action, task_vars)
 

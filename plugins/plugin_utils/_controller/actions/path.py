@@ -58,10 +58,12 @@ from . import common, display, lookup, readers
 from . import options as public
 from .base import FleetAction
 from .errors import UserError
+from .focus import Focus
 from .options import Options
 
 _TOPOLOGY_FILE = evidence_file_of(readers.NSDB_COMMAND)
 _FIREWALL_CHECK = "underlay.firewall.ports"
+_REPLAY_CHECK = "agent.flows.replayed"
 _OUTCOME_OF_PATH = {"works": "healthy", "broken": "faults", "unknown": "incomplete"}
 
 _Ports = Sequence[ResolvedEndpoint]
@@ -281,10 +283,11 @@ def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
 
 
 def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
-    """What the opt-in tools saw, and why Neutron was not compared with MidoNet if it was not."""
+    """What the opt-in tools saw, how many flows were replayed, and why Neutron was not compared with MidoNet if it was not."""
     notes = []
     for host, results in tool_results.items():
         notes += [(f"{host} {tool}", text) for tool, text in results.lines]
+    notes += [("flows", note["message"]) for note in diagnosis["notes"] if note["check"] == _REPLAY_CHECK]
     for unknown in diagnosis["unknown"]:
         if unknown["checks"] == [NEUTRON_SYNC_CHECK]:
             notes.append(("Neutron", t("trace.not_compared", why=unknown["reason"])))
@@ -341,6 +344,7 @@ def _narrow_run(record: Record, ends: Sequence[_Ports], attachments: Sequence[At
     hosts = {name: host for name, host in record.run.hosts.items() if name in kept}
     left_out = record.run.left_out + len(record.hosts()) - len(kept)
     record.update_manifest({"hosts": hosts, "left_out": left_out, "path": _flow_search_params(ends, attachments)})
+    Focus(dict.fromkeys(hosts_to_ask, _search_terms(list(chain.from_iterable(ends))))).save(record)
     return sorted(hosts_to_ask)
 
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from msgspec import structs
 
+from ..fleet.agent.processing import FLOW_LIFETIME_S
 from ..record.names import safe_name
 from ..record.numbers import number_secrets
 from ..record.record import LOOKS, Record
@@ -18,12 +19,13 @@ from ..run import pipeline
 from ..texts import t
 from . import lookup, readers
 from .current_run import private_file
+from .focus import WATCH_LIMIT_S, Focus
 
 # A real agent took up to 2.2 s to activate a port. Two looks within that time would confirm that it is inactive.
 _LEAST_APART_S = 3
 
 
-def prepare(record: Record, available: Collection[str], note: Callable[[str], None]) -> dict[str, Any]:
+def prepare(record: Record, available: Collection[str], note: Callable[[str], None], is_replay: bool = False) -> dict[str, Any]:
     """The look's "number", "hosts", "rounds" and "readers"; {} if the run needs no further one. Raises FileError."""
     if record.run.plan or readers.Progress.of(record).is_final:  # merge looks for all slices
         return {}
@@ -34,12 +36,17 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
     if questions is None:
         return {}
     note(t("progress.looking", n=questions.suspicions, hosts=plain.hosts(questions.hosts)))
+    if questions.watched:
+        note(t("progress.watching", hosts=plain.hosts(questions.watched), seconds=WATCH_LIMIT_S))
+    if questions.outwaits_flows and not is_replay:
+        _outwait_flows(looks[0], note)
 
-    attempts = readers.attempts_again(record, available)
+    attempts = readers.attempts_again(record, available) if questions.reads_topology else []
     hosts = {host: record.planned(host) for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
     number = len(looks) + 1
     look = Record.create(record.path / LOOKS / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
     readers.Progress(wants_neutron=readers.wants_neutron(record)).save(look)
+    Focus(questions.addresses, questions.watched).save(look)
     if record.run.slices:
         params = pipeline.plan(record).params
         for host in questions.hosts:
@@ -48,3 +55,12 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
     time.sleep(max(0, earliest - time.monotonic()))
     lookup.ask_for_states(look, questions.servers, note)
     return {"number": number, "hosts": questions.hosts, "rounds": questions.rounds, "readers": attempts}
+
+
+def _outwait_flows(first_look: Record, note: Callable[[str], None]) -> None:
+    """Wait until all flows that were installed before the first look have expired."""
+    began_s = (first_look.path / "manifest.json").stat().st_mtime
+    seconds = round(began_s + FLOW_LIFETIME_S + _LEAST_APART_S - time.time())
+    if seconds > 0:
+        note(t("progress.outwaiting", seconds=seconds))
+        time.sleep(seconds)

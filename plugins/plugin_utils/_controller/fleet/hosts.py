@@ -70,8 +70,9 @@ class Host:
     difference.
     """
 
-    def __init__(self, facts: HostFacts) -> None:
+    def __init__(self, facts: HostFacts, is_asked_again: bool = False) -> None:
         self.facts = facts
+        self.is_asked_again = is_asked_again  # the facts are from a second look
         self.about = facts["about"]
         self.info = _or_unknown(facts["host"], HostInfo)
         self.name = self.info["name"] or ""

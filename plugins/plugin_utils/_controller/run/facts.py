@@ -84,10 +84,10 @@ class HostOverview(msgspec.Struct):
 class LoadedFacts:
     """The facts of a record's hosts. What cannot be built is left out and noted in `errors`."""
 
-    def __init__(self, record: Record) -> None:
+    def __init__(self, record: Record, is_look: bool = False) -> None:
         self.errors: list[str] = []
         self.renewed: set[str] = set()  # after a look, the hosts that answered it
-        self.hosts = [fleet.Host(facts) for facts in facts_of_hosts(record, self.errors)]
+        self.hosts = [fleet.Host(facts, is_look) for facts in facts_of_hosts(record, self.errors)]
         self._topology_record = record
 
     @cached_property
@@ -96,7 +96,7 @@ class LoadedFacts:
 
     def after(self, look: Record) -> LoadedFacts:
         """The facts as of a second look. A host that did not list all its links in that look keeps its earlier facts."""
-        later = LoadedFacts(look)
+        later = LoadedFacts(look, is_look=True)
         renewed = {host.name: host for host in later.hosts if lists_all_links(host)}
         later.topology.history = self.topology.history  # a look reads as a client, which learns nothing of the past
         later.renewed = set(renewed)

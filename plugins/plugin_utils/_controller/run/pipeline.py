@@ -31,6 +31,7 @@ from .. import fleet
 from ..checks import Check
 from ..connectivity import plan as connectivity
 from ..fleet import coverage, providers, watch
+from ..fleet.agent import processing
 from ..model import Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
@@ -133,6 +134,11 @@ def has_working_endpoints(record: Record, host: str) -> bool:
     """Whether the host's agent has answered its endpoints in a connectivity test that is still running."""
     test = facts_of(record, host, skip=SUBSYSTEMS.keys() - {"connectivity"})["connectivity"]
     return test is not None and is_answered(test)
+
+
+def needs_watch(look: Record, host: str) -> bool:
+    """Whether a look has yet to show what the host's agent does with its packets."""
+    return processing.needs_watch(fleet.Host(facts_of(look, host), is_asked_again=True))
 
 
 def evaluate(record: Record, role: str) -> CheckResults:

@@ -104,6 +104,8 @@ coverage:
   no_witness: no peer could tell whether it is up
 
 progress:
+  watching: "watching {hosts} for up to {seconds} s, until the agent shows that it handles packets"
+  outwaiting: "waiting {seconds} s for older flows to expire"
   watched: watched
   fail: "{n} failed"
   warn: "{n:warning}"
@@ -539,6 +541,7 @@ trace_answer:
   filters_untested: 'Probes do not test security groups, and {summary}.'
   assumed: '{traffic} was simulated because no other traffic was named or seen; name yours, as in -e midonet_service=tcp/22.'
   delivers: The virtual topology delivers {traffic} and its replies.
+  stale_agent: The agent on {x} does not handle the traffic between these two as the virtual topology says.
   drop_flow_agrees: The virtual topology says so, and the drop flow is there.
   topology_agrees: The virtual topology says so too.
   drops_anyway: The virtual topology lets {traffic} through, so the agent does something else than the topology says.
@@ -823,6 +826,13 @@ look:
   tunnel_fix: run midonet.diagnostics.connectivity with job slicing 1
   on_their_way: ["On their way, which is no fault: {servers}; and {more} more", "On their way, which is no fault: {servers}"]
   changed: "The cloud changed during the run: {n:difference} between readings did not last"
+
+flows:
+  drops: it drops {packet}
+  sends: ["it sends {packet} to {place} as {nat}", "it sends {packet} to {place}"]
+  nowhere: a port that is gone
+  delivered: ["that should go to {port} on {host} as {nat}", "that should go to {port} on {host}"]
+  ended: that should be {how} by {device}
 
 lookup:
   no_states: 'Nova could not be asked what its servers are doing: {why}'

@@ -69,12 +69,13 @@ nova-agent-hung-on-quiet-host:
   truth: >-
     compute1's packet thread has stood still since 03:46:40; web1, its only server, does not answer (troubleshoot)
   exit: 2
-  known_wrong: no packet reached the agent during the run
+  functions: {connections: unknown}    # it is older than the watch that would confirm it
+  says: [shows no sign of handling them]
 nova-stale-rule:
   truth: >-
     compute1's topology thread stands still, and the agent has missed the deletion of group db's rule for tcp/5432 (troubleshoot)
   exit: 2
-  known_wrong: the agents' flows are not compared with the topology
+  known_wrong: it is older than the sample of flows; test_revalidation.py adds the dump that was taken beside it
 nova-ticket-works:
   truth: >-
     healthy (locate with midonet_probe)

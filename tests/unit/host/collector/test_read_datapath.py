@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import read_datapath
+import sample_flows
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader
@@ -122,3 +123,9 @@ def test_every_key_is_printed_as_the_reader_of_dumps_expects(kind: int) -> None:
     assert (flow["unknown"], flow["packets"], flow["bytes"]) == ([], 3, 180)
     assert flow["actions"] == [{"action": "SetKey", "key": flow["keys"][0]}]
     assert flow["masks_per_key"][0]["key"] == flow["keys"][0]["key"]
+
+
+@pytest.mark.parametrize(("flags", "is_opening"), [(0x02, True), (0xC2, True), (0x12, False), (0x10, False)])
+def test_only_a_syn_without_ack_opens_a_connection(flags: int, is_opening: bool) -> None:
+    keys = {9: struct.pack(">2H", 800, 2049), 18: struct.pack(">H", flags)}
+    assert sample_flows.read_transport(keys) == ("tcp", (800, 2049), is_opening)

@@ -29,6 +29,7 @@ class PacketProcessing(HostEntry, kw_only=True):
     ] = None
     packets: Annotated[int, "Packets that it was given (count)."]
     seconds: Annotated[float, "The time in which they were counted, in seconds."]
+    needs_watch: Annotated[bool, "Only a longer observation can tell whether it works."] = False
 
 
 class _Observation(NamedTuple):
@@ -39,7 +40,8 @@ class _Observation(NamedTuple):
 
 _NOT_SHOWN = _Observation("not_shown", 0, 0)
 _LEAST_PACKETS = 10  # fewer may be keepalives, or may all have come just before a count
-_FLOW_LIFETIME_S = 60  # for packets from local ports, whether the flow is in use or not (FlowExpirationIndexer)
+_LEAST_DEMAND = 2  # packets without a result that are worth a watch
+FLOW_LIFETIME_S = 60  # for packets from local ports, whether the flow is in use or not (FlowExpirationIndexer)
 _LEAST_EXPIRIES = 5
 _SAMPLING_ERROR = 0.1  # of the misses: a datapath and its ports are not read at the same instant
 
@@ -55,11 +57,17 @@ def has_stopped(host: Host) -> bool:
     return _processing(host).activity in ("stalled", "frozen")
 
 
+def needs_watch(host: Host) -> bool:
+    """Whether the agent was given packets, and has shown neither a result nor a failure."""
+    return _processing(host).needs_watch
+
+
 def _processing(host: Host) -> PacketProcessing:
     if host.state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why("datapath"))
     activity, packets, seconds = _observe(host)
-    return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds)
+    is_open = activity in ("just_frozen", "no_result")
+    return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds, needs_watch=is_open)
 
 
 def _observe(host: Host) -> _Observation:
@@ -73,9 +81,42 @@ def _observe(host: Host) -> _Observation:
         failure = _counted("abandoning", metrics["abandoned"] or 0, metrics["seconds"]) or _counted("stalled", *_demand(metrics, growth))
         if failure:
             return failure
-    if growth is None or not _shows_no_result(growth):
+    if growth and _has_result(host, growth, metrics):
         return _NOT_SHOWN
-    return _counted(_without_result(host, growth, metrics), _upcalls(growth), growth["seconds"]) or _NOT_SHOWN
+    return _unanswered_demand(host, growth, metrics)
+
+
+def _has_result(host: Host, growth: Growth, metrics: Throughput | None) -> bool:
+    """Whether the agent has done anything between the samples. A denied ping leaves no flow, so a watch also accepts fainter signs."""
+    if growth["flows"] or _sends_packets(growth):
+        return True
+    pipeline = host.agent["pipeline"]
+    if not host.is_asked_again:
+        return False
+    if metrics is None or pipeline is None:  # but a guest's ARP requests are answered about twice a minute
+        return (growth["sent_packets"] or 0) - (growth["hits"] or 0) >= _LEAST_DEMAND
+    reported_s = growth["seconds"] - (pipeline["age_s"] or 0)  # how much of the watch the last report covers
+    has_kept_up = reported_s > 0 and not _unfinished(metrics)
+    return metrics["processed"] > 0 and (has_kept_up or reported_s >= metrics["seconds"])
+
+
+def _unanswered_demand(host: Host, growth: Growth | None, metrics: Throughput | None) -> _Observation:
+    """Classify an agent that shows no result, by how many packets it was given."""
+    upcalls = _upcalls(growth) if growth and _shows_no_result(growth) else 0
+    if growth and upcalls >= _LEAST_PACKETS:
+        return _Observation(_without_result(host, growth, metrics), upcalls, growth["seconds"])
+    if metrics and _unfinished(metrics):
+        return _Observation("just_frozen" if host.is_asked_again else "no_result", _unfinished(metrics), metrics["seconds"])
+    if growth and upcalls >= _LEAST_DEMAND:
+        return _Observation("no_result", upcalls, growth["seconds"])
+    return _NOT_SHOWN
+
+
+def _unfinished(metrics: Throughput) -> int:
+    """The packets that the agent received and neither finished nor gave up; 0 for as few as are on their way during any report."""
+    received = metrics["received"] or 0
+    unfinished = received - metrics["processed"] - (metrics["abandoned"] or 0)
+    return unfinished if unfinished > max(_LEAST_DEMAND, _SAMPLING_ERROR * received) else 0
 
 
 def _counted(activity: Activity, packets: int, seconds: float) -> _Observation | None:
@@ -133,11 +174,11 @@ def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> A
 
     It may only be dropping pings by a rule. But the same thread expires flows, so a working agent would have removed some.
     """
-    if metrics and not metrics["processed"]:
+    if metrics and (not metrics["processed"] or _unfinished(metrics)):
         return "just_frozen"
     peers = host.tunnel_flows("to")
     kept_all_flows = all(peer["delta"] and peer["delta"]["intact"] for peer in peers)
-    due_to_expire = sum(peer["flows"] for peer in peers) * min(1, growth["seconds"] / _FLOW_LIFETIME_S)
+    due_to_expire = sum(peer["flows"] for peer in peers) * min(1, growth["seconds"] / FLOW_LIFETIME_S)
     if not kept_all_flows or due_to_expire < _LEAST_EXPIRIES:
-        return "no_result"
+        return "just_frozen" if host.is_asked_again else "no_result"
     return "just_frozen" if metrics else "frozen"

@@ -27,18 +27,22 @@ from ..facts import HostOverview
 from ..host_facts import topology_of
 from ..rules import Rules
 from .hindsight import Hindsight
-from .suspicions import Suspicion, compares_readings, find_suspected, is_problem, is_sliced, server_hosts, topic_of, worst
+from .suspicions import Suspicion, compares_readings, find_suspected, is_problem, is_sliced, needs_watch, server_hosts, topic_of, worst
 
 MOST_HOSTS = 100  # in one look
 
 
 class Questions(NamedTuple):
-    """What the next look asks, besides the topology."""
+    """What the next look asks."""
 
     suspicions: int
     hosts: list[str]
     servers: list[str | None]  # UUIDs, for Nova
     rounds: list[int]
+    reads_topology: bool
+    watched: list[str]  # hosts
+    addresses: dict[str, list[str]]  # by host, those of the flows to sample first
+    outwaits_flows: bool  # it must not see a flow that is older than the first reading
 
 
 class Look:
@@ -58,7 +62,8 @@ class Look:
         return any(change.age_s <= PLUG_LIMIT_S for change in self.topology.changes)
 
     def has_failed(self, suspicion: Suspicion) -> bool:
-        return not self.topology.origin.host or not suspicion.hosts <= self._answered
+        lacks_topology = not self.topology.origin.host and not suspicion.needs_watch
+        return lacks_topology or not suspicion.hosts <= self._answered
 
     def could_miss(self, suspicion: Suspicion) -> bool:
         """Whether this look could have overlooked the problem: its check gave no result, or the topology is incomplete."""
@@ -116,9 +121,24 @@ class Review:
         servers = [self.vms[subject.key].server for subject in subjects if subject.key in self.vms]
         if self.of_slices:
             hosts |= server_hosts(record).intersection(available) - self.silent
-        needs_counters = self.of_slices or any(subject.kind == "pair" for subject in subjects)
-        rounds = [1, 2] if needs_counters else [1]
-        return Questions(len(chosen), sorted(hosts), servers, rounds)
+        return self._questions(chosen, sorted(hosts), servers)
+
+    def _questions(self, chosen: Sequence[Suspicion], hosts: list[str], servers: list[str | None]) -> Questions:
+        watched = [host for suspicion in chosen if suspicion.needs_watch for host in suspicion.hosts]
+        needs_counters = self.of_slices or watched or any(suspicion.kind == "pair" for suspicion in chosen)
+        addresses: dict[str, list[str]] = {}
+        for flow in (suspicion.findings[0] for suspicion in chosen if suspicion.kind == "flow"):
+            addresses.setdefault(flow.subject.host, []).extend((flow.values.get("source", ""), flow.subject.key))
+        return Questions(
+            suspicions=len(chosen),
+            hosts=hosts,
+            servers=servers,
+            rounds=[1, 2] if needs_counters else [1],
+            reads_topology=not watched or len(watched) < len(chosen),
+            watched=watched,
+            addresses=addresses,
+            outwaits_flows=bool(addresses and self.looks_taken),
+        )
 
     def _choose_for_next_look(self, available: set[str]) -> tuple[list[Suspicion], set[str]]:
         """The suspicions that the next look will check, worst first, and the hosts to ask for them (at most MOST_HOSTS).
@@ -167,7 +187,13 @@ class Review:
             return
         if look.has_failed(before):
             before.obstacle = "unread"
-            return
+        elif before.needs_watch:
+            self._settle(topic, now.findings)
+        else:
+            self._compare(topic, before, now, look)
+
+    def _compare(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
+        """Confirm what is unchanged, clear what is gone, and keep the rest open."""
         has_eased = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
         if has_eased and look.could_miss(before):
             before.obstacle = "changing" if look.topology.overlaps_writes else "unread"
@@ -185,6 +211,8 @@ class Review:
     def _confirmed(self, before: Suspicion, now: Suspicion) -> list[Finding]:
         """The findings that are unchanged; none while a worse one is still changing."""
         if now.findings and now.is_gap:  # two readings may each have lacked another object
+            return []
+        if now.may_linger and self.looks_taken == 1:
             return []
         lasting = {claim for claim, versions in now.claims.items() if before.claims.get(claim) == versions}
         # An object with a new version may have been fixed and broken again, but hardly before every look: the last one ignores versions.
@@ -205,7 +233,7 @@ class Review:
                 self.settled[topic] = [_unconfirmed(finding, suspicion.obstacle, rules) for finding in suspicion.findings]
             elif earlier.is_overtaken(list(filter(is_problem, suspicion.findings))):
                 self.settled[topic] = [_gone(finding, "overtaken") for finding in suspicion.findings]
-            elif earlier.was_being_written(suspicion.findings[0]) or suspicion.kind == "pair":
+            elif earlier.was_being_written(suspicion.findings[0]) or suspicion.kind in ("pair", "flow"):
                 self.settled[topic] = [_unconfirmed(finding, "changing", rules) for finding in suspicion.findings]
         if not self.settled:
             return self.results
@@ -250,7 +278,7 @@ def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
     is_uncompared = is_pair and finding.status == "unknown" and bool(rules.details[finding.check].shows)
     if is_uncompared:
         return replace(finding, remedy=t("look.tunnel_fix"), values={SECOND_LOOK: "unsettled"})
-    if is_pair or not is_problem(finding):
+    if is_pair or not (is_problem(finding) or needs_watch(finding)):
         return finding
     reason = t(f"look.{obstacle}", message=finding.message)
     values = {SECOND_LOOK: "unsettled"} if finding.status == "fail" else {}

@@ -22,6 +22,7 @@ from ..rules import Rules
 # Neutron makes some changes in several transactions, so a reading soon after one may show half of the change.
 _QUIET_S = 30
 _OF_TOPOLOGY = ("object", "fleet")  # the kinds of subject that rest on one reading alone
+_NEEDS_WATCH = "needs_watch"
 
 
 @dataclass
@@ -38,6 +39,16 @@ class Suspicion:
     def kind(self) -> str:
         """The kind of its subjects, such as "port", "object" or "pair"."""
         return self.findings[0].subject.kind
+
+    @property
+    def needs_watch(self) -> bool:
+        """Whether it is settled by watching its host, without the topology."""
+        return any(map(needs_watch, self.findings))
+
+    @property
+    def may_linger(self) -> bool:
+        """Whether it is about flows that a healthy agent may have left to expire."""
+        return any(finding.values.get("may_linger") for finding in self.findings)
 
     @property
     def is_gap(self) -> bool:
@@ -67,6 +78,8 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
 
     def spans_readings(finding: Finding) -> bool:
         subject = finding.subject
+        if _NEEDS_WATCH in finding.values:
+            return needs_watch(finding)
         if subject.kind == "pair":
             return is_sliced(record) or finding.status != "unknown"
         if finding.check not in declared:
@@ -80,8 +93,12 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
 
 
 def _needs_confirmation(finding: Finding) -> bool:
-    """Whether it is a problem, or a migration that is only inferred from taps, which Nova may know to have failed."""
-    return is_problem(finding) or bool(finding.values.get("is_presumed"))
+    """Whether it is or may be a problem. A migration that is only inferred from taps may be known to Nova as failed."""
+    return is_problem(finding) or needs_watch(finding) or bool(finding.values.get("is_presumed"))
+
+
+def needs_watch(finding: Finding) -> bool:
+    return not finding.waiver and bool(finding.values.get(_NEEDS_WATCH))
 
 
 def _may_have_torn_gaps(topology: Topology) -> bool:

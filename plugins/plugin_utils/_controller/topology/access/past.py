@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import math
 from bisect import bisect_left
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import cached_property, lru_cache
 
 from ...texts import t
@@ -87,13 +87,24 @@ class Past:
         events = list(map(self._narrator.event, candidates[-_MOST_NAMED:]))
         return [event._replace(text=t("past.perhaps", change=event.text, n=len(candidates))) for event in events] if events[1:] else events
 
+    def last_ending(self, holds: Callable[[Topology], bool], uuids: Sequence[str]) -> Event | None:
+        """The last change to these objects before which something held, and after which it did not."""
+        for transaction in reversed(self._writing(*uuids)[-_MOST_TRIED:]):
+            if self._may_build() and holds(self._before(transaction.zxid)):
+                return None if holds(self._before(transaction.zxid + 1)) else self._narrator.event(transaction)
+        return None
+
+    def _writing(self, *uuids: str) -> list[Transaction]:
+        """The transactions that write these objects or a part of them, oldest first."""
+        indexes = (self._by_owner, self.history.by_object)
+        by_zxid = {transaction.zxid: transaction for index in indexes for uuid in uuids for transaction in index.get(uuid, ())}
+        return [by_zxid[zxid] for zxid in sorted(by_zxid) if zxid >= self._first_zxid and may_matter(by_zxid[zxid])]
+
     def _touching(self, edit: Edit) -> list[Transaction]:
         """The transactions that write the edit's object or a part of it; only those with its addresses, if there are such."""
-        owned = self._by_owner.get(edit.object_id, [])
         if edit.object_id in self.now.hosts:  # its agent is gone
-            return owned[-1:]
-        by_zxid = {transaction.zxid: transaction for transaction in (*owned, *self.history.by_object.get(edit.object_id, ()))}
-        touching = [by_zxid[zxid] for zxid in sorted(by_zxid) if zxid >= self._first_zxid and may_matter(by_zxid[zxid])]
+            return self._by_owner.get(edit.object_id, [])[-1:]
+        touching = self._writing(edit.object_id)
         return [transaction for transaction in touching if any(map(str(transaction.writes).__contains__, edit.prefixes))] or touching
 
     @cached_property

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated
@@ -25,6 +26,13 @@ def _port_kind(word: str) -> str:
 def _true_if_set(value: object) -> bool | None:
     """True for a value that is set, else None. False would overwrite what another key has set for the same field."""
     return True if value else None
+
+
+_MIRRORS = Keys(
+    v5="inbound_mirror_ids|outbound_mirror_ids|post_in_filter_mirror_ids|pre_out_filter_mirror_ids",
+    api="inboundMirrorIds|outboundMirrorIds|postInFilterMirrorIds|preOutFilterMirrorIds",
+    normalise=_true_if_set,
+)
 
 
 def _route_type(word: str) -> str | None:
@@ -112,6 +120,7 @@ class Port:
         "It has a service insertion, or puts frames into VXLAN for a peered router.",
         Keys("insertion_ids|vni", "", "insertionIds|rtrPortVni", _true_if_set),
     ] = False
+    is_mirrored: Annotated[bool, "A mirror may copy its packets.", _MIRRORS] = False
     bgp_sessions: Annotated[list[BgpSession] | None, "Sessions of its BGP daemon (5.x).", named("bgpStatus", _bgp_sessions)] = None
 
     # Set by Topology.link(). A peer that was not read is None, although peer_id names it.
@@ -149,6 +158,7 @@ class Device:
     admin_up: Annotated[bool | None, "It is enabled.", ADMIN_STATE] = None
     in_filter: Annotated[str | None, "UUID of the inbound chain.", _IN_FILTER] = None
     out_filter: Annotated[str | None, "UUID of the outbound chain.", _OUT_FILTER] = None
+    is_mirrored: Annotated[bool, "A mirror may copy its packets.", _MIRRORS] = False
     ports: Listing[Port] = unread("the list of ports")
 
     @property
@@ -297,6 +307,13 @@ class Bridge(Device):
     def mac_of_address(self, address: str) -> str | None:
         """From the ARP table. Raises NotRead."""
         return self._macs_by_address.get(address)
+
+    @cached_property
+    def contested(self) -> set[str]:
+        """The MAC and IP addresses for which its tables have entries that differ, as after a failover."""
+        entries = {(entry.mac, entry.port_id) for entry in self.mac_table.known}
+        entries |= {(entry.address, entry.mac) for entry in self.arp_table.known}
+        return {key for key, count in Counter(key for key, _value in entries).items() if count > 1}
 
     def router_port_with(self, address: str | None) -> Port | None:
         """The first linked router port that has this IP or MAC address. Raises NotRead."""

@@ -17,6 +17,7 @@ simulator   all outcomes of a packet, and of the packets that MidoNet generates 
 ports       into and out of a port; bridge, router and dhcp: the devices
 chains      filters, with conditions and nat; balancer: load balancers
 walk        the state of one packet on its path; outcome: what is returned
+revalidation  whether a flow that an agent has installed agrees with the simulation
 """
 
 from __future__ import annotations

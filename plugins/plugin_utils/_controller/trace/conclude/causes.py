@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...model import HURT_PORTS
 from ..endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
 from ..phrases import phrase
@@ -16,11 +17,16 @@ from .result import TraceResult
 Cause = Mapping[str, Any]
 
 
-def match_causes(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], causes: Iterable[Cause]) -> tuple[TraceResult, list[Cause]]:
+def match_causes(result: TraceResult, endpoints: Sequence[ResolvedEndpoint], causes: Sequence[Cause]) -> tuple[TraceResult, list[Cause]]:
     """The result, and the causes that can explain it: of the right kind, and about its hosts, its taps and its direction.
 
     If packets get through and a cause is about both hosts, the result becomes "broken": probably not all of them do.
     """
+    for cause in causes:
+        if flow := next((finding for finding in cause["findings"] if _is_flow_between(finding, endpoints)), None):
+            host = flow["subject"]["host"]
+            answer = phrase("trace_answer.stale_agent", x=host)
+            return replace(result, outcome="broken", answer=answer, fault=answer, hosts=(host,), fix=""), [cause]
     taps, hosts = {endpoint["interface"] for endpoint in endpoints}, set(result.hosts)
     if result.outcome == "works":
         about_all_hosts = [cause for cause in causes if hosts <= _hosts_of_relevant_findings(cause, result, taps)]
@@ -32,6 +38,15 @@ def match_causes(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], cau
     if matching and result.reason is None:  # no loss was seen, but the tunnel could not be checked
         result = replace(result, answer=phrase("trace_answer.likely_tunnel", x=result.hosts[0], y=result.hosts[1]))
     return result, matching
+
+
+def _is_flow_between(finding: Mapping[str, Any], endpoints: Sequence[ResolvedEndpoint]) -> bool:
+    """Whether a finding is about a flow between the endpoints. Tenants share addresses, so one of their ports must be on its path."""
+    values = finding["values"]
+    if finding["subject"]["kind"] != "flow" or not any(endpoint["port"] in values.get(HURT_PORTS, ()) for endpoint in endpoints):
+        return False
+    addresses = {values.get("source"), finding["subject"]["key"]}
+    return all(endpoint["outside"] or addresses & {*endpoint["addresses"], *endpoint["floating"]} for endpoint in endpoints)
 
 
 def unless_in_flux(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], in_flux: Iterable[Mapping[str, Any]]) -> TraceResult:

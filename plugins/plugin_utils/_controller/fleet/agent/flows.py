@@ -1,0 +1,209 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether each agent's flows follow the virtual topology (docs/flows.md)."""
+
+from __future__ import annotations
+
+from collections import ChainMap, Counter
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from functools import partial
+from typing import Annotated, NamedTuple
+
+from msgspec import Struct, field
+
+from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, SampledFlow
+from ...network.ip import MalformedAddress
+from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet
+from ...texts import t
+from ...topology.access.past import Past
+from ...topology.explain import drops, names
+from ...topology.model import NotSimulated, Topology, group_by
+from ...topology.model.history import Since
+from ...topology.simulation import Disposition, Outcome
+from ...topology.simulation.revalidation import InstalledFlow, Revalidator, Verdict, objects_on_path
+from ..builders import fleet_fact, intermediate
+from ..entry import Built, HostEntry, about
+from ..hosts import Host
+from ..index import Fleet
+from .processing import FLOW_LIFETIME_S, has_stopped
+
+_PROTOCOLS = {"tcp": TCP, "udp": UDP, "icmp": ICMP, "arp": ARP_REQUEST}
+_AGENTS_TO_OUTVOTE_US = 3
+_MOST_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
+
+
+class RevalidatedFlows(HostEntry, kw_only=True):
+    """The flows from one interface to one address that disagree; or all flows of a host on which none does."""
+
+    confirmed: Annotated[int | None, "Flows that forward packets as the topology says (count)."] = 0
+    interface: Annotated[str, "Where they enter."] = ""
+    source: Annotated[str, "The source address of one of them."] = ""
+    destination: Annotated[str, "Their destination address."] = ""
+    actual: Annotated[str, "What that one does, as a clause; empty if none disagrees."] = ""
+    expected: Annotated[str, "What the topology says instead, as a clause."] = ""
+    path: Annotated[str, "UUIDs of the objects that decide that, separated by spaces."] = ""
+    vm_ports: Annotated[list[str], "UUIDs of the ports at which it enters and should end."] = field(default_factory=list)
+    missed: Annotated[str | None, "The change until which it was right, as a clause."] = None
+    may_linger: Annotated[bool, "It may be left from a change of the last minute."] = False
+    outvotes_us: Annotated[bool, "Several agents do the same, and nothing supports the simulator."] = False
+
+
+class FlowCounts(Struct, kw_only=True):
+    installed: Annotated[int, "Flows on the hosts that gave a sample (count)."]
+    replayed: Annotated[int, "Those that were simulated (count)."]
+    agreeing: Annotated[int, "Those that do what the topology says (count)."]
+    undecided: Annotated[int, "Those that depend on state that only the agent has (count)."]
+
+
+class Replay(NamedTuple):
+    host: Host
+    revalidator: Revalidator
+    flow: InstalledFlow
+    verdict: Verdict
+    outcome: Outcome
+
+    @property
+    def decision(self) -> tuple[str, str]:
+        """Where the topology ends which service. Flows of other agents with the same one put it to the same test."""
+        ending = self.outcome.endings[0]
+        return ending.port or ending.device, names.service(ending.packet)
+
+
+@intermediate("replays")
+def build_replays(fleet: Fleet) -> Iterator[Replay]:
+    """The sampled flows that enter at a bound port."""
+    topology = fleet.topology
+    ports = {(binding.host_id, binding.interface): binding.port for binding in fleet.bindings}
+    zones = {zone.id: {member.address: member.host_id for member in zone.members.known} for zone in topology.zones.values()}
+    memberships = group_by(topology.zone_members.known, lambda member: member.host_id)
+    for host in fleet.agents:
+        sample, host_id = host.facts["flow_sample"], host.host_id or ""
+        if not sample or _has_no_working_agent(fleet, host):
+            continue
+        interfaces: dict[int | None, str] = {port["number"]: port["name"] for port in host.datapath["ports"] or ()}
+        tunnel_hosts = ChainMap(*(zones.get(member.zone_id, {}) for member in memberships.get(host_id, ())))
+        revalidator = Revalidator(topology, host_id, frozenset(interfaces.values()), tunnel_hosts)
+        for sampled in sample["flows"]:
+            port_id = ports.get((host_id, interfaces.get(sampled["in_port"], "")))
+            if port_id:
+                flow = _installed(sampled, port_id, sampled["tunnel_to"] or interfaces.get(sampled["out_port"]))
+                yield Replay(host, revalidator, flow, *revalidator.replay(flow))
+
+
+def _has_no_working_agent(fleet: Fleet, host: Host) -> bool:
+    """An agent that is gone or hangs leaves old flows behind, and has a cause of its own."""
+    return host.agent["running"] is False or fleet.is_dead(host.host_id or "") or has_stopped(host)
+
+
+def _installed(sampled: SampledFlow, port_id: str, output: str | None) -> InstalledFlow:
+    def packet(ends: Ends) -> Packet:
+        ether_type = ARP if sampled["protocol"] == "arp" else IPV4
+        return Packet(**ends, protocol=_PROTOCOLS[sampled["protocol"]], ether_type=ether_type, ttl=sampled["ttl"], tos=sampled["tos"])
+
+    sent = packet(sampled["sent"]) if sampled["sent"] else None
+    return InstalledFlow(port_id, packet(sampled["received"]), sampled["is_opening"], sent, output)
+
+
+@fleet_fact("flow_counts")
+def build_flow_counts(fleet: Fleet, replays: Sequence[Replay]) -> Built[FlowCounts]:
+    """How many flows were replayed."""
+    verdicts = Counter(replay.verdict for replay in replays)
+    installed = sum(sample["installed"] for host in fleet.agents if (sample := host.facts["flow_sample"]))
+    return FlowCounts(installed=installed, replayed=len(replays), agreeing=verdicts["agrees"], undecided=verdicts["undecided"]), about()
+
+
+@fleet_fact("revalidated_flows")
+def build_revalidated_flows(fleet: Fleet, replays: Sequence[Replay]) -> Built[Iterable[RevalidatedFlows]]:
+    """What the replay of each agent's flows has shown."""
+    by_host = group_by(replays, lambda replay: replay.host.name)
+    outvoted = _outvoted_decisions(replays)
+    past = _whole_past(fleet.topology)
+    entries = []
+    for host in fleet.agents:
+        own = by_host.get(host.name, [])
+        entries += _disagreements(own, outvoted, past) or [_without_disagreement(host, own)]
+    return entries, about(evidence=[COMMAND])
+
+
+def _without_disagreement(host: Host, replays: Sequence[Replay]) -> RevalidatedFlows:
+    for subsystem in ("flow_sample", "datapath"):
+        if host.state("flow_sample") != "not_applicable" and (host.state(subsystem) == "unknown" or not host.is_complete(subsystem)):
+            return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why(subsystem))
+    return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in replays if replay.flow.sent))
+
+
+def _outvoted_decisions(replays: Sequence[Replay]) -> set[tuple[str, str]]:
+    """The simulator's decisions that no agent shares, and that several contradict in the same way."""
+    shared = {replay.decision for replay in replays if replay.verdict == "agrees"}
+    unsupported = (replay for replay in replays if replay.verdict == "disagrees" and replay.decision not in shared)
+    by_kind = group_by(unsupported, lambda replay: (replay.outcome.endings[0].reason, replay.flow.sent is None))
+    widespread = (group for group in by_kind.values() if len({replay.host for replay in group}) >= _AGENTS_TO_OUTVOTE_US)
+    return {replay.decision for group in widespread for replay in group}
+
+
+def _whole_past(topology: Topology) -> Past | None:
+    history = topology.history
+    if history is None or history.until_ms < history.since_ms:
+        return None
+    return Past(topology, Since(ago_s=(history.until_ms - history.since_ms) // 1000))
+
+
+def _disagreements(replays: Sequence[Replay], outvoted: set[tuple[str, str]], past: Past | None) -> list[RevalidatedFlows]:
+    """The entries of one host. One missed change shows that its agent is at fault, and an old one that waiting will not help."""
+    disagreeing = [replay for replay in replays if replay.verdict == "disagrees"]
+    by_ends = group_by(disagreeing, lambda replay: (replay.flow.port_id, replay.flow.received.destination))
+    examples = [min(group, key=lambda replay: (not replay.flow.is_opening, replay.decision)) for _ends, group in sorted(by_ends.items())]
+    entries = list(map(_entry, examples))
+    ages_s = []
+    for entry, replay in zip(entries, examples[:_MOST_EXPLAINED], strict=False):
+        # Most first disagreements are gone at the second look, and not worth an earlier topology.
+        is_worth_it = replay.host.is_asked_again or replay.decision in outvoted
+        was_right = partial(replay.revalidator.agrees_with, replay.flow)
+        if past and is_worth_it and (event := past.last_ending(was_right, entry.path.split())):
+            entry.missed = event.text
+            ages_s.append(event.age_s)
+    for entry, replay in zip(entries, examples, strict=True):
+        entry.may_linger = max(ages_s, default=0) <= FLOW_LIFETIME_S
+        entry.outvotes_us = replay.decision in outvoted and not ages_s
+    return entries
+
+
+def _entry(replay: Replay) -> RevalidatedFlows:
+    topology, flow = replay.revalidator.topology, replay.flow
+    return RevalidatedFlows(
+        host=replay.host.name,
+        interface=str(topology.port(flow.port_id).interface),
+        source=flow.received.source,
+        destination=flow.received.destination,
+        actual=_actual(replay.revalidator, flow),
+        expected=_expected(topology, flow, replay.outcome),
+        path=" ".join(objects_on_path(topology, replay.outcome)),
+        vm_ports=sorted({flow.port_id, replay.outcome.endings[0].port or flow.port_id}),
+    )
+
+
+def _actual(revalidator: Revalidator, flow: InstalledFlow) -> str:
+    if flow.sent is None:
+        return t("flows.drops", packet=names.headers(flow.received))
+    peer = revalidator.tunnel_hosts.get(flow.output)
+    place = names.host(revalidator.topology, peer) if peer else flow.output
+    return t("flows.sends", packet=names.headers(flow.received), place=place or t("flows.nowhere"), nat=_nat(flow.received, flow.sent))
+
+
+def _expected(topology: Topology, flow: InstalledFlow, outcome: Outcome) -> str:
+    ending = outcome.endings[0]
+    if ending.disposition is Disposition.DELIVERED:
+        port = topology.port(ending.port)
+        host = names.host(topology, port.host_id)
+        return t("flows.delivered", port=names.port(topology, port.id), host=host, nat=_nat(flow.received, ending.packet))
+    if ending.disposition is Disposition.DROPPED:
+        with suppress(NotSimulated, MalformedAddress):
+            return drops.explain(topology, ending, outcome.steps).text
+    return t("flows.ended", how=ending.disposition.value, device=names.device(topology, ending.device))
+
+
+def _nat(received: Packet, sent: Packet) -> str:
+    """The translated addresses; empty if they are unchanged."""
+    is_unchanged = (received.source, received.destination) == (sent.source, sent.destination)
+    return "" if is_unchanged else f"{sent.source} > {sent.destination}"

@@ -1,0 +1,178 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Print a sample of the flows of MidoNet's datapath (docs/flows.md). The collector sends this program to hosts, with Python 2.7 or 3.
+
+Its one argument is the size of the sample, and after spaces any addresses whose flows come first.
+"""
+
+import socket
+import struct
+import sys
+from collections import Counter, namedtuple
+from itertools import islice
+
+from ovs_netlink import (
+    ACTION_OUTPUT,
+    ACTION_SET,
+    ATTRIBUTE_HEADER,
+    DATAPATH_STATS,
+    FLOW_ACTIONS,
+    FLOW_KEY,
+    KEY_ARP,
+    KEY_ETHERNET,
+    KEY_FORMS,
+    KEY_ICMP,
+    KEY_IN_PORT,
+    KEY_IPV4,
+    KEY_TCP,
+    KEY_TCP_FLAGS,
+    KEY_UDP,
+    MOST_FLOWS,
+    TEST_MAC_PREFIX,
+    TUNNEL_DESTINATION,
+    TUNNEL_SOURCE,
+    attributes,
+    describe_address,
+    dump,
+    family_ids,
+    find_datapath,
+    main,
+    number,
+    records,
+    tunnel_address,
+    uptime_centiseconds,
+    usage,
+)
+
+FLOW_LIFETIME_MS = 60000
+TCP_SYN = 0x02
+TCP_ACK = 0x10
+ECHO_REPLY = 0
+ECHO_REQUEST = 8
+ARP_REQUEST = 1
+
+# is_opening: it cannot be a reply. The ports of ICMP are its type and code.
+Headers = namedtuple("Headers", "protocol tos ttl source_mac source source_port destination_mac destination destination_port is_opening")
+# received, sent: the Headers of its first packet; out_port: None if it drops; peer: the tunnel's destination, if any
+Decision = namedtuple("Decision", "in_port received sent out_port peer")
+
+
+def sample(channel, size, *addresses):
+    """The lines that parse_flow_sample reads."""
+    families = family_ids(channel)
+    try:
+        index, datapath = find_datapath(channel, families)
+    except KeyError:
+        return ["0 of 0 flows"]
+    _hits, _misses, _lost, flow_count = struct.unpack_from("=4Q", datapath[DATAPATH_STATS])
+    flows = (flow for _index, flow in dump(channel, families["ovs_flow"], index))
+    lines = sample_lines(islice(flows, MOST_FLOWS), 10 * uptime_centiseconds(), int(size), addresses)
+    return ["%d of %d flows" % (len(lines), max(flow_count, len(lines)))] + lines
+
+
+def sample_lines(flows, now_ms, size, addresses):
+    """One flow for each conversation. Those with these addresses come first; then the ports take turns, each with its busiest."""
+    turns = Counter()
+    ranked = []
+    wanted = {socket.inet_aton(address) for address in addresses}
+    for decision in conversations(flows, now_ms):
+        matches = len(wanted.intersection((decision.received.source, decision.received.destination)))
+        turns[decision.in_port, matches] += 1
+        ranked.append((-matches, turns[decision.in_port, matches], len(ranked), decision))
+    return [describe_decision(entry[-1]) for entry in sorted(ranked)[:size]]
+
+
+def conversations(flows, now_ms):
+    """One Decision for all flows that differ only in the client's port, the busiest first."""
+    packets = Counter()
+    examples = {}
+    for flow in flows:
+        decision = read_decision(flow)
+        if decision is None:
+            continue
+        received = decision.received
+        hits, _size, used_ms = usage(flow)
+        # An agent can leave an idle flow behind for good (docs/behaviour.md). The kernel tells no age of one that was never hit.
+        is_current = now_ms - used_ms < FLOW_LIFETIME_MS if hits else received.is_opening
+        if not is_current:
+            continue
+        server_port = received.destination_port if received.is_opening else min(received.source_port, received.destination_port)
+        ends = (received.protocol, received.source, received.destination, server_port)
+        conversation = (decision.in_port, ends, decision.sent.destination, decision.out_port, decision.peer)
+        packets[conversation] += 1 + hits
+        if received.is_opening or conversation not in examples:
+            examples[conversation] = decision
+    return [examples[conversation] for conversation, _count in packets.most_common()]
+
+
+def read_decision(flow):
+    """What the agent decided for a flow's first packet. None if it came out of a tunnel, or is copied or tagged."""
+    keys = attributes(flow[FLOW_KEY])
+    received = read_headers(keys)
+    if received is None or tunnel_address(keys, TUNNEL_SOURCE) or received.source_mac.startswith(TEST_MAC_PREFIX):
+        return None
+    out_port = None
+    for kind, action in records(flow[FLOW_ACTIONS], ATTRIBUTE_HEADER):
+        if out_port is not None or kind not in (ACTION_SET, ACTION_OUTPUT):
+            return None
+        if kind == ACTION_SET:
+            keys.update(attributes(action))
+        else:
+            out_port = number(action)
+    sent = read_headers(keys)
+    return sent and Decision(number(keys[KEY_IN_PORT]), received, sent, out_port, tunnel_address(keys, TUNNEL_DESTINATION))
+
+
+def read_headers(keys):
+    """The Headers of an ARP request, a ping, TCP or UDP, untagged and unfragmented; else None. Keys are those of the first packet."""
+    if KEY_ETHERNET not in keys or KEY_IN_PORT not in keys:
+        return None
+    source_mac, destination_mac = fields(keys, KEY_ETHERNET)
+    if KEY_ARP in keys:
+        sender, target, operation = fields(keys, KEY_ARP)[:3]
+        return Headers("arp", 0, 0, source_mac, sender, 0, destination_mac, target, 0, True) if operation == ARP_REQUEST else None
+    transport = read_transport(keys) if KEY_IPV4 in keys else None
+    if transport is None:
+        return None
+    source, destination, _protocol, tos, ttl, fragment = fields(keys, KEY_IPV4)
+    if fragment:
+        return None
+    protocol, (source_port, destination_port), is_opening = transport
+    return Headers(protocol, tos, ttl, source_mac, source, source_port, destination_mac, destination, destination_port, is_opening)
+
+
+def read_transport(keys):
+    """The protocol, its two ports, and whether the packet opens a connection. Kernels before 3.13 have no key for TCP's flags."""
+    if KEY_TCP in keys:
+        (flags,) = struct.unpack(">H", keys.get(KEY_TCP_FLAGS, b"\0\0"))
+        return "tcp", fields(keys, KEY_TCP), flags & (TCP_SYN | TCP_ACK) == TCP_SYN
+    if KEY_UDP in keys:
+        return "udp", fields(keys, KEY_UDP), False
+    if KEY_ICMP not in keys:
+        return None
+    kind, code = fields(keys, KEY_ICMP)
+    return ("icmp", (kind, code), kind == ECHO_REQUEST) if kind in (ECHO_REQUEST, ECHO_REPLY) else None
+
+
+def fields(keys, kind):
+    return struct.unpack_from(KEY_FORMS[kind][0], keys[kind])
+
+
+def describe_decision(decision):
+    received = decision.received
+    state = "new" if received.is_opening else "any"
+    text = "in %d %s %s tos %d ttl %d " % (decision.in_port, state, received.protocol, received.tos, received.ttl) + describe_ends(received)
+    if decision.out_port is None:
+        return text + " drop"
+    output = "tunnel %s" % decision.peer if decision.peer else "out %d" % decision.out_port
+    return "%s %s %s" % (text, output, describe_ends(decision.sent))
+
+
+def describe_ends(headers):
+    source = (describe_address(headers.source_mac), describe_address(headers.source), headers.source_port)
+    destination = (describe_address(headers.destination_mac), describe_address(headers.destination), headers.destination_port)
+    return "%s %s %d > %s %s %d" % (source + destination)
+
+
+if __name__ == "__main__":
+    raise SystemExit(main(sample, *sys.argv[1].split()))

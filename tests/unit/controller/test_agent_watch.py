@@ -1,0 +1,84 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A second look watches an agent that was given packets and has shown no result. The cases are edits of a real agent that hung."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.focus import WATCH_LIMIT_S, WATCH_STEP_S
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from nova_edits import Edit, record_with, replaced, rewritten, silent
+
+HUNG = "nova-agent-hung-on-quiet-host"
+CLOCK = "1798688892 2026-12-31 03:48:12 +0000\n"
+
+
+def reported(received: int, processed: int, abandoned: int = 0, minute: int = 48) -> Edit:
+    """The growth of the agent's counters up to that minute. The watch began during minute 47."""
+    counts = {"NetlinkMeter.notifications": received, "worker-0.packetsProcessed": processed, "worker-0.packetsDropped": abandoned}
+    lines = [
+        f"2026.12.31 03:{minute - 1 + later}:10.000 compute1 - type=METER, name={name}, count={500 + later * count}\n"
+        for later in (0, 1)
+        for name, count in counts.items()
+    ]
+    return rewritten("compute1", "agent.metrics", lambda _text: CLOCK + "".join(lines))
+
+
+def in_the_end(pattern: str, new: str) -> Edit:
+    return replaced("compute1", "overlay.datapath", pattern, new, rounds=(2,))
+
+
+def for_two_minutes(record) -> None:
+    record.add_evidence("compute1", [replace(record.outputs("compute1")["overlay.datapath", 1], started="2026-12-31T03:46:27Z")])
+
+
+NO_METRICS = rewritten("compute1", "agent.metrics", lambda _text: CLOCK)
+WATCHES = {
+    "it processes nothing": ([reported(60, 0)], "faults"),
+    "it gives every packet up": ([reported(60, 0, 60)], "faults"),
+    "rules drop its pings": ([reported(60, 60)], "healthy"),
+    "rules drop a flood of pings, and so does the rate limit": ([reported(9000, 600), for_two_minutes], "healthy"),
+    "it hung during its last report": ([reported(60, 16)], "incomplete"),
+    "its good report is older than the watch": ([reported(60, 60, minute=47)], "incomplete"),
+    "a flow expires": ([in_the_end("Flows  17", "Flows  16")], "healthy"),
+    "without metrics, it answers ARP": ([NO_METRICS, in_the_end("Hits   8421", "Hits   8419")], "healthy"),
+    "without metrics, it does nothing": ([NO_METRICS], "incomplete"),
+    "the host falls silent": ([silent("compute1")], "incomplete"),
+}
+
+
+@pytest.mark.parametrize("name", WATCHES)
+def test_what_a_watch_shows(name, tmp_path):
+    edits, outcome = WATCHES[name]
+    record = record_with(tmp_path, [reported(60, 60)], [*edits, silent("192.0.2.10")], name=HUNG)
+    assert pipeline.diagnose(record)["verdict"]["outcome"] == outcome
+
+
+@pytest.mark.parametrize(
+    ("edits", "is_watched"),
+    [
+        pytest.param([reported(60, 60), in_the_end("Misses 2917", "Misses 2890")], True, id="three packets"),
+        pytest.param([reported(60, 60), in_the_end("Misses 2917", "Misses 2887")], False, id="no demand"),
+        pytest.param([reported(5, 0), in_the_end("Misses 2917", "Misses 2887")], True, id="demand before the run"),
+        pytest.param([reported(60, 0)], False, id="a certain failure"),
+    ],
+)
+def test_who_is_watched(edits, is_watched, tmp_path):
+    record = record_with(tmp_path, edits, name=HUNG)
+    questions = pipeline.plan_look(record, record.hosts(), tmp_path / "state")
+    assert (questions and (questions.watched, questions.reads_topology)) == ((["compute1"], False) if is_watched else None)
+
+
+@pytest.mark.parametrize(("edits", "seconds"), [([], WATCH_LIMIT_S), ([reported(60, 60)], WATCH_STEP_S)])
+def test_a_watch_ends_with_the_first_result_or_at_its_limit(edits, seconds, tmp_path, monkeypatch):
+    record = record_with(tmp_path, edits, name=HUNG)
+    slept: list[float] = []
+    monkeypatch.setattr(record, "answered_at", lambda _host: 0)
+    monkeypatch.setattr(collect, "time", SimpleNamespace(time=lambda: sum(slept), sleep=slept.append))
+    action = SimpleNamespace(_record=record, _run_round=lambda *_given: {"answered": 1}, _add_to_round_1=lambda *_given: ())
+    collect.ActionModule._watch_agent(action, SimpleNamespace(name="compute1", commands=lambda *_ids: []), {})
+    assert sum(slept) == seconds
