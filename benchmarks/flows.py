@@ -64,7 +64,8 @@ def sampling_s(count: int) -> float:
 
 
 def ends(packet: Packet) -> str:
-    return f"{packet.source_mac} {packet.source} {packet.source_port} > {packet.destination_mac} {packet.destination} {packet.destination_port}"
+    source = f"{packet.source_mac} {packet.source} {packet.source_port}"
+    return f"{source} > {packet.destination_mac} {packet.destination} {packet.destination_port}"
 
 
 def flow_lines(topology: Topology, guests: list[Guest], host: Host) -> Iterator[str]:

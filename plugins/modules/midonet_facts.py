@@ -794,6 +794,7 @@ ansible_facts:
                     received: {description: Number of packets that the datapath passed up., type: int}
                     processed: {description: 'Number of packets that the workers finished, including flow state and those
                         that a rule drops.', type: int}
+                    flow_state: {description: Number of those of them that carried flow state., type: int}
                     abandoned: {description: Number of packets that they gave up after an error or a timeout., type: int}
             tracers:
               description: Tracers in the agent; null if not requested.

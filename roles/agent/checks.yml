@@ -284,9 +284,9 @@ checks:
   - id: agent.flows.topology
     asserts: The sampled flows of the agent do what the virtual topology says.
     subjects: fleet.revalidated_flows
-    subject: {kind: flow, name: interface, key: destination}
-    rests_on: [interface, destination, path]
-    keeps: [source, vm_ports, may_linger]
+    subject: {kind: flow, name: interface, key: ending}
+    rests_on: [interface, ending, path]
+    keeps: [source, destination, vm_ports, may_linger]
     none_reason: the run has no agent host
     skip_when: confirmed == 0 and actual == ''
     skip_reason: no flow that forwards packets could be compared with the topology
@@ -307,22 +307,20 @@ checks:
       shows: {connections: flows that follow the topology}
       breaks: [connections, changes]
       merges_healthy: true
-      volatile: [confirmed, source, actual, expected, path, missed, may_linger]
+      volatile: [confirmed, source, destination, actual, expected, path, missed, may_linger]
       proof:
-        run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={key},
-        run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={key},
+        run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={destination},
+        run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={destination},
         look_for: flows from {source} with these actions; one without Output drops its packets
         output: overlay.flow_sample
-        line: ' {source} .* {key} '
+        line: ' {source} .* {destination} '
     explains:
-      - checks: [agent.bindings.port_active, overlay.datapath.bound_ports, vm.tap.datapath, overlay.flow.output_port]
+      - checks: [agent.bindings.port_active, overlay.datapath.bound_ports, vm.tap.datapath, overlay.flow.output_port, connectivity.agent.port]
         join: same
         because: The agent does not notice changes.
       - checks: [overlay.tunnel.destination]
         join: same
         because: The agent sends packets to where a port used to be.
-      - through: [idle_agent]
-        because: The agent does not notice new ports.
 
   - id: agent.flows.replayed
     asserts: The report says how many flows were compared with the topology.

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.focus import WATCH_LIMIT_S, WATCH_STEP_S
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import WATCH_LIMIT_S, WATCH_STEP_S
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from nova_edits import Edit, record_with, replaced, rewritten, silent
 
@@ -17,9 +17,10 @@ HUNG = "nova-agent-hung-on-quiet-host"
 CLOCK = "1798688892 2026-12-31 03:48:12 +0000\n"
 
 
-def reported(received: int, processed: int, abandoned: int = 0, minute: int = 48) -> Edit:
+def reported(received: int, processed: int, abandoned: int = 0, minute: int = 48, state: int = 0) -> Edit:
     """The growth of the agent's counters up to that minute. The watch began during minute 47."""
     counts = {"NetlinkMeter.notifications": received, "worker-0.packetsProcessed": processed, "worker-0.packetsDropped": abandoned}
+    counts["worker-0.statePacketsProcessed"] = state
     lines = [
         f"2026.12.31 03:{minute - 1 + later}:10.000 compute1 - type=METER, name={name}, count={500 + later * count}\n"
         for later in (0, 1)
@@ -37,6 +38,7 @@ def for_two_minutes(record) -> None:
 
 
 NO_METRICS = rewritten("compute1", "agent.metrics", lambda _text: CLOCK)
+DROPS = rewritten("compute1", "overlay.datapath", lambda text: f"{text}port 99 drops 5\n")
 WATCHES = {
     "it processes nothing": ([reported(60, 0)], "faults"),
     "it gives every packet up": ([reported(60, 0, 60)], "faults"),
@@ -47,6 +49,10 @@ WATCHES = {
     "a flow expires": ([in_the_end("Flows  17", "Flows  16")], "healthy"),
     "without metrics, it answers ARP": ([NO_METRICS, in_the_end("Hits   8421", "Hits   8419")], "healthy"),
     "without metrics, it does nothing": ([NO_METRICS], "incomplete"),
+    "without metrics, it ignores a few": ([NO_METRICS, in_the_end("Misses 2917", "Misses 2892")], "incomplete"),
+    "an old flow drops packets": ([NO_METRICS, DROPS, in_the_end("drops 5", "drops 55"), in_the_end("8421", "8471")], "incomplete"),
+    "it takes only flow state": ([reported(60, 0, 55, state=5)], "faults"),
+    "the datapath cannot be read again": ([reported(60, 60), in_the_end("(?s).*", "")], "incomplete"),
     "the host falls silent": ([silent("compute1")], "incomplete"),
 }
 

@@ -125,6 +125,7 @@ LOOKS = {
     "it is gone": ([DENIED], [sampled()], "healthy"),
     "it expires": ([DENIED], [DENIED], [sampled()], "healthy"),
     "it outlives every flow": ([DENIED], [DENIED], [sampled(to_db("new", 50000))], "faults"),
+    "its peers come and go": (*[[sampled(leaves_as("new", "203.0.113.22").replace("9.9", f"9.{last}"))] for last in "123"], "faults"),
     "each look meets another change": ([DENIED], [sampled(tcp("new", HTTP, "drop"))], "healthy"),
     "the host does not answer again": ([DENIED], [silent("compute1")], "incomplete"),
     "the second sample fails": ([DENIED], [printed("")], "incomplete"),
@@ -187,6 +188,6 @@ def test_idle_flows_that_an_agent_has_left_behind_are_not_sampled():
     assert sample_of(dump("nova/flows/stale-rule.compute1"), age_s=61).startswith("0 of ")
 
 
-@pytest.mark.parametrize(("hosts", "size"), [(3, 200), (300, 20), (3000, 10)])
+@pytest.mark.parametrize(("hosts", "size"), [(3, 200), (300, 20), (3000, 10), (None, 10)])
 def test_the_hosts_share_a_budget(hosts, size):
     assert Focus().sample_params("compute1", hosts) == {"sample_size": size}

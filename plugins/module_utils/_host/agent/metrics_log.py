@@ -43,6 +43,7 @@ class Throughput(TypedDict):
     seconds: Annotated[float, "Time between the reports, in seconds."]
     received: Annotated[int | None, "Packets that the datapath passed up (count)."]
     processed: Annotated[int, "Packets that the workers finished, including flow state and those that a rule drops (count)."]
+    flow_state: Annotated[int, "Those of them that carried flow state (count)."]
     abandoned: Annotated[int | None, "Packets that they gave up after an error or a timeout (count)."]
 
 
@@ -130,8 +131,13 @@ def _throughput(measures: list[Measure]) -> Throughput | None:
     earlier_s, later_s = (report["time_s"] for report in reports[-2:])
     if earlier_s is None or later_s is None:
         return None
-    received = growth("NetlinkMeter.notifications")
-    return Throughput(seconds=round(later_s - earlier_s), received=received, processed=processed, abandoned=growth(".packetsDropped"))
+    return Throughput(
+        seconds=round(later_s - earlier_s),
+        received=growth("NetlinkMeter.notifications"),
+        processed=processed,
+        flow_state=growth(".statePacketsProcessed") or 0,
+        abandoned=growth(".packetsDropped"),
+    )
 
 
 def _last_growth(series: list[Measure]) -> int | None:

@@ -28,6 +28,7 @@ from ....module_utils._host.collector.stream import Answer
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
+from ..fleet.agent.processing import WATCH_LIMIT_S
 from ..record.commands import select
 from ..record.names import safe_name
 from ..record.playbooks import Playbook
@@ -43,7 +44,7 @@ from . import options as public
 from .base import BaseAction, HostAction
 from .current_run import current_run
 from .errors import UserError, one_line
-from .focus import WATCH_LIMIT_S, WATCH_STEP_S, Focus
+from .focus import WATCH_STEP_S, Focus
 from .nsdb_files import Accepts, preceded_by
 from .options import HostOptions
 from .transport import HostSlow, NotReached, Transport
@@ -413,7 +414,8 @@ def _task_result(state: str, reason: str, asked: int = 0, answered: int = 0) -> 
 
 def _planned_params(record: Record, host: TaskHost, round_number: int) -> Mapping[str, Any]:
     if round_number <= 1:
-        return Focus.of(record).sample_params(host.name, len(host.variables.get("ansible_play_hosts_all", ())))
+        host_count = len(host.variables.get("ansible_play_hosts_all", ())) if current_run().playbook.diagnoses else None
+        return Focus.of(record).sample_params(host.name, host_count)
     return record.read_json(f"plan/params/{safe_name(host.name)}.json") or {}
 
 

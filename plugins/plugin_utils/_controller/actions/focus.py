@@ -11,8 +11,6 @@ import msgspec
 from ..network.ip import is_ipv4_address
 from ..record.record import Record
 
-# An agent reports its metrics once a minute, so this holds one whole interval.
-WATCH_LIMIT_S = 130
 WATCH_STEP_S = 10
 
 _FILE = "plan/focus.json"
@@ -37,9 +35,9 @@ class Focus(msgspec.Struct):
     def save(self, record: Record) -> None:
         record.write_json(_FILE, msgspec.to_builtins(self))
 
-    def sample_params(self, host: str, host_count: int) -> dict[str, Any]:
-        """The parameters of the sample of flows. host_count: how many hosts share the run's budget."""
+    def sample_params(self, host: str, host_count: int | None) -> dict[str, Any]:
+        """The parameters of the sample of flows. host_count: how many hosts share the run's budget; None in a slice."""
         if host in self.addresses:
             return {"sample_size": _MOST_FLOWS, "sample_addresses": sorted(filter(is_ipv4_address, set(self.addresses[host])))}
-        share = _FLOWS_PER_RUN // max(1, host_count)
+        share = _FLOWS_PER_RUN // host_count if host_count else 0
         return {"sample_size": max(_LEAST_FLOWS, min(_MOST_FLOWS, share))}

@@ -10,7 +10,7 @@ from typing import Any
 
 from msgspec import structs
 
-from ..fleet.agent.processing import FLOW_LIFETIME_S
+from ..fleet.agent.processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
 from ..record.names import safe_name
 from ..record.numbers import number_secrets
 from ..record.record import LOOKS, Record
@@ -19,7 +19,7 @@ from ..run import pipeline
 from ..texts import t
 from . import lookup, readers
 from .current_run import private_file
-from .focus import WATCH_LIMIT_S, Focus
+from .focus import Focus
 
 # A real agent took up to 2.2 s to activate a port. Two looks within that time would confirm that it is inactive.
 _LEAST_APART_S = 3

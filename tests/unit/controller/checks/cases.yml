@@ -257,6 +257,14 @@
 - {check: agent.packets.processed, host: c1, item: overlay.datapath, round: 2, expect: info, note: too few flows were due to expire, replace: ["Hits   100000", "Hits   54000"]}
 - {check: agent.packets.processed, host: c1, item: overlay.datapath, expect: unknown}
 
+- {check: agent.flows.topology, host: c1, item: overlay.flow_sample, round: 1, expect: pass,
+   text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 tunnel 172.16.0.12 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22\n"}
+- {check: agent.flows.topology, host: c1, item: overlay.flow_sample, round: 1, expect: fail, says: it drops tcp,
+   text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 drop\n"}
+- {check: agent.flows.topology, host: c1, item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
+- {check: agent.flows.replayed, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
+- {check: agent.flows.replayed, host: c1, at: "", item: overlay.flow_sample, round: 1, expect: info, text: "0 of 50 flows\n", says: 0 of 50}
+
 - {check: overlay.datapath.bound_ports, host: g1, item: overlay.datapath, expect: fail, replace: ["'eth2'", "'eth3'"]}
 - {check: overlay.datapath.bound_ports, host: g1, item: overlay.datapath, expect: unknown}
 

@@ -34,12 +34,13 @@ _MOST_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
 
 
 class RevalidatedFlows(HostEntry, kw_only=True):
-    """The flows from one interface to one address that disagree; or all flows of a host on which none does."""
+    """The flows from one interface that disagree with one ending; or all flows of a host on which none does."""
 
     confirmed: Annotated[int | None, "Flows that forward packets as the topology says (count)."] = 0
     interface: Annotated[str, "Where they enter."] = ""
+    ending: Annotated[str, "How and where the topology ends them. Their peers may come and go."] = ""
     source: Annotated[str, "The source address of one of them."] = ""
-    destination: Annotated[str, "Their destination address."] = ""
+    destination: Annotated[str, "Its destination address."] = ""
     actual: Annotated[str, "What that one does, as a clause; empty if none disagrees."] = ""
     expected: Annotated[str, "What the topology says instead, as a clause."] = ""
     path: Annotated[str, "UUIDs of the objects that decide that, separated by spaces."] = ""
@@ -64,10 +65,14 @@ class Replay(NamedTuple):
     outcome: Outcome
 
     @property
-    def decision(self) -> tuple[str, str]:
-        """Where the topology ends which service. Flows of other agents with the same one put it to the same test."""
+    def ending(self) -> str:
         ending = self.outcome.endings[0]
-        return ending.port or ending.device, names.service(ending.packet)
+        return f"{ending.disposition.value} at {ending.port or ending.device}"
+
+    @property
+    def decision(self) -> tuple[str, str]:
+        """The ending and the service. Flows of other agents with the same one put the simulator to the same test."""
+        return self.ending, names.service(self.outcome.endings[0].packet)
 
 
 @intermediate("replays")
@@ -106,8 +111,10 @@ def _installed(sampled: SampledFlow, port_id: str, output: str | None) -> Instal
 
 
 @fleet_fact("flow_counts")
-def build_flow_counts(fleet: Fleet, replays: Sequence[Replay]) -> Built[FlowCounts]:
+def build_flow_counts(fleet: Fleet, replays: Sequence[Replay]) -> Built[FlowCounts | None]:
     """How many flows were replayed."""
+    if fleet.agents and all(host.state("flow_sample") == "unknown" for host in fleet.agents):
+        return None, about("unknown", fleet.agents[0].why("flow_sample"))
     verdicts = Counter(replay.verdict for replay in replays)
     installed = sum(sample["installed"] for host in fleet.agents if (sample := host.facts["flow_sample"]))
     return FlowCounts(installed=installed, replayed=len(replays), agreeing=verdicts["agrees"], undecided=verdicts["undecided"]), about()
@@ -123,6 +130,9 @@ def build_revalidated_flows(fleet: Fleet, replays: Sequence[Replay]) -> Built[It
     for host in fleet.agents:
         own = by_host.get(host.name, [])
         entries += _disagreements(own, outvoted, past) or [_without_disagreement(host, own)]
+    explained = {entry.ending for entry in entries if entry.missed}
+    for entry in entries:
+        entry.outvotes_us &= entry.ending not in explained
     return entries, about(evidence=[COMMAND])
 
 
@@ -152,7 +162,7 @@ def _whole_past(topology: Topology) -> Past | None:
 def _disagreements(replays: Sequence[Replay], outvoted: set[tuple[str, str]], past: Past | None) -> list[RevalidatedFlows]:
     """The entries of one host. One missed change shows that its agent is at fault, and an old one that waiting will not help."""
     disagreeing = [replay for replay in replays if replay.verdict == "disagrees"]
-    by_ends = group_by(disagreeing, lambda replay: (replay.flow.port_id, replay.flow.received.destination))
+    by_ends = group_by(disagreeing, lambda replay: (replay.flow.port_id, replay.ending))
     examples = [min(group, key=lambda replay: (not replay.flow.is_opening, replay.decision)) for _ends, group in sorted(by_ends.items())]
     entries = list(map(_entry, examples))
     ages_s = []
@@ -174,6 +184,7 @@ def _entry(replay: Replay) -> RevalidatedFlows:
     return RevalidatedFlows(
         host=replay.host.name,
         interface=str(topology.port(flow.port_id).interface),
+        ending=replay.ending,
         source=flow.received.source,
         destination=flow.received.destination,
         actual=_actual(replay.revalidator, flow),

@@ -42,6 +42,7 @@ _NOT_SHOWN = _Observation("not_shown", 0, 0)
 _LEAST_PACKETS = 10  # fewer may be keepalives, or may all have come just before a count
 _LEAST_DEMAND = 2  # packets without a result that are worth a watch
 FLOW_LIFETIME_S = 60  # for packets from local ports, whether the flow is in use or not (FlowExpirationIndexer)
+WATCH_LIMIT_S = 130  # an agent reports its metrics once a minute, so this holds one whole interval
 _LEAST_EXPIRIES = 5
 _SAMPLING_ERROR = 0.1  # of the misses: a datapath and its ports are not read at the same instant
 
@@ -66,34 +67,51 @@ def _processing(host: Host) -> PacketProcessing:
     if host.state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why("datapath"))
     activity, packets, seconds = _observe(host)
+    if activity == "not_shown" and host.is_asked_again and host.datapath["delta"] is None:
+        return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")
     is_open = activity in ("just_frozen", "no_result")
     return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds, needs_watch=is_open)
 
 
 def _observe(host: Host) -> _Observation:
     """Classify the agent's activity from its own metrics and from `growth`, the datapath's counter deltas between two samples."""
-    growth = host.datapath["delta"]
+    growth = _growth_without_drops(host)
     # The counters are newer than the metrics.
     if growth and _is_forwarding(growth):
         return _counted("forwarding", _upcalls(growth), growth["seconds"]) or _NOT_SHOWN
     metrics = _current_metrics(host)
-    if metrics and not metrics["processed"]:
-        failure = _counted("abandoning", metrics["abandoned"] or 0, metrics["seconds"]) or _counted("stalled", *_demand(metrics, growth))
-        if failure:
-            return failure
+    if metrics and (failure := _reported_failure(metrics, growth)):
+        return failure
     if growth and _has_result(host, growth, metrics):
         return _NOT_SHOWN
     return _unanswered_demand(host, growth, metrics)
+
+
+def _growth_without_drops(host: Host) -> Growth | None:
+    """The datapath's growth, without the hits of the flows that are known to send nothing."""
+    growth, drops = host.datapath["delta"], host.tunnels["drops"]
+    if not growth or not drops or not growth["hits"]:
+        return growth
+    return {**growth, "hits": max(0, growth["hits"] - drops["packets"])}
+
+
+def _reported_failure(metrics: Throughput, growth: Growth | None) -> _Observation | None:
+    """The failure that the metrics show, if any. Flow state needs no simulation, so even an agent that gives up all else takes it."""
+    if metrics["processed"] > metrics["flow_state"]:
+        return None
+    stalled = None if metrics["processed"] else _counted("stalled", *_demand(metrics, growth))
+    return _counted("abandoning", metrics["abandoned"] or 0, metrics["seconds"]) or stalled
 
 
 def _has_result(host: Host, growth: Growth, metrics: Throughput | None) -> bool:
     """Whether the agent has done anything between the samples. A denied ping leaves no flow, so a watch also accepts fainter signs."""
     if growth["flows"] or _sends_packets(growth):
         return True
-    pipeline = host.agent["pipeline"]
     if not host.is_asked_again:
         return False
-    if metrics is None or pipeline is None:  # but a guest's ARP requests are answered about twice a minute
+    pipeline = host.agent["pipeline"]
+    if metrics is None or pipeline is None or 2 * metrics["seconds"] > WATCH_LIMIT_S:
+        # No report will tell in time, but a guest's ARP requests are answered about twice a minute.
         return (growth["sent_packets"] or 0) - (growth["hits"] or 0) >= _LEAST_DEMAND
     reported_s = growth["seconds"] - (pipeline["age_s"] or 0)  # how much of the watch the last report covers
     has_kept_up = reported_s > 0 and not _unfinished(metrics)
@@ -105,9 +123,12 @@ def _unanswered_demand(host: Host, growth: Growth | None, metrics: Throughput | 
     upcalls = _upcalls(growth) if growth and _shows_no_result(growth) else 0
     if growth and upcalls >= _LEAST_PACKETS:
         return _Observation(_without_result(host, growth, metrics), upcalls, growth["seconds"])
+    activity: Activity = "just_frozen" if host.is_asked_again else "no_result"
     if metrics and _unfinished(metrics):
-        return _Observation("just_frozen" if host.is_asked_again else "no_result", _unfinished(metrics), metrics["seconds"])
+        return _Observation(activity, _unfinished(metrics), metrics["seconds"])
     if growth and upcalls >= _LEAST_DEMAND:
+        return _Observation(activity, upcalls, growth["seconds"])
+    if growth and upcalls and host.is_asked_again:  # the watch goes on, in case more follow
         return _Observation("no_result", upcalls, growth["seconds"])
     return _NOT_SHOWN
 

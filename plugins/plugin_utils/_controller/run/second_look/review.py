@@ -128,7 +128,7 @@ class Review:
         needs_counters = self.of_slices or watched or any(suspicion.kind == "pair" for suspicion in chosen)
         addresses: dict[str, list[str]] = {}
         for flow in (suspicion.findings[0] for suspicion in chosen if suspicion.kind == "flow"):
-            addresses.setdefault(flow.subject.host, []).extend((flow.values.get("source", ""), flow.subject.key))
+            addresses.setdefault(flow.subject.host, []).extend(flow.values.get(end, "") for end in ("source", "destination"))
         return Questions(
             suspicions=len(chosen),
             hosts=hosts,

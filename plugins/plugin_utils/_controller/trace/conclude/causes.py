@@ -45,7 +45,7 @@ def _is_flow_between(finding: Mapping[str, Any], endpoints: Sequence[ResolvedEnd
     values = finding["values"]
     if finding["subject"]["kind"] != "flow" or not any(endpoint["port"] in values.get(HURT_PORTS, ()) for endpoint in endpoints):
         return False
-    addresses = {values.get("source"), finding["subject"]["key"]}
+    addresses = {values.get("source"), values.get("destination")}
     return all(endpoint["outside"] or addresses & {*endpoint["addresses"], *endpoint["floating"]} for endpoint in endpoints)
 
 
