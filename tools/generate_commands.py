@@ -39,7 +39,7 @@ from typing import Any
 
 def generated() -> str:
     """The text of the module."""
-    from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import command, script  # noqa: PLC0415
+    from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import command, script, sources  # noqa: PLC0415
     from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select  # noqa: PLC0415
 
     commands = select(load_commands(sorted((ROOT / "roles").glob("*/commands.yml"))), command.GROUPS)
@@ -49,12 +49,18 @@ def generated() -> str:
     if not text.startswith(beginning):
         raise SystemExit(f"the script no longer begins with {beginning!r}")
     entries = "\n".join(f"    {entry}," for entry in map(_entry, commands))
-    literals = "\n".join(f"    {piece!r}" for piece in _pieces(text.removeprefix(beginning)))
+    programs = {
+        # A program is quoted as a word of its command, and again with that command.
+        f"_{path.stem.upper()}": sources.quote(sources.quote(sources.read_program(path)))[1:-1]
+        for path in sorted(ROOT.glob("roles/*/files/*.py"))
+    }
+    repeated = {name: program for name, program in programs.items() if text.count(program) > 1}
+    constants = "".join(f"# Several commands run this program.\n{name} = (\n{_literals(repeated[name], {})})\n\n" for name in repeated)
     return (
         f"{HEAD}# What reading an answer needs of each command; its place is its number in the answer.\n"
         f"COMMANDS: list[dict[str, Any]] = [\n{entries}\n]\n\n"
-        f"# The script but for its beginning, which gives nonce, key, soft and token_key.\n"
-        f"SCRIPT: str = (\n{literals}\n)\n"
+        f"{constants}# The script but for its beginning, which gives nonce, key, soft and token_key.\n"
+        f"SCRIPT: str = (\n{_literals(text.removeprefix(beginning), repeated)})\n"
     )
 
 
@@ -63,6 +69,14 @@ def _entry(command: Any) -> str:
     fields = {name: getattr(command, name) for name in ("id", "timeout_s", "cap_bytes", "redact", "scrub", "settings", "arguments")}
     given = {name: value for name, value in fields.items() if value is not None}
     return pformat(given, width=120, compact=True, sort_dicts=False).replace("\n", "\n    ")
+
+
+def _literals(text: str, constants: dict[str, str]) -> str:
+    """Lines of adjacent string literals that make up the text. They name each of the constants instead of repeating it."""
+    for name, value in constants.items():
+        if value in text:
+            return f'    f"{{{name}}}"\n'.join(_literals(part, constants) for part in text.split(value))
+    return "".join(f"    {piece!r}\n" for piece in _pieces(text))
 
 
 def _pieces(text: str) -> Iterator[str]:
