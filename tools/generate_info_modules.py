@@ -76,13 +76,38 @@ _LONG_TEXT = 50  # characters; a list of such texts would not fit on a line
 _SAMPLE_LENGTH = 4
 
 
-def dump(values: dict[str, Any]) -> str:
-    """RETURN as YAML. A structure that occurs again is written as an alias."""
+class Paragraphs(list[str]):
+    """A description of which each part starts a line, because a link is too long to follow other text."""
+
+
+Dumper.add_representer(Paragraphs, lambda dumper, parts: dumper.represent_sequence("tag:yaml.org,2002:seq", parts, flow_style=False))
+
+
+def shared_records() -> dict[tuple[str, str], dict[str, Any]]:
+    """The fields of the records that several modules return, by the module and the return value that document them."""
+    zookeeper = described(schema_of(host_facts.HostFacts)["properties"]["zookeeper"])
+    return {
+        ("zookeeper_info", "zookeeper.log"): zookeeper["contains"]["log"]["contains"],
+        ("nsdb_info", "about"): described(schema_of(host_facts.About))["contains"],
+    }
+
+
+def dump(name: str, values: dict[str, Any]) -> str:
+    """RETURN as YAML. A structure that occurs again is written as an alias, or as a link if another module documents it."""
     seen: dict[str, Any] = {}
+    # actions/query.py follows these links.
+    links = {
+        json.dumps(fields): f"Same fields as RV(midonet.diagnostics.{module}#module:{path})."
+        for (module, path), fields in shared_records().items()
+        if module != name
+    }
 
     def share(fields: dict[str, Any]) -> dict[str, Any]:
         for field in fields.values():
-            if "contains" in field:
+            if link := links.get(json.dumps(field.get("contains"))):
+                field["description"] = Paragraphs([field["description"], link])
+                del field["contains"]
+            elif "contains" in field:
                 field["contains"] = share(field["contains"])
         return seen.setdefault(json.dumps(fields), fields)
 
@@ -143,9 +168,9 @@ def about(names: tuple[str, ...]) -> dict[str, Any]:
     one = {**described(schema, _ANSWERED), "description": "How complete the data is, and where it came from."}
     if len(names) == 1:
         return one
-    meanings = [f"C({key}): {part['description']}" for key, part in one["contains"].items()]
+    link = "Each entry has the fields of RV(midonet.diagnostics.nsdb_info#module:about)."
     return {
-        "description": ["How complete each subsystem's data is, and where it came from. All entries have the same keys.", *meanings],
+        "description": Paragraphs(["How complete each subsystem's data is, and where it came from.", link]),
         "returned": _ANSWERED,
         "type": "dict",
         "contains": {name: {"description": f"Status of the subsystem C({name}).", "type": "dict"} for name in names},
@@ -223,6 +248,7 @@ def everything() -> str:
     chosen = ("host", "datapath")
     shown = {**{name: known[name] for name in chosen}, "about": {name: known["about"][name] for name in chosen}}
     return dump(
+        EVERYTHING,
         {
             "ansible_facts": {
                 "description": "Facts to add to ansible_facts.",
@@ -251,7 +277,8 @@ def files() -> dict[Path, str]:
         path = PLUGINS / "modules" / f"{name}.py"
         commands = ", ".join(f"C({one})" for one in sorted(info.commands_of(query)))
         note = textwrap.fill(f"  - Runs the commands {commands}.", 136, subsequent_indent="    ")
-        found[path] = re.sub(r"  - Runs the commands .*(\n    .*)*", note, _between(path, 'RETURN = r"""\n', '"""\n', dump(returned(name))))
+        text = _between(path, 'RETURN = r"""\n', '"""\n', dump(name, returned(name)))
+        found[path] = re.sub(r"  - Runs the commands .*(\n    .*)*", note, text)
         short = document(name, "DOCUMENTATION")["short_description"]
         found[PLUGINS / "action" / f"{name}.py"] = ACTION.format(head=HEAD, name=name, short=short)
     path = PLUGINS / "modules" / f"{EVERYTHING}.py"

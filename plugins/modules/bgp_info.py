@@ -228,73 +228,10 @@ bgp:
     namespaces: {description: 'All network namespaces of the host, sorted; null when they were not listed.', type: list,
       elements: str}
     log:
-      description: Summary of the daemons' recent logs; null if they were not read.
+      description:
+        - Summary of the daemons' recent logs; null if they were not read.
+        - Same fields as RV(midonet.diagnostics.zookeeper_info#module:zookeeper.log).
       type: dict
-      contains:
-        files: {description: The logs that were read; empty when the record does not show their names., type: list, elements: str}
-        reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was read
-            from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-        errors: {description: Number of entries at ERROR or above in the part that was read., type: int}
-        warnings: {description: Number of entries at WARN in the part that was read., type: int}
-        errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing., type: int}
-        warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
-          type: int}
-        last_entry_age_s: {description: 'Age of the newest entry that was collected, harmless ones included, in seconds.',
-          type: float}
-        last_error_age_s: {description: 'Age of the newest error, in seconds; null if there is none.', type: float}
-        signatures:
-          description: Known messages by ID.
-          type: list
-          elements: dict
-          contains:
-            signature: {description: ID of a known message., type: str}
-            count: {description: Number of occurrences in the part of the log that was read., type: int}
-            last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
-            age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
-            message: {description: 'The last such message, limited to 160 characters.', type: str}
-        loggers:
-          description: Up to 20 loggers with errors or warnings, most errors first.
-          type: list
-          elements: dict
-          contains:
-            logger: {description: Logger name; empty if the log has none., type: str}
-            errors: {description: Number of entries at ERROR or above., type: int}
-            warnings: {description: Number of entries at WARN., type: int}
-        newest:
-          description: The last five errors, warnings and known messages, newest last.
-          type: list
-          elements: dict
-          contains: &id002
-            file: {description: The log file that contains it., type: str}
-            age_s: {description: 'Age of the entry, in seconds.', type: float}
-            level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
-            logger: {description: Name of the logger., type: str}
-            message: {description: 'The message, limited to 160 characters.', type: str}
-            signature: {description: ID of a known message; null for other messages., type: str}
-            exception: {description: 'Its innermost exception, without the package; empty if it has none.', type: str}
-            stack: {description: 'The first lines of its stack trace, and the innermost exceptions.', type: list, elements: str}
-        last_burst:
-          description: The first five different errors in the minute up to the last error, oldest first.
-          type: list
-          elements: dict
-          contains: *id002
-        messages:
-          description: Warnings, errors and known messages of the last hour, grouped by message.
-          type: list
-          elements: dict
-          contains:
-            name: {description: 'The signature of a known message; otherwise its first words, with # for numbers and IDs.',
-              type: str}
-            signature: {description: ID of a known message; null for other messages., type: str}
-            level: {description: Level of the last occurrence; null where the log has no levels., type: str}
-            thread: {description: The thread that logged the last occurrence; null where the log names none., type: str}
-            message: {description: 'The last occurrence, limited to 300 characters.', type: str}
-            exception: {description: 'Its innermost exception, without the package; null if it has none.', type: str}
-            count: {description: Number of occurrences in the eleven minutes up to the last one., type: int}
-            span_s: {description: 'Time between the first and the last of those, in seconds.', type: float}
-            ongoing: {description: 'Whether it was logged on several occasions, and has not stopped.', type: bool}
-            age_s: {description: 'Age of the last occurrence, in seconds; null if the log has no usable timestamps.',
-              type: float}
     files:
       description: Configuration files of the routing daemons; null if not requested.
       type: dict
@@ -365,18 +302,11 @@ bgp:
       messages: []
     files: null
 about:
-  description: How complete the data is, and where it came from.
+  description:
+    - How complete the data is, and where it came from.
+    - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
   returned: when the host answered
   type: dict
-  contains:
-    state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem.', type: str}
-    reason: {description: Why it is not fully known; empty when it is., type: str}
-    evidence: {description: IDs of the commands that were read., type: list, elements: str}
-    cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
-        be incomplete., type: list, elements: str}
-    unread: {description: Number of lines of evidence that no parser understood., type: int}
-    crash: {description: The internal error and its location; null if there was none., type: str}
 """
 
 # `make generate` updates RETURN and the list of commands. The action plugin of the same name does the work.

@@ -72,12 +72,9 @@ bindings:
 ports: {description: Datapath port names. Null if unavailable; RV(about) says why., returned: when the host answered,
   type: list, elements: str, sample: null}
 about:
-  description: ['How complete each subsystem''s data is, and where it came from. All entries have the same keys.', 'C(state):
-      known: everything was collected; partial: something is missing or was not understood; unknown: the facts are null;
-      not_applicable: this host has no such subsystem.', 'C(reason): Why it is not fully known; empty when it is.', 'C(evidence):
-      IDs of the commands that were read.', 'C(cut): IDs of commands whose output was truncated or only partly understood.
-      Lists built from them may be incomplete.', 'C(unread): Number of lines of evidence that no parser understood.',
-    'C(crash): The internal error and its location; null if there was none.']
+  description:
+    - How complete each subsystem's data is, and where it came from.
+    - Each entry has the fields of RV(midonet.diagnostics.nsdb_info#module:about).
   returned: when the host answered
   type: dict
   contains:

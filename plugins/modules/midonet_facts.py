@@ -688,7 +688,7 @@ ansible_facts:
                 ended the last agent.
               type: list
               elements: dict
-              contains: &id004
+              contains:
                 file: {description: The log file that contains it., type: str}
                 age_s: {description: 'Age of the entry, in seconds.', type: float}
                 level: {description: 'trace, debug, info, warn, error or fatal; null where the log has no levels.', type: str}
@@ -699,7 +699,9 @@ ansible_facts:
                 stack: {description: 'The first lines of its stack trace, and the innermost exceptions.', type: list,
                   elements: str}
             log:
-              description: Summary of the end of midolman.log; null if it could not be read.
+              description:
+                - Summary of the end of midolman.log; null if it could not be read.
+                - Same fields as RV(midonet.diagnostics.zookeeper_info#module:zookeeper.log).
               type: dict
               contains: &id006
                 files: {description: The logs that were read; empty when the record does not show their names., type: list,
@@ -1000,7 +1002,9 @@ ansible_facts:
                 log_level: {description: 'Level of the root logger in logback.xml, in upper case.', type: str}
                 client_api_url: {description: The API URL that midonet-cli uses., type: str}
             log:
-              description: Summary of the server's recent logs; null if they were not read.
+              description:
+                - Summary of the server's recent logs; null if they were not read.
+                - Same fields as RV(midonet.diagnostics.zookeeper_info#module:zookeeper.log).
               type: dict
               contains: *id006
             open: {description: Whether it can be read without a token; null unless the status is 200 or 401., type: bool}

@@ -257,18 +257,11 @@ zookeeper:
       last_burst: []
       messages: []
 about:
-  description: How complete the data is, and where it came from.
+  description:
+    - How complete the data is, and where it came from.
+    - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
   returned: when the host answered
   type: dict
-  contains:
-    state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:
-        the facts are null; not_applicable: this host has no such subsystem.', type: str}
-    reason: {description: Why it is not fully known; empty when it is., type: str}
-    evidence: {description: IDs of the commands that were read., type: list, elements: str}
-    cut: {description: IDs of commands whose output was truncated or only partly understood. Lists built from them may
-        be incomplete., type: list, elements: str}
-    unread: {description: Number of lines of evidence that no parser understood., type: int}
-    crash: {description: The internal error and its location; null if there was none., type: str}
 """
 
 # `make generate` updates RETURN and the list of commands. The action plugin of the same name does the work.

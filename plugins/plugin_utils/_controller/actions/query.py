@@ -8,6 +8,7 @@ JMESPath returns null for a field that does not exist, so the fields of an expre
 from __future__ import annotations
 
 import importlib
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -20,6 +21,7 @@ from .errors import UserError, one_line
 _MODULES = f"{__name__.partition('.plugin_utils.')[0]}.modules"
 # The schema is unknown, so any field is allowed.
 _ANY: Schema = {}
+_SAME_FIELDS = re.compile(r"Same fields as RV\(midonet\.diagnostics\.(\w+)#module:([\w.]+)\)")
 
 
 class Query:
@@ -55,8 +57,25 @@ def _incomplete(about: Mapping[str, Any]) -> Mapping[str, Any]:
 
 def documented(module: str) -> Schema:
     """The schema of a module's result, from its documentation."""
-    returned = yaml.safe_load(importlib.import_module(f"{_MODULES}.{module}").RETURN)
-    return _schema_of_return_value({"type": "dict", "contains": returned})
+    return _schema_of_return_value({"type": "dict", "contains": return_values(module)})
+
+
+def return_values(module: str) -> dict[str, Any]:
+    """A module's RETURN, with the fields for which it links to another module."""
+    return _follow_links(yaml.safe_load(importlib.import_module(f"{_MODULES}.{module}").RETURN))
+
+
+def _follow_links(values: dict[str, Any]) -> dict[str, Any]:
+    for value in values.values():
+        if "contains" in value:
+            _follow_links(value["contains"])
+        elif link := _SAME_FIELDS.search(str(value["description"])):
+            module, path = link.groups()
+            fields = return_values(module)
+            for name in path.split("."):
+                fields = fields[name]["contains"]
+            value["contains"] = fields
+    return values
 
 
 def _schema_of_return_value(value: Mapping[str, Any]) -> Schema:

@@ -13,6 +13,7 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts, subsets
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common, info, midonet_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import return_values
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -67,7 +68,7 @@ def mismatches(returned, documented, place=""):
 @pytest.mark.parametrize("name", MODULES)
 @pytest.mark.parametrize("record", RECORDS, ids=lambda path: path.name)
 def test_what_is_returned_is_what_is_documented(name, record):
-    documented = {"type": "dict", "contains": document(name, "RETURN")}
+    documented = {"type": "dict", "contains": return_values(name)}
     known = 0
     for host in Record.open(record).hosts():
         result = answer(name, variables(record, host))
