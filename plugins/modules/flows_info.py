@@ -328,67 +328,6 @@ dump:
       description: With a filter, the first flows that match, in full; see RV(dump.top). Those that show the wanted values come first.
       type: list
       elements: dict
-      sample:
-        - keys: null
-          masks_per_key: null
-          match:
-            InputPortNumber: 3
-            TunnelKey: 2084
-            TunnelSrc: 10.0.3.17
-            TunnelDst: 10.0.3.1
-            TunnelTOS: 0
-            TunnelTTL: 64
-            EthSrc: fa:16:3e:8d:cb:5c
-            EthDst: fa:16:3e:a5:21:be
-            EtherType: 2048
-            NetworkSrc: 10.0.12.110
-            NetworkDst: 10.2.0.135
-            NetworkProto: 6
-            NetworkTTL: 253
-            NetworkTOS: 0
-            FragmentType: None
-            SrcPort: 58412
-            DstPort: 443
-          mask:
-            - key: Priority
-              priority: 0
-            - key: InPort
-              port: -1
-            - src: ff:ff:ff:ff:ff:ff
-              dst: 00:00:00:00:00:00
-              key: Ethernet
-            - key: EtherType
-              type: 65535
-            - src: 255.255.255.255
-              dst: 0.0.0.0
-              proto: 255
-              tos: 0
-              ttl: 255
-              frag: 255
-              key: IPv4
-            - src: 65535
-              dst: 65535
-              key: TCP
-            - tun_id: -1
-              ipv4_src: 255.255.255.255
-              ipv4_dst: 255.255.255.255
-              tun_flag: 0
-              ipv4_tos: 0
-              ipv4_ttl: 0
-              key: Tunnel
-            - key: TCPFlags
-              flags: 0
-              names: []
-          actions:
-            - port: 5
-              action: Output
-          packets: 13958836
-          bytes: 12758376104
-          tcp_flags: 2
-          tcp_flag_names:
-            - SYN
-          last_used_ms: 4000158
-          unknown: []
     unknown_lines:
       description: Lines that were not understood. With a filter, only lines between flows are counted.
       type: int

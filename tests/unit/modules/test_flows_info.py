@@ -289,7 +289,7 @@ def test_the_samples_of_the_documentation_were_really_returned():
     some = flows_info.from_file(params(path=path), Matching(address="10.0.12.110", dst_port=443))
     assert set(documented) == set(whole)
     for name, value in documented.items():
-        if name == "source":
+        if name in ("source", "matches"):  # the sample of top shows a flow
             continue
         sample, result = value["sample"], (some if name.startswith("match") else whole)[name]
         assert all(one in result for one in sample) if isinstance(result, list) else sample == result, name
