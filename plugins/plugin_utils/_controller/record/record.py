@@ -207,11 +207,6 @@ class Record:
         """Read errors so far, one line each."""
         return list(self._problems)
 
-    def note(self, problems: Iterable[str]) -> None:
-        """Add read errors from another process."""
-        for problem in problems:
-            self._add_problem(problem)
-
     def looks(self) -> list[Record]:
         """The records of the run's second looks, in order. Symbolic links are not followed."""
         numbers = takewhile(lambda number: self.files.names(LOOKS, number), LOOK_NUMBERS)
