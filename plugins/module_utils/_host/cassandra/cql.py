@@ -16,6 +16,7 @@ from typing import NamedTuple, TypedDict
 from ..annotated import Annotated
 from ..parsing.lines import MAX_ERROR_LENGTH, outcome
 from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, Unread
+from ..parsing.strings import sent_bytes
 
 
 class Handshake(TypedDict):
@@ -43,7 +44,7 @@ def parse_frame(text: str) -> Parsed[Handshake]:
     handshake = Handshake(native_answers=None, native_versions=None)
     if not text.strip():
         return Parsed(EMPTY, handshake)
-    raw = _to_bytes(text)
+    raw = sent_bytes(text, "replace")
     header = _header(raw)
     if header is None:
         return outcome(text, handshake, False, [Unread(1, 1, text[:80].split("\n", 1)[0])])
@@ -58,13 +59,6 @@ def parse_frame(text: str) -> Parsed[Handshake]:
     except (IndexError, struct.error):
         complete = False
     return Parsed(OK if complete else PARTIAL, handshake)
-
-
-def _to_bytes(text: str) -> bytes:
-    try:
-        return text.encode("utf-8", "surrogateescape")
-    except UnicodeEncodeError:  # surrogates that no byte was decoded to
-        return text.encode("utf-8", "replace")
 
 
 def _header(raw: bytes) -> _Header | None:

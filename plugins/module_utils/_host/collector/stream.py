@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
+from ..parsing.strings import sent_bytes
 from .command import Command, Output, State
 
 # Prefix of the reason when the remote shell exits without running the collector.
@@ -158,7 +159,7 @@ def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: in
 
     Commands skipped because of an earlier result have no output. Decode a str with surrogateescape to preserve non-UTF-8 bytes.
     """
-    data = _bytes(text)
+    data = text if isinstance(text, bytes) else sent_bytes(text, "replace")
     marker_prefix = b"==" + nonce.encode("ascii", "replace") + b" "
     if b"\r\n" + marker_prefix in data:  # a terminal converted the line ends, and stty could not turn that off
         data = data.replace(b"\r\n", b"\n")
@@ -307,16 +308,6 @@ def _integer(fields: list[bytes], index: int) -> int | None:
     """A field of a marker as a number, or None if it is missing or malformed."""
     word = _field(fields, index)
     return int(word) if word.isdigit() and len(word) < 16 else None
-
-
-def _bytes(text: str | bytes) -> bytes:
-    """The bytes that the host sent. Surrogates are replaced unless they all come from surrogateescape."""
-    if isinstance(text, bytes):
-        return text
-    try:
-        return text.encode("utf-8", "surrogateescape")
-    except UnicodeEncodeError:
-        return text.encode("utf-8", "replace")
 
 
 def _text(data: bytes) -> str:

@@ -15,6 +15,8 @@ import json
 import re
 from typing import Iterator, NamedTuple
 
+from ..parsing.strings import sent_bytes
+
 MARK = "***REDACTED"
 
 # MidoNet's default Quagga password. It is public, and worth knowing about.
@@ -262,14 +264,6 @@ def _line_end(text: str, place: int) -> int:
     return len(text) if end < 0 else end
 
 
-def _bytes(text: str) -> bytes:
-    """The bytes that the host sent. Surrogates that do not come from decoding are passed through."""
-    try:
-        return text.encode("utf-8", "surrogateescape")
-    except UnicodeEncodeError:
-        return text.encode("utf-8", "surrogatepass")
-
-
 def _is_innocent(word: str, tail: str, value: str) -> bool:
     """Whether a value is harmless despite its key, which ends in the lower-case keyword `word` followed by `tail`."""
     if MARK in value or _INNOCENT_TAIL.match(tail) or _INNOCENT_VALUE.fullmatch(value):
@@ -452,7 +446,7 @@ class Pseudonymiser:
         """The value's replacement: its length in bytes, and the first 32 bits of SHA-256 over host_key and the value."""
         if value == DEFAULT_PASSWORD:
             return f"{MARK}(default)***"
-        data = _bytes(value)
+        data = sent_bytes(value, "surrogatepass")
         digest = self._keyed.copy()
         digest.update(data)
         return f"{MARK}(len={len(data)},sha8={digest.hexdigest()[:8]})***"
