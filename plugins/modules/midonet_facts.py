@@ -703,53 +703,6 @@ ansible_facts:
                 - Summary of the end of midolman.log; null if it could not be read.
                 - Same fields as RV(midonet.diagnostics.zookeeper_info#module:zookeeper.log).
               type: dict
-              contains: &id006
-                files: {description: The logs that were read; empty when the record does not show their names., type: list,
-                  elements: str}
-                reaches_back_s: {description: 'Time covered by the part that was read, in seconds; null if each file was
-                    read from the start. If less than an hour, the hourly counts are lower bounds.', type: float}
-                errors: {description: Number of entries at ERROR or above in the part that was read., type: int}
-                warnings: {description: Number of entries at WARN in the part that was read., type: int}
-                errors_last_hour: {description: Number of errors in the last hour; null if the end of the log is missing.,
-                  type: int}
-                warnings_last_hour: {description: Number of warnings in the last hour; null if the end of the log is missing.,
-                  type: int}
-                last_entry_age_s: {description: 'Age of the newest entry that was collected, harmless ones included, in
-                    seconds.', type: float}
-                last_error_age_s: {description: 'Age of the newest error, in seconds; null if there is none.', type: float}
-                signatures:
-                  description: Known messages by ID.
-                  type: list
-                  elements: dict
-                  contains:
-                    signature: {description: ID of a known message., type: str}
-                    count: {description: Number of occurrences in the part of the log that was read., type: int}
-                    last: {description: 'When it was last logged, in seconds since 1970-01-01 UTC.', type: float}
-                    age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
-                    message: {description: 'The last such message, limited to 160 characters.', type: str}
-                loggers:
-                  description: Up to 20 loggers with errors or warnings, most errors first.
-                  type: list
-                  elements: dict
-                  contains:
-                    logger: {description: Logger name; empty if the log has none., type: str}
-                    errors: {description: Number of entries at ERROR or above., type: int}
-                    warnings: {description: Number of entries at WARN., type: int}
-                newest:
-                  description: The last five errors, warnings and known messages, newest last.
-                  type: list
-                  elements: dict
-                  contains: *id004
-                last_burst:
-                  description: The first five different errors in the minute up to the last error, oldest first.
-                  type: list
-                  elements: dict
-                  contains: *id004
-                messages:
-                  description: Warnings, errors and known messages of the last hour, grouped by message.
-                  type: list
-                  elements: dict
-                  contains: *id003
             packages:
               description: Installed MidoNet packages; null when they were not read.
               type: list
@@ -903,7 +856,7 @@ ansible_facts:
                 received:
                   description: Its headers on ingress.
                   type: dict
-                  contains: &id005
+                  contains: &id004
                     source_mac: {description: Source MAC address., type: str}
                     source: {description: Source address., type: str}
                     source_port: {description: 'Source port number, or ICMP type.', type: int}
@@ -913,7 +866,7 @@ ansible_facts:
                 sent:
                   description: Its headers on egress; null if it is dropped.
                   type: dict
-                  contains: *id005
+                  contains: *id004
                 out_port: {description: Number of the local datapath port that gets it., type: int}
                 tunnel_to: {description: The tunnel address that gets it., type: str}
         path_flows:
@@ -1006,7 +959,6 @@ ansible_facts:
                 - Summary of the server's recent logs; null if they were not read.
                 - Same fields as RV(midonet.diagnostics.zookeeper_info#module:zookeeper.log).
               type: dict
-              contains: *id006
             open: {description: Whether it can be read without a token; null unless the status is 200 or 401., type: bool}
             reads_database: {description: Whether it can read NSDB; null if unknown., type: bool}
             host_ids: {description: UUIDs of the hosts that it lists; null unless the whole list was read., type: list,
