@@ -92,8 +92,9 @@ def conversations(flows, now_ms):
             continue
         received = decision.received
         hits, _size, used_ms = usage(flow)
-        # An agent can leave an idle flow behind for good (docs/behaviour.md). The kernel tells no age of one that was never hit.
-        is_current = now_ms - used_ms < FLOW_LIFETIME_MS if hits else received.is_opening
+        # An agent can leave the flow of a reply behind for good (docs/behaviour.md), and one that was never hit has no age.
+        may_be_request = received.is_opening or received.source_port > received.destination_port
+        is_current = now_ms - used_ms < FLOW_LIFETIME_MS if hits else may_be_request
         if not is_current:
             continue
         server_port = received.destination_port if received.is_opening else min(received.source_port, received.destination_port)

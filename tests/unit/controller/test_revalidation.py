@@ -185,7 +185,7 @@ def test_the_ports_take_turns_in_a_small_sample():
 
 
 def test_idle_flows_that_an_agent_has_left_behind_are_not_sampled():
-    assert sample_of(dump("nova/flows/stale-rule.compute1"), age_s=61).startswith("0 of ")
+    assert " tcp " not in sample_of(dump("nova/flows/stale-rule.compute1"), age_s=61)
 
 
 @pytest.mark.parametrize(("hosts", "size"), [(3, 200), (300, 20), (3000, 10), (None, 10)])
