@@ -122,6 +122,7 @@ _SLOTS = (
     # Java. What follows "=" is a value, and another word.
     _Slot(r"VM option '[+-]?", r"[A-Z]\w+[A-Z]\w*"),
     _Slot(r"Unrecognized option: -", r"X[a-z]+"),
+    _Slot(r'exec of "|container without ', "vtysh|netstat|setpriv"),  # tools that the collector runs
     # Cassandra and MidoNet's settings
     _Slot(r"remove properties \[(?:\w+, )*", _SETTING),
     _Slot(r"find property '|create property=|setting found for key '|config key: |ConfigException\$\w+: ", _SETTING),

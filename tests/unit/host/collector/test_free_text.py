@@ -96,6 +96,9 @@ def test_every_known_message_survives_in_a_sensitive_line() -> None:
     "line",
     [
         "Unrecognized VM option 'UseGCLogFileRotation'",
+        'exec of "vtysh" failed: No such file or directory',
+        "cannot enter the container without nsenter",
+        "cannot enter the container without setpriv",
         "Unrecognized option: -Xloggc:/var/log/midolman/gc.log",
         "KeeperException$NoAuthException: KeeperErrorCode = NoAuth for /midonet/zoom",
         "Unable to find property 'rpc_min_thredas' on class: org.apache.cassandra.config.Config",
