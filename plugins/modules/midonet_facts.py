@@ -635,6 +635,8 @@ ansible_facts:
             age_s: {description: 'How long it has been running, in seconds.', type: int}
             state: {description: 'stopped by a signal (T), blocked in the kernel, usually by a disk (D), or normal; null
                 if the record does not show it.', type: str}
+            entered_by: {description: The command that runs a tool in this service's container; null if none was found.,
+              type: str}
         agent:
           description: The MidoNet agent.
           type: dict

@@ -32,11 +32,11 @@ commands:
     describes: The agent's configuration, startup and logging files.
     groups: [compute, gateway, api]
     command: |
-      root=$(service_root 'org[.]midonet[.]' /etc/midolman/midolman.conf /etc/midonet/midonet.conf)
       for file in /etc/midolman/midolman.conf /etc/midonet/midonet.conf /etc/midolman/midolman-env.sh /etc/midolman/logback.xml; do
-        [ -e "$root$file" ] || continue
+        case $file in /etc/midonet/*) find_service 'cluster agent' ;; *) find_service agent ;; esac
+        [ -e "$service_root$file" ] || continue
         section "$file"
-        cat "$root$file"
+        cat "$service_root$file"
         echo
       done
     cap: 65536
@@ -85,8 +85,8 @@ commands:
     describes: The host's ID in NSDB.
     groups: [compute, gateway]
     command: |
-      root=$(service_root 'org[.]midonet[.]' /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)
-      cat "$(first_file "$root/etc/midonet_host_id.properties" "$root/etc/midolman/host_uuid.properties")"
+      find_service agent
+      cat "$(first_file "$service_root/etc/midonet_host_id.properties" "$service_root/etc/midolman/host_uuid.properties")"
     cap: 4096
     redact: config
     settings: [host_uuid]
@@ -97,7 +97,8 @@ commands:
     groups: [compute, gateway]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      file=$(service_root 'org[.]midonet[.]' /var/log/midolman)/var/log/midolman/upstart-stderr.log
+      find_service agent
+      file=$service_root/var/log/midolman/upstart-stderr.log
       [ -f "$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }
       tail -n 200 "$file"
     cap: 65536
@@ -109,7 +110,8 @@ commands:
     groups: [compute, gateway]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      logs=$(service_root 'org[.]midonet[.]' /var/log/midolman)/var/log/midolman
+      find_service agent
+      logs=$service_root/var/log/midolman
       log_records 60000 'event[.]agent[.]' "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"
     lane: slow
     timeout: 8
@@ -123,8 +125,10 @@ commands:
     groups: [compute, gateway]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      [ ! -f /var/log/midolman/midolman.metrics.log ] ||
-        tail -c 400000 /var/log/midolman/midolman.metrics.log |
+      find_service agent
+      file=$service_root/var/log/midolman/midolman.metrics.log
+      [ ! -f "$file" ] ||
+        tail -c 400000 "$file" |
         grep -E 'NetlinkMeter|packetsOnHold|packetQueue|acketsProcessed|packetsDropped' | cut -d, -f1-5 | tail -n 250
     cap: 65536
     redact: table
@@ -134,7 +138,7 @@ commands:
     describes: Tracers left in the agent. Starts a JVM.
     groups: [compute, gateway]
     cost: heavy
-    command: mm-trace list
+    command: in_service agent mm-trace list
     lane: slow
     java: true
     timeout: 10
@@ -146,7 +150,7 @@ commands:
     describes: The agent's meters by device, port and tunnel (2015.01 and newer). Starts a JVM.
     groups: [compute, gateway]
     cost: heavy
-    command: mm-meter list
+    command: in_service agent mm-meter list
     lane: slow
     java: true
     timeout: 10
@@ -159,7 +163,8 @@ commands:
     groups: [compute, gateway]
     cost: heavy
     command: |
-      [ -e /usr/share/midolman/midolman.jar ] || mm-ctl --list-hosts
+      find_service agent
+      [ -e "$service_root/usr/share/midolman/midolman.jar" ] || in_service agent mm-ctl --list-hosts
     lane: slow
     java: true
     timeout: 20

@@ -32,11 +32,13 @@ commands:
     describes: Configuration files of the API server and midonet-cli.
     groups: [api]
     command: |
+      find_service cluster
       for file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \
         /etc/midonet-cluster/logback.xml "$HOME/.midonetrc"; do
-        [ -e "$file" ] || continue
+        case $file in /etc/*) place=$service_root$file ;; *) place=$file ;; esac
+        [ -e "$place" ] || continue
         section "$file"
-        grep -v '^[[:space:]]*username' "$file"
+        grep -v '^[[:space:]]*username' "$place"
         echo
       done
     cap: 65536
@@ -50,7 +52,8 @@ commands:
     groups: [api]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      logs=$(service_root '[C]lusterNode' /var/log/midonet-cluster)/var/log/midonet-cluster
+      find_service cluster
+      logs=$service_root/var/log/midonet-cluster
       log_records 40000 'event[.]api[.]Nsdb' "$logs/midonet-cluster.log" "$logs"/*.event.log \
         /var/log/tomcat*/midonet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomcat*/catalina.out \
         "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"

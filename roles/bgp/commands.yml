@@ -7,7 +7,7 @@ commands:
     describes: The host's namespaces, and the processes in each BGP namespace (or VRF, on hosts without an agent).
     groups: [gateway]
     command: |
-      ip netns list
+      in_service agent ip netns list
       [ "$(id -u)" = 0 ] || echo 'only root can list the processes in a namespace' >&2
       for router in $(bgp_routers); do
         section "$router"
@@ -25,7 +25,7 @@ commands:
     command: |
       for namespace in $(bgp_namespaces); do
         section "$namespace"
-        ip netns exec "$namespace" ip -s -s -d link show
+        in_service agent ip netns exec "$namespace" ip -s -s -d link show
       done
     cap: 262144
     redact: table
@@ -37,7 +37,7 @@ commands:
     command: |
       for namespace in $(bgp_namespaces); do
         section "$namespace"
-        ip netns exec "$namespace" ip addr show
+        in_service agent ip netns exec "$namespace" ip addr show
       done
     cap: 262144
     redact: table
@@ -49,7 +49,7 @@ commands:
     command: |
       for namespace in $(bgp_namespaces); do
         section "$namespace"
-        ip netns exec "$namespace" ip -4 neigh show
+        in_service agent ip netns exec "$namespace" ip -4 neigh show
       done
     cap: 65536
     redact: table
@@ -138,7 +138,8 @@ commands:
     groups: [gateway]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      set -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log
+      find_service agent
+      set -- "$service_root"/var/log/midolman/quagga.*/bgpd.log "$service_root"/var/log/quagga/bgpd*.log
       [ -n "$(bgp_namespaces)" ] || set -- "$@" /var/log/frr/*.log
       words='NOTIFICATION|MD5|MAXPFX|not properly setup|No AFI|[[]EC [0-9]'
       log_records 30000 "$words|[Ee]rror|[Ww]arning|[Ff]ail|[Cc]an(.t|not) |[Uu]nable|[Ii]nvalid|[Mm]alformed" "$@"

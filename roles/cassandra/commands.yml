@@ -6,8 +6,8 @@ commands:
     describes: The server's configuration and startup settings.
     groups: [cassandra]
     command: |
-      root=$(service_root '[C]assandraDaemon' /etc/cassandra)
-      file=$(first_file "$root/etc/cassandra/cassandra.yaml" "$root/etc/cassandra/conf/cassandra.yaml")
+      find_service cassandra
+      file=$(first_file "$service_root/etc/cassandra/cassandra.yaml" "$service_root/etc/cassandra/conf/cassandra.yaml")
       cat "$file" || exit 1
       echo
       section environment
@@ -36,7 +36,8 @@ commands:
     groups: [cassandra]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      logs=$(service_root '[C]assandraDaemon' /var/log/cassandra)/var/log/cassandra
+      find_service cassandra
+      logs=$service_root/var/log/cassandra
       log_records 40000 'is now DOWN|messages were dropped' "$(first_file "$logs/system.log" "$logs/cassandra.log")"
     lane: slow
     timeout: 8
@@ -48,7 +49,7 @@ commands:
     label: nodetool status
     describes: The ring as this node sees it.
     groups: [cassandra]
-    command: nodetool status
+    command: in_service cassandra nodetool status
     lane: slow
     java: true
     timeout: 15
@@ -60,8 +61,8 @@ commands:
     describes: Heap, uptime, thread pools and schema versions. Each query starts a JVM, so they only run together if there is memory.
     groups: [cassandra]
     command: |
-      command -v nodetool >/dev/null || { echo 'command not found: nodetool' >&2; exit 127; }
-      query() { section "$1"; nodetool "$1"; }
+      service_has cassandra nodetool || { echo 'command not found: nodetool' >&2; exit 127; }
+      query() { section "$1"; in_service cassandra nodetool "$1"; }
       if c_has_room 3
       then together 'query info' 'query tpstats' 'query describecluster'
       else query info; query tpstats; query describecluster
@@ -77,7 +78,7 @@ commands:
     describes: Pending and running compactions. Starts a JVM.
     groups: [cassandra]
     cost: heavy
-    command: nodetool compactionstats
+    command: in_service cassandra nodetool compactionstats
     lane: slow
     java: true
     timeout: 15

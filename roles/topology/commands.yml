@@ -13,6 +13,8 @@ commands:
     command: |
       c_now
       left=$((soft - t < c_timeout ? soft - t : c_timeout))
+      find_service 'agent cluster'
+      export service_root
       run_python "$(include read_nsdb.py)" "$((left * 3 / 400)) 127.0.0.1:$(zookeeper_port) $generation $nsdb_question"
     timeout: 56
     cap: 67108864

@@ -30,17 +30,7 @@ commands:
     groups: [compute, gateway]
     effect: changes
     needs: [tool_run, tracer_match]
-    command: |
-      others=$(mm-trace list) || exit
-      # "remove" takes every equal tracer with it, so ours gets a limit that no other has.
-      limit=20
-      while printf '%s\n' "$others" | grep -q -e "--limit $limit "; do limit=$((limit + 1)); done
-      tracer="--debug --limit $limit $(printf -- '--%s %s ' $tracer_match)"
-      # Tracers end with the agent.
-      undo="mm-trace remove $tracer || ! grep -qs 'midolman[.]Midolman' /proc/[0-9]*/cmdline"
-      undo_later "/var/run/midonet-undo.$tool_run.mm_trace" 60 "$undo" || exit
-      { wc -c </var/log/midolman/mm-trace.log || echo 0; } 2>/dev/null >"/var/run/midonet-undo.$tool_run.mm_trace/offset"
-      mm-trace add $tracer
+    script: mm_trace.sh
     java: true
     timeout: 24
     redact: java_tool

@@ -8,15 +8,15 @@ commands:
     # With reconfigEnabled ZooKeeper moves the list of servers to a file of its own.
     command: |
       file=$(zookeeper_config)
-      case $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac
+      find_service zookeeper
       setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }
       cat "$file"
       echo
       servers=$(setting dynamicConfigFile)
-      [ -z "$servers" ] || cat "$root$servers"
+      [ -z "$servers" ] || cat "$service_root$servers"
       echo
       section myid
-      cat "$root$(setting dataDir)/myid"
+      cat "$service_root$(setting dataDir)/myid"
     cap: 65536
     redact: config
     scrub: [config_secrets]
@@ -108,7 +108,8 @@ commands:
     groups: [zookeeper]
     command: |
       date '+%s %Y-%m-%d %H:%M:%S %z'
-      logs=$(service_root '[Q]uorumPeerMain' /var/log/zookeeper)/var/log/zookeeper
+      find_service zookeeper
+      logs=$service_root/var/log/zookeeper
       log_records 40000 'Refusing session' "$logs"/zookeeper*.log "$logs"/zookeeper*.out
     lane: slow
     timeout: 8

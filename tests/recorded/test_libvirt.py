@@ -83,7 +83,7 @@ def collect(root, files, awk="awk"):
     for name, text in files.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text, "utf-8")
-    shell = re.sub(r"root=\$\(service_root .*", f"root={root}", COMMAND.commands["any"])
+    shell = re.sub(r"find_service .*", f"service_root={root}", COMMAND.commands["any"])
     shell = re.sub(r"/proc/|/sys/", rf"{root}\g<0>", shell).replace("| awk ", f"| {awk} ")
     command = replace(COMMAND, commands={"any": f"ps() {{ cat {root}/ps; }}\nlibvirtd() {{ cat {root}/version; }}\n{shell}"})
     nonce = "ab" * 16

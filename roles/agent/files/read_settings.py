@@ -16,7 +16,7 @@ import struct
 import sys
 import time
 
-from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, each_child, setting, take_bytes
+from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, each_child, service_path, setting, take_bytes
 
 ROOT = "/midonet"
 MARK_OF_V5 = ("/usr/share/midolman/midolman.jar", "/usr/share/midonet-cluster")
@@ -37,7 +37,7 @@ def text_of(zookeeper, path):
 
 def root_key():
     root = setting("root_key") or OLD_ROOT
-    is_v5 = any(os.access(path, os.F_OK) for path in MARK_OF_V5)
+    is_v5 = any(os.access(service_path(path), os.F_OK) for path in MARK_OF_V5)
     return ROOT if is_v5 and root == OLD_ROOT else root
 
 

@@ -3,16 +3,20 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
 # agent.settings: The effective settings from NSDB.
+#
+# shellcheck disable=SC2154  # variables come from other parts of the script
 
-command -v mn-conf >/dev/null 2>&1 || exit 127
+find_service 'agent cluster'
+export service_root
+[ -n "$service_root" ] || command -v mn-conf >/dev/null 2>&1 || exit 127
 id_file=
 for file in /etc/midolman/host_uuid.properties /etc/midonet_host_id.properties; do
-  [ ! -s "$file" ] || id_file=$file
+  [ ! -s "$service_root$file" ] || id_file=$file
 done
 if [ -z "$id_file" ]; then
   require_room_for mn-conf || exit
   section default
-  mn-conf dump -t default | grep -v _description
+  in_service 'agent cluster' mn-conf dump -t default | grep -v _description
   exit
 fi
 section local
@@ -20,4 +24,4 @@ run_python "$(include read_settings.py)" "$id_file"
 # With 75 no server answers, and mn-conf would only wait for one.
 case $? in 0 | 75) exit 0 ;; esac
 require_room_for mn-conf || exit
-mn-conf dump -h local | grep -v _description
+in_service 'agent cluster' mn-conf dump -h local | grep -v _description

@@ -21,6 +21,11 @@ section swapped
 grep -s -H '^VmSwap:.*[1-9]' /proc/[0-9]*/status
 section halted
 grep -s -H '^State:.[TD] ' /proc/[0-9]*/status
+containers=$(list_containers)
+if [ -n "$containers" ]; then
+  section containers
+  printf '%s\n' "$containers"
+fi
 for bond in /proc/net/bonding/*; do
   [ -r "$bond" ] || continue
   section "bond ${bond##*/}"

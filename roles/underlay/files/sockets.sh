@@ -13,7 +13,7 @@ fi
 for namespace in $(bgp_namespaces); do
   section "$namespace"
   if command -v ss >/dev/null 2>&1
-  then ip netns exec "$namespace" ss -tulpn
-  else ip netns exec "$namespace" netstat -tulpen
+  then in_service agent ip netns exec "$namespace" ss -tulpn
+  else in_service agent ip netns exec "$namespace" netstat -tulpen
   fi
 done

@@ -86,7 +86,7 @@ sample_bgp() {
   value=$(
     {
       cat /proc/net/tcp /proc/net/tcp6
-      for namespace in $(bgp_namespaces); do ip netns exec "$namespace" cat /proc/net/tcp /proc/net/tcp6; done
+      for namespace in $(bgp_namespaces); do in_service agent ip netns exec "$namespace" cat /proc/net/tcp /proc/net/tcp6; done
     } 2>/dev/null | connections 179
   )
 }

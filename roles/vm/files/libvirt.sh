@@ -3,12 +3,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
 # vm.libvirt: Chosen fields of libvirt's domains, from its files. The daemon may hang, and asking it may start it.
+#
+# shellcheck disable=SC2154  # variables come from other parts of the script
 
-root=$(service_root '[l]ibvirtd\|[v]irtqemud' /etc/libvirt/qemu)
-definitions=$root/etc/libvirt/qemu
-logs=$root/var/log/libvirt/qemu
-statuses=$root/run/libvirt/qemu
-[ -d "$root/run/libvirt" ] || statuses=$root/var/run/libvirt/qemu
+find_service libvirt
+definitions=$service_root/etc/libvirt/qemu
+logs=$service_root/var/log/libvirt/qemu
+statuses=$service_root/run/libvirt/qemu
+[ -d "$service_root/run/libvirt" ] || statuses=$service_root/var/run/libvirt/qemu
 
 require_readable() {
   [ -e "$1" ] && [ ! -r "$1" ] || return 0

@@ -8,11 +8,12 @@
 # shellcheck disable=SC2035  # the file names start with a letter
 # shellcheck disable=SC2154  # variables come from other parts of the script
 
+find_service agent
 for directory in "/var/run/midonet-undo.$tool_run".*; do
   cd "$directory" 2>/dev/null || continue
   section "${directory##*.}"
   case $directory in
-    *.mm_trace) tail -c "+$(($(cat offset) + 1))" /var/log/midolman/mm-trace.log | head -c 500000; echo ;;
+    *.mm_trace) tail -c "+$(($(cat offset) + 1))" "$service_root/var/log/midolman/mm-trace.log" | head -c 500000; echo ;;
     *.probe) tail -n 1 errors ;;
     *.capture)
       # libpcap holds packets back for up to a second.

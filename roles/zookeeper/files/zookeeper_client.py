@@ -161,16 +161,24 @@ def each_child(body):
         yield name.decode("utf-8", "replace")
 
 
+def service_path(path):
+    """Where the host sees a file of MidoNet, which may run in a container. The home directory is the host's."""
+    if path.startswith("~"):
+        return os.path.expanduser(path)
+    return os.environ.get("service_root", "") + path  # noqa: SIM112
+
+
 def setting(name, files=CONFIG_FILES):
     """A setting from the environment, or from the first file that has it, as "name = value" or as a parameter of web.xml."""
     variable = os.environ.get("MIDO_ZOOKEEPER_" + name.split("zookeeper_")[-1].upper())
     if variable:
         return variable
-    for path in map(os.path.expanduser, files):
+    for path in map(service_path, files):
         if os.access(path, os.R_OK):
             with open(path, "rb") as stream:
                 text = re.sub(r"(?s)<!--.*?-->", "", stream.read().decode("latin-1"))
             match = re.search(r"(?m)(?:^[ \t]*%s[ \t]*[=:][ \t]*|%s</param-name>\s*<param-value>\s*)([^<\s][^<\r\n]*)" % (name, name), text)
             if match:
-                return match.group(1).strip()
+                # MidoNet's image of the agent puts the servers in quotes.
+                return match.group(1).strip().strip('"')
     return None

@@ -29,6 +29,7 @@ class Process(TypedDict):
         State | None,
         "stopped by a signal (T), blocked in the kernel, usually by a disk (D), or normal; null if the record does not show it.",
     ]
+    entered_by: Annotated[str | None, "The command that runs a tool in this service's container; null if none was found."]
 
 
 class AgentProcess(TypedDict):
@@ -40,6 +41,7 @@ class AgentProcess(TypedDict):
 
 
 _STATE_LINE = re.compile(r"^/proc/([0-9]{1,10})/status:State:\s([TD]) ", re.MULTILINE)
+_CONTAINER_LINE = re.compile(r"^([0-9]{1,10}) ((?:docker|podman|nsenter|setpriv) .*)\n", re.MULTILINE)
 _STATES: dict[str, State] = {"T": "stopped", "D": "blocked"}
 
 
@@ -50,13 +52,15 @@ def build(evidence: Evidence) -> list[Process]:
     if listing is None:
         raise Missing(evidence.describe_gaps())
     halted = _halted(evidence)
+    entry = {int(pid): command for pid, command in _CONTAINER_LINE.findall(evidence.stdout(RESOURCES))}
     processes = []
     for process in listing:
         program = identify_program(process["command"])
         if program:
             pid = process["pid"]
             state = None if halted is None else halted.get(pid, "normal")
-            processes.append(Process(program=program, pid=pid, parent_pid=process["parent_pid"], age_s=process["age_s"], state=state))
+            parent_pid, age_s = process["parent_pid"], process["age_s"]
+            processes.append(Process(program=program, pid=pid, parent_pid=parent_pid, age_s=age_s, state=state, entered_by=entry.get(pid)))
     return processes
 
 

@@ -291,84 +291,87 @@ SCRIPT: str = (
     "c_1='if command -v dpkg-query >/dev/null 2>&1\nthen dpkg-query -W -f '\\''${Package} ${Version} ${db:Status-Abbrev}\\n'\\'' '\\''midol"
     "man*'\\'' '\\''midonet*'\\'' '\\''python-midonetclient*'\\''\nelse rpm -qa --qf '\\''%{NAME} %{VERSION}-%{RELEASE} installed\\n'\\'' '"
     "\\''midolman*'\\'' '\\''midonet*'\\'' '\\''python-midonetclient*'\\''\nfi'\n"
-    "c_2='root=$(service_root '\\''org[.]midonet[.]'\\'' /etc/midolman/midolman.conf /etc/midonet/midonet.conf)\nfor file in /etc/midolman/"
-    'midolman.conf /etc/midonet/midonet.conf /etc/midolman/midolman-env.sh /etc/midolman/logback.xml; do\n  [ -e "$root$file" ] || continue'
-    '\n  section "$file"\n  cat "$root$file"\n  echo\ndone\'\n'
-    "c_3='command -v mn-conf >/dev/null 2>&1 || exit 127\nid_file=\nfor file in /etc/midolman/host_uuid.properties /etc/midonet_host_id.pro"
-    'perties; do\n[ ! -s "$file" ] || id_file=$file\ndone\nif [ -z "$id_file" ]; then\nrequire_room_for mn-conf || exit\nsection default\nm'
-    "n-conf dump -t default | grep -v _description\nexit\nfi\nsection local\nrun_python '\\''from __future__ import absolute_import, divisi"
-    'on, print_function\nimport os\nimport random\nimport re\nimport struct\nimport sys\nimport time\nimport collections\nimport itertools'
-    '\nimport os\nimport re\nimport socket\nimport struct\nimport time\nCONFIG_FILES = ("~/.midonetrc", "/etc/midonet/midonet.conf", "/etc/'
-    'midolman/midolman.conf", "/usr/share/midonet-api/WEB-INF/web.xml")\nOLD_ROOT = "/midonet/v1"\nGET_DATA = 4\nGET_CHILDREN = 8\nCLOSE_SE'
-    'SSION = -11\nNO_NODE = -101\nAUTHENTICATION_REQUIRED = -124\nTHROTTLED = -127\nWINDOW = 10\nSLOW_S = 0.1\nTIMEOUT_S = 2\nPATIENCE = 0.'
-    '25\nLONGEST_WAIT_S = 15\nBURST = 200\nREST_PER_BURST = 1.25\nLONGEST_REST_S = 0.1\nUNPACED_REQUESTS = 5000\nclass ZooKeeper(object):\n'
-    '    def __init__(self, server, deadline):\n        self.deadline = deadline\n        self.zxid = 0\n        self.requests = 0\n       '
-    ' self.rest_until = 0\n        self.connection = connect(server, TIMEOUT_S)\n        self.connection.setsockopt(socket.IPPROTO_TCP, soc'
-    'ket.TCP_NODELAY, 1)\n        self.replies = self.connection.makefile("rb")\n        self.connection.sendall(framed(struct.pack(">iqiqi'
-    '17x", 0, 0, 20000, 0, 16)))\n        self.session = struct.unpack_from(">q", self.receive(), 8)[0]\n    def receive(self):\n        si'
-    'ze = struct.unpack(">i", self.take(4))[0]\n        if not 0 < size < 1 << 28:\n            raise EnvironmentError("it does not speak Z'
-    'ooKeeper\'\\\'\'\\\'\\\'\'\'\\\'\'s protocol")\n        return self.take(size)\n    def take(self, size):\n        data = self.replies'
-    '.read(size)\n        if len(data) < size:\n            raise EnvironmentError("it closed the connection, as servers without a quorum d'
-    'o")\n        return data\n    def each(self, operation, paths):\n        paths = iter(paths)\n        while True:\n            burst ='
-    ' list(itertools.islice(paths, BURST))\n            if not burst:\n                return\n            for reply in self.paced(operatio'
-    'n, burst):  # pylint: disable=use-yield-from\n                yield reply\n    def paced(self, operation, paths):\n        self.reques'
-    'ts += len(paths)\n        if self.requests > UNPACED_REQUESTS:\n            time.sleep(max(0, min(LONGEST_REST_S, self.rest_until - ti'
-    'me.time())))\n        began = time.time()\n        replies = list(self.pipelined(operation, paths))\n        ended = time.time()\n    '
-    '    self.rest_until = ended + REST_PER_BURST * (ended - began)\n        return replies\n    def pipelined(self, operation, paths):\n  '
-    '      waiting = collections.deque(paths)\n        sent = collections.deque()\n        while waiting or sent:\n            asked_at = t'
-    'ime.time()\n            if asked_at > self.deadline:\n                raise ValueError("the time was up")\n            if waiting and '
-    'len(sent) <= WINDOW // 2:\n                batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent)))]\n   '
-    '             self.connection.settimeout(max(TIMEOUT_S, min(LONGEST_WAIT_S, PATIENCE * (self.deadline - asked_at))))\n                s'
-    'elf.connection.sendall(b"".join(request(operation, path) for path in batch))\n                sent.extend(batch)\n            reply = '
-    'self.receive()\n            path = sent.popleft()\n            self.zxid, error = struct.unpack_from(">qi", reply, 4)\n            wai'
-    'ted_s = time.time() - asked_at\n            if waited_s > SLOW_S or error == THROTTLED:\n                time.sleep(min(1, max(SLOW_S,'
-    ' waited_s)))\n            if error == THROTTLED:\n                waiting.append(path)\n            elif error in (0, NO_NODE):\n     '
-    '           yield path, None if error else reply[16:]\n            elif error == AUTHENTICATION_REQUIRED:\n                raise Enviro'
-    'nmentError("it requires clients to authenticate")\n            else:\n                raise ValueError("ZooKeeper answers error %d for'
-    ' %s" % (error, path))\n    def one(self, operation, path):\n        return dict(self.each(operation, [path]))[path]\n    def close(sel'
-    'f):\n        try:\n            self.connection.settimeout(TIMEOUT_S)\n            self.connection.sendall(framed(struct.pack(">ii", 1,'
-    ' CLOSE_SESSION)))\n            self.replies.read()\n        except EnvironmentError:\n            pass\ndef connect(server, timeout_s)'
-    ':\n    host, port = re.match(r"\\[?(.*?)\\]?(?::(\\d+))?\\Z", server).groups()\n    return socket.create_connection((host, int(port or'
-    ' 2181)), timeout_s)\ndef framed(message):\n    return struct.pack(">i", len(message)) + message\ndef request(operation, path):\n    na'
-    'me = path.encode("utf-8")\n    return framed(struct.pack(">iii", 1, operation, len(name)) + name + b"\\0")\ndef take_bytes(body, offse'
-    't):\n    end = offset + 4 + max(0, struct.unpack_from(">i", body, offset)[0])\n    return body[offset + 4 : end], end\ndef each_child('
-    'body):\n    offset = 4\n    for _index in range(struct.unpack_from(">i", body)[0] if body else 0):\n        name, offset = take_bytes('
-    'body, offset)\n        yield name.decode("utf-8", "replace")\ndef setting(name, files=CONFIG_FILES):\n    variable = os.environ.get("M'
-    'IDO_ZOOKEEPER_" + name.split("zookeeper_")[-1].upper())\n    if variable:\n        return variable\n    for path in map(os.path.expand'
-    'user, files):\n        if os.access(path, os.R_OK):\n            with open(path, "rb") as stream:\n                text = re.sub(r"(?s'
-    ')<!--.*?-->", "", stream.read().decode("latin-1"))\n            match = re.search(r"(?m)(?:^[ \\t]*%s[ \\t]*[=:][ \\t]*|%s</param-name'
-    '>\\s*<param-value>\\s*)([^<\\s][^<\\r\\n]*)" % (name, name), text)\n            if match:\n                return match.group(1).strip'
-    '()\n    return None\nROOT = "/midonet"\nMARK_OF_V5 = ("/usr/share/midolman/midolman.jar", "/usr/share/midonet-cluster")\nMOST_S = 10\n'
-    'NO_SERVER = 75\nMEMBER = re.compile(r"""(?:"([^"\\\\]*)"|([\\w-]+))(?: : |=| )(.+?),?\\Z""")\nMOST_REFERENCES = 20\nBARE_WORD = re.com'
-    'pile(r\'\\\'\'\\\'\\\'\'\'\\\'\'"(?!include|true|false|null)[A-Za-z][A-Za-z0-9-]*"\\Z\'\\\'\'\\\'\\\'\'\'\\\'\')\ndef text_of(zookeepe'
-    'r, path):\n    body = zookeeper.one(GET_DATA, path)\n    return take_bytes(body, 0)[0].decode("utf-8") if body else ""\ndef root_key()'
-    ':\n    root = setting("root_key") or OLD_ROOT\n    is_v5 = any(os.access(path, os.F_OK) for path in MARK_OF_V5)\n    return ROOT if is'
-    '_v5 and root == OLD_ROOT else root\ndef parse(text):\n    settings = {}\n    parents = ()\n    for line in text.splitlines():\n       '
-    ' line = line.strip()  # noqa: PLW2901\n        member = MEMBER.match(line)\n        if line in ("}", "},"):\n            parents = par'
-    'ents[:-1]\n        elif member and member.group(3) == "{":\n            parents += (member.group(1) or member.group(2),)\n        elif'
-    ' member and member.group(3) != "{}":\n            settings[parents + (member.group(1) or member.group(2),)] = member.group(3)\n       '
-    ' elif not member and line not in ("", "{", "{}"):\n            raise ValueError("not a setting")\n    return settings\ndef read_settin'
-    'gs(zookeeper, host_id):\n    config = root_key() + "/config/"\n    schemas = ["schemas/" + name for name in sorted(each_child(zookeepe'
-    'r.one(GET_CHILDREN, config + "schemas")))]\n    if "schemas/agent" not in schemas:\n        raise KeyError("no schema under " + config'
-    ')\n    template = parse(text_of(zookeeper, config + "template-mappings")).get((host_id,), "default")\n    settings = {}\n    for sourc'
-    'e in schemas + ["templates/default", "templates/" + template.strip(\'\\\'\'\\\'\\\'\'\'\\\'\'"\'\\\'\'\\\'\\\'\'\'\\\'\'), "nodes/" + '
-    'host_id]:\n        settings.update(parse(text_of(zookeeper, config + source)))\n    zookeeper.close()\n    return {path: resolve(value'
-    ', settings) for path, value in settings.items() if not is_annotation(path, settings)}\ndef is_annotation(path, settings):\n    name, _'
-    'underscore, suffix = path[-1].rpartition("_")\n    return suffix == "description" or (suffix == "type" and path[:-1] + (name,) in sett'
-    'ings)\ndef resolve(value, settings):\n    for _step in range(MOST_REFERENCES):\n        if not value.startswith("${"):\n            re'
-    'turn value\n        value = settings[tuple(value[2:-1].split("."))]\n    raise ValueError("references form a loop")\ndef unquoted(text'
-    '):\n    return text[1:-1] if BARE_WORD.match(text) else text\ndef render(settings):\n    opened = ()\n    for path in sorted(settings)'
-    ' + [(None,)]:\n        while opened != path[: len(opened)]:\n            opened = opened[:-1]\n            yield "    " * len(opened) '
-    '+ "}"\n        for name in path[len(opened) : -1]:\n            yield "    " * len(opened) + unquoted(\'\\\'\'\\\'\\\'\'\'\\\'\'"%s"\''
-    '\\\'\'\\\'\\\'\'\'\\\'\' % name) + " {"\n            opened += (name,)\n        if path in settings:\n            yield "    " * len(o'
-    'pened) + unquoted(\'\\\'\'\\\'\\\'\'\'\\\'\'"%s"\'\\\'\'\\\'\\\'\'\'\\\'\' % path[-1]) + "=" + unquoted(settings[path])\ndef main(host'
-    '_id_file):\n    host_id = setting("host_uuid", [host_id_file])\n    servers = setting("zookeeper_hosts")\n    if not host_id or not se'
-    'rvers:\n        return 1\n    for server in sorted(servers.split(","), key=lambda _server: random.random()):\n        try:\n          '
-    '  lines = list(render(read_settings(ZooKeeper(server.strip(), time.time() + MOST_S), host_id)))\n        except EnvironmentError:\n   '
-    '         continue\n        except (KeyError, ValueError, struct.error):\n            return 1\n        getattr(sys.stdout, "buffer", s'
-    'ys.stdout).write(("\\n".join(lines) + "\\n\\n").encode("utf-8"))\n        return 0\n    sys.stderr.write("no ZooKeeper server answers'
-    '\\n")\n    return NO_SERVER\nif __name__ == "__main__":\n    raise SystemExit(main(sys.argv[1]))\n\'\\\'\' "$id_file"\ncase $? in 0 | '
-    "75) exit 0 ;; esac\nrequire_room_for mn-conf || exit\nmn-conf dump -h local | grep -v _description'\n"
+    "c_2='for file in /etc/midolman/midolman.conf /etc/midonet/midonet.conf /etc/midolman/midolman-env.sh /etc/midolman/logback.xml; do\n  "
+    'case $file in /etc/midonet/*) find_service \'\\\'\'cluster agent\'\\\'\' ;; *) find_service agent ;; esac\n  [ -e "$service_root$file"'
+    ' ] || continue\n  section "$file"\n  cat "$service_root$file"\n  echo\ndone\'\n'
+    'c_3=\'find_service \'\\\'\'agent cluster\'\\\'\'\nexport service_root\n[ -n "$service_root" ] || command -v mn-conf >/dev/null 2>&1 ||'
+    ' exit 127\nid_file=\nfor file in /etc/midolman/host_uuid.properties /etc/midonet_host_id.properties; do\n[ ! -s "$service_root$file" ]'
+    ' || id_file=$file\ndone\nif [ -z "$id_file" ]; then\nrequire_room_for mn-conf || exit\nsection default\nin_service \'\\\'\'agent clust'
+    "er'\\'' mn-conf dump -t default | grep -v _description\nexit\nfi\nsection local\nrun_python '\\''from __future__ import absolute_impor"
+    't, division, print_function\nimport os\nimport random\nimport re\nimport struct\nimport sys\nimport time\nimport collections\nimport i'
+    'tertools\nimport os\nimport re\nimport socket\nimport struct\nimport time\nCONFIG_FILES = ("~/.midonetrc", "/etc/midonet/midonet.conf"'
+    ', "/etc/midolman/midolman.conf", "/usr/share/midonet-api/WEB-INF/web.xml")\nOLD_ROOT = "/midonet/v1"\nGET_DATA = 4\nGET_CHILDREN = 8\n'
+    'CLOSE_SESSION = -11\nNO_NODE = -101\nAUTHENTICATION_REQUIRED = -124\nTHROTTLED = -127\nWINDOW = 10\nSLOW_S = 0.1\nTIMEOUT_S = 2\nPATIE'
+    'NCE = 0.25\nLONGEST_WAIT_S = 15\nBURST = 200\nREST_PER_BURST = 1.25\nLONGEST_REST_S = 0.1\nUNPACED_REQUESTS = 5000\nclass ZooKeeper(ob'
+    'ject):\n    def __init__(self, server, deadline):\n        self.deadline = deadline\n        self.zxid = 0\n        self.requests = 0'
+    '\n        self.rest_until = 0\n        self.connection = connect(server, TIMEOUT_S)\n        self.connection.setsockopt(socket.IPPROTO'
+    '_TCP, socket.TCP_NODELAY, 1)\n        self.replies = self.connection.makefile("rb")\n        self.connection.sendall(framed(struct.pac'
+    'k(">iqiqi17x", 0, 0, 20000, 0, 16)))\n        self.session = struct.unpack_from(">q", self.receive(), 8)[0]\n    def receive(self):\n '
+    '       size = struct.unpack(">i", self.take(4))[0]\n        if not 0 < size < 1 << 28:\n            raise EnvironmentError("it does no'
+    't speak ZooKeeper\'\\\'\'\\\'\\\'\'\'\\\'\'s protocol")\n        return self.take(size)\n    def take(self, size):\n        data = sel'
+    'f.replies.read(size)\n        if len(data) < size:\n            raise EnvironmentError("it closed the connection, as servers without a'
+    ' quorum do")\n        return data\n    def each(self, operation, paths):\n        paths = iter(paths)\n        while True:\n          '
+    '  burst = list(itertools.islice(paths, BURST))\n            if not burst:\n                return\n            for reply in self.paced'
+    '(operation, burst):  # pylint: disable=use-yield-from\n                yield reply\n    def paced(self, operation, paths):\n        se'
+    'lf.requests += len(paths)\n        if self.requests > UNPACED_REQUESTS:\n            time.sleep(max(0, min(LONGEST_REST_S, self.rest_u'
+    'ntil - time.time())))\n        began = time.time()\n        replies = list(self.pipelined(operation, paths))\n        ended = time.tim'
+    'e()\n        self.rest_until = ended + REST_PER_BURST * (ended - began)\n        return replies\n    def pipelined(self, operation, pa'
+    'ths):\n        waiting = collections.deque(paths)\n        sent = collections.deque()\n        while waiting or sent:\n            ask'
+    'ed_at = time.time()\n            if asked_at > self.deadline:\n                raise ValueError("the time was up")\n            if wai'
+    'ting and len(sent) <= WINDOW // 2:\n                batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent'
+    ')))]\n                self.connection.settimeout(max(TIMEOUT_S, min(LONGEST_WAIT_S, PATIENCE * (self.deadline - asked_at))))\n        '
+    '        self.connection.sendall(b"".join(request(operation, path) for path in batch))\n                sent.extend(batch)\n           '
+    ' reply = self.receive()\n            path = sent.popleft()\n            self.zxid, error = struct.unpack_from(">qi", reply, 4)\n      '
+    '      waited_s = time.time() - asked_at\n            if waited_s > SLOW_S or error == THROTTLED:\n                time.sleep(min(1, ma'
+    'x(SLOW_S, waited_s)))\n            if error == THROTTLED:\n                waiting.append(path)\n            elif error in (0, NO_NODE'
+    '):\n                yield path, None if error else reply[16:]\n            elif error == AUTHENTICATION_REQUIRED:\n                rai'
+    'se EnvironmentError("it requires clients to authenticate")\n            else:\n                raise ValueError("ZooKeeper answers err'
+    'or %d for %s" % (error, path))\n    def one(self, operation, path):\n        return dict(self.each(operation, [path]))[path]\n    def '
+    'close(self):\n        try:\n            self.connection.settimeout(TIMEOUT_S)\n            self.connection.sendall(framed(struct.pack('
+    '">ii", 1, CLOSE_SESSION)))\n            self.replies.read()\n        except EnvironmentError:\n            pass\ndef connect(server, t'
+    'imeout_s):\n    host, port = re.match(r"\\[?(.*?)\\]?(?::(\\d+))?\\Z", server).groups()\n    return socket.create_connection((host, in'
+    't(port or 2181)), timeout_s)\ndef framed(message):\n    return struct.pack(">i", len(message)) + message\ndef request(operation, path)'
+    ':\n    name = path.encode("utf-8")\n    return framed(struct.pack(">iii", 1, operation, len(name)) + name + b"\\0")\ndef take_bytes(bo'
+    'dy, offset):\n    end = offset + 4 + max(0, struct.unpack_from(">i", body, offset)[0])\n    return body[offset + 4 : end], end\ndef ea'
+    'ch_child(body):\n    offset = 4\n    for _index in range(struct.unpack_from(">i", body)[0] if body else 0):\n        name, offset = ta'
+    'ke_bytes(body, offset)\n        yield name.decode("utf-8", "replace")\ndef service_path(path):\n    if path.startswith("~"):\n        '
+    'return os.path.expanduser(path)\n    return os.environ.get("service_root", "") + path  # noqa: SIM112\ndef setting(name, files=CONFIG_'
+    'FILES):\n    variable = os.environ.get("MIDO_ZOOKEEPER_" + name.split("zookeeper_")[-1].upper())\n    if variable:\n        return var'
+    'iable\n    for path in map(service_path, files):\n        if os.access(path, os.R_OK):\n            with open(path, "rb") as stream:\n'
+    '                text = re.sub(r"(?s)<!--.*?-->", "", stream.read().decode("latin-1"))\n            match = re.search(r"(?m)(?:^[ \\t]*'
+    '%s[ \\t]*[=:][ \\t]*|%s</param-name>\\s*<param-value>\\s*)([^<\\s][^<\\r\\n]*)" % (name, name), text)\n            if match:\n        '
+    '        return match.group(1).strip().strip(\'\\\'\'\\\'\\\'\'\'\\\'\'"\'\\\'\'\\\'\\\'\'\'\\\'\')\n    return None\nROOT = "/midonet"'
+    '\nMARK_OF_V5 = ("/usr/share/midolman/midolman.jar", "/usr/share/midonet-cluster")\nMOST_S = 10\nNO_SERVER = 75\nMEMBER = re.compile(r"'
+    '""(?:"([^"\\\\]*)"|([\\w-]+))(?: : |=| )(.+?),?\\Z""")\nMOST_REFERENCES = 20\nBARE_WORD = re.compile(r\'\\\'\'\\\'\\\'\'\'\\\'\'"(?!in'
+    'clude|true|false|null)[A-Za-z][A-Za-z0-9-]*"\\Z\'\\\'\'\\\'\\\'\'\'\\\'\')\ndef text_of(zookeeper, path):\n    body = zookeeper.one(GE'
+    'T_DATA, path)\n    return take_bytes(body, 0)[0].decode("utf-8") if body else ""\ndef root_key():\n    root = setting("root_key") or O'
+    'LD_ROOT\n    is_v5 = any(os.access(service_path(path), os.F_OK) for path in MARK_OF_V5)\n    return ROOT if is_v5 and root == OLD_ROOT'
+    ' else root\ndef parse(text):\n    settings = {}\n    parents = ()\n    for line in text.splitlines():\n        line = line.strip()  # '
+    'noqa: PLW2901\n        member = MEMBER.match(line)\n        if line in ("}", "},"):\n            parents = parents[:-1]\n        elif '
+    'member and member.group(3) == "{":\n            parents += (member.group(1) or member.group(2),)\n        elif member and member.group'
+    '(3) != "{}":\n            settings[parents + (member.group(1) or member.group(2),)] = member.group(3)\n        elif not member and lin'
+    'e not in ("", "{", "{}"):\n            raise ValueError("not a setting")\n    return settings\ndef read_settings(zookeeper, host_id):'
+    '\n    config = root_key() + "/config/"\n    schemas = ["schemas/" + name for name in sorted(each_child(zookeeper.one(GET_CHILDREN, con'
+    'fig + "schemas")))]\n    if "schemas/agent" not in schemas:\n        raise KeyError("no schema under " + config)\n    template = parse'
+    '(text_of(zookeeper, config + "template-mappings")).get((host_id,), "default")\n    settings = {}\n    for source in schemas + ["templa'
+    'tes/default", "templates/" + template.strip(\'\\\'\'\\\'\\\'\'\'\\\'\'"\'\\\'\'\\\'\\\'\'\'\\\'\'), "nodes/" + host_id]:\n        sett'
+    'ings.update(parse(text_of(zookeeper, config + source)))\n    zookeeper.close()\n    return {path: resolve(value, settings) for path, v'
+    'alue in settings.items() if not is_annotation(path, settings)}\ndef is_annotation(path, settings):\n    name, _underscore, suffix = pa'
+    'th[-1].rpartition("_")\n    return suffix == "description" or (suffix == "type" and path[:-1] + (name,) in settings)\ndef resolve(valu'
+    'e, settings):\n    for _step in range(MOST_REFERENCES):\n        if not value.startswith("${"):\n            return value\n        val'
+    'ue = settings[tuple(value[2:-1].split("."))]\n    raise ValueError("references form a loop")\ndef unquoted(text):\n    return text[1:-'
+    '1] if BARE_WORD.match(text) else text\ndef render(settings):\n    opened = ()\n    for path in sorted(settings) + [(None,)]:\n        '
+    'while opened != path[: len(opened)]:\n            opened = opened[:-1]\n            yield "    " * len(opened) + "}"\n        for name'
+    ' in path[len(opened) : -1]:\n            yield "    " * len(opened) + unquoted(\'\\\'\'\\\'\\\'\'\'\\\'\'"%s"\'\\\'\'\\\'\\\'\'\'\\\''
+    '\' % name) + " {"\n            opened += (name,)\n        if path in settings:\n            yield "    " * len(opened) + unquoted(\'\\'
+    '\'\'\\\'\\\'\'\'\\\'\'"%s"\'\\\'\'\\\'\\\'\'\'\\\'\' % path[-1]) + "=" + unquoted(settings[path])\ndef main(host_id_file):\n    host_i'
+    'd = setting("host_uuid", [host_id_file])\n    servers = setting("zookeeper_hosts")\n    if not host_id or not servers:\n        return'
+    ' 1\n    for server in sorted(servers.split(","), key=lambda _server: random.random()):\n        try:\n            lines = list(render('
+    'read_settings(ZooKeeper(server.strip(), time.time() + MOST_S), host_id)))\n        except EnvironmentError:\n            continue\n   '
+    '     except (KeyError, ValueError, struct.error):\n            return 1\n        getattr(sys.stdout, "buffer", sys.stdout).write(("\\n'
+    '".join(lines) + "\\n\\n").encode("utf-8"))\n        return 0\n    sys.stderr.write("no ZooKeeper server answers\\n")\n    return NO_SE'
+    'RVER\nif __name__ == "__main__":\n    raise SystemExit(main(sys.argv[1]))\n\'\\\'\' "$id_file"\ncase $? in 0 | 75) exit 0 ;; esac\nreq'
+    "uire_room_for mn-conf || exit\nin_service '\\''agent cluster'\\'' mn-conf dump -h local | grep -v _description'\n"
     "c_4='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfor place in /etc/midolman /etc/midonet /etc/midonet-cluster /etc/quagga /etc/frr /etc/z"
     'ookeeper/conf /etc/cassandra \\\n/var/log/midolman /var/log/quagga /var/log/zookeeper /var/log/cassandra /var/log/tomcat* /var/log/mid'
     'onet-cluster /root; do\nif [ -d "$place" ] && ! { [ -r "$place" ] && [ -x "$place" ]; }; then echo "$place: Permission denied" >&2; fi'
@@ -382,35 +385,36 @@ SCRIPT: str = (
     'etrc \\\n/var/lib/cassandra/*.hprof /var/log/cassandra/*.hprof; do\n[ ! -e "$file" ] || set -- "$@" "$file"\ndone\nfor place in /var/r'
     'un/midonet-undo.*; do\nif has_timer "$place"\nthen place=$place/timer\nelif [ -s "$place/undo" ]\nthen place=$place/undo\nfi\n[ ! -e "'
     '$place" ] || set -- "$@" "$place"\ndone\n[ $# -eq 0 ] || stat -L -c \'\\\'\'%Y %s %a %U %n\'\\\'\' "$@"\'\n'
-    'c_5=\'root=$(service_root \'\\\'\'org[.]midonet[.]\'\\\'\' /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties)\ncat "$'
-    '(first_file "$root/etc/midonet_host_id.properties" "$root/etc/midolman/host_uuid.properties")"\'\n'
-    "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfile=$(service_root '\\''org[.]midonet[.]'\\'' /var/log/midolman)/var/log/midolman/upsta"
-    'rt-stderr.log\n[ -f "$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\ntail -n 200 "$file"\''
-    '\n'
-    "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''org[.]midonet[.]'\\'' /var/log/midolman)/var/log/midolman\nlog_"
-    'records 60000 \'\\\'\'event[.]agent[.]\'\\\'\' "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
-    "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\n[ ! -f /var/log/midolman/midolman.metrics.log ] ||\n  tail -c 400000 /var/log/midolman/m"
-    "idolman.metrics.log |\n  grep -E '\\''NetlinkMeter|packetsOnHold|packetQueue|acketsProcessed|packetsDropped'\\'' | cut -d, -f1-5 | tai"
-    "l -n 250'\n"
+    'c_5=\'find_service agent\ncat "$(first_file "$service_root/etc/midonet_host_id.properties" "$service_root/etc/midolman/host_uuid.prope'
+    'rties")"\'\n'
+    "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/upstart-stderr.log\n[ -f "
+    '"$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\ntail -n 200 "$file"\'\n'
+    "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nlogs=$service_root/var/log/midolman\nlog_records 60000 '\\''event[.]"
+    'agent[.]\'\\\'\' "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
+    "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/midolman.metrics.log\n[ ! -f "
+    '"$file" ] ||\n  tail -c 400000 "$file" |\n  grep -E \'\\\'\'NetlinkMeter|packetsOnHold|packetQueue|acketsProcessed|packetsDropped\'\\'
+    "'' | cut -d, -f1-5 | tail -n 250'\n"
     "c_9_legacy='ask_api 8080'\n"
     "c_9_v5='ask_api 8181'\n"
     'c_9=\'c_either "$c_9_legacy" "$c_9_v5"\'\n'
     "c_10_legacy='try_token 8080'\n"
     "c_10_v5='try_token 8181'\n"
     'c_10=\'c_either "$c_10_legacy" "$c_10_v5"\'\n'
-    "c_11='for file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \\\n  /etc/midonet-cluster"
-    '/logback.xml "$HOME/.midonetrc"; do\n  [ -e "$file" ] || continue\n  section "$file"\n  grep -v \'\\\'\'^[[:space:]]*username\'\\\'\' '
-    '"$file"\n  echo\ndone\'\n'
-    "c_12='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]lusterNode'\\'' /var/log/midonet-cluster)/var/log/midonet-c"
-    'luster\nlog_records 40000 \'\\\'\'event[.]api[.]Nsdb\'\\\'\' "$logs/midonet-cluster.log" "$logs"/*.event.log \\\n  /var/log/tomcat*/mi'
-    'donet-api.log /var/log/tomcat*/midonet-api.event.log /var/log/tomcat*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>'
-    '/dev/null | head -n 1)"\'\n'
-    'c_13=\'ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2\nfor router in $('
-    'bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "$pid" "$(tr \'\\\''
-    '\'\\000\\n\'\\\'\' \'\\\'\'  \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
-    'c_14=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -s -s -d link show\ndone\'\n'
-    'c_15=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip addr show\ndone\'\n'
-    'c_16=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  ip netns exec "$namespace" ip -4 neigh show\ndone\'\n'
+    "c_11='find_service cluster\nfor file in /usr/share/midonet-api/WEB-INF/web.xml /usr/share/midonet-api/WEB-INF/classes/logback.xml \\\n"
+    '  /etc/midonet-cluster/logback.xml "$HOME/.midonetrc"; do\n  case $file in /etc/*) place=$service_root$file ;; *) place=$file ;; esac'
+    '\n  [ -e "$place" ] || continue\n  section "$file"\n  grep -v \'\\\'\'^[[:space:]]*username\'\\\'\' "$place"\n  echo\ndone\'\n'
+    "c_12='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service cluster\nlogs=$service_root/var/log/midonet-cluster\nlog_records 40000 '\\"
+    '\'\'event[.]api[.]Nsdb\'\\\'\' "$logs/midonet-cluster.log" "$logs"/*.event.log \\\n  /var/log/tomcat*/midonet-api.log /var/log/tomcat*'
+    '/midonet-api.event.log /var/log/tomcat*/catalina.out \\\n  "$(ls -t /var/log/tomcat*/localhost.2*.log 2>/dev/null | head -n 1)"\'\n'
+    'c_13=\'in_service agent ip netns list\n[ "$(id -u)" = 0 ] || echo \'\\\'\'only root can list the processes in a namespace\'\\\'\' >&2'
+    '\nfor router in $(bgp_routers); do\n  section "$router"\n  for pid in $(bgp_pids "$router"); do\n    printf \'\\\'\'%s %s\\n\'\\\'\' "'
+    '$pid" "$(tr \'\\\'\'\\000\\n\'\\\'\' \'\\\'\'  \'\\\'\' < "/proc/$pid/cmdline")"\n  done\ndone\'\n'
+    'c_14=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  in_service agent ip netns exec "$namespace" ip -s -s -d link '
+    "show\ndone'\n"
+    'c_15=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  in_service agent ip netns exec "$namespace" ip addr show\ndon'
+    "e'\n"
+    'c_16=\'for namespace in $(bgp_namespaces); do\n  section "$namespace"\n  in_service agent ip netns exec "$namespace" ip -4 neigh show'
+    "\ndone'\n"
     'c_17=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show ip bgp summary\'\\\'\'\ndone\'\n'
     'c_18=\'for router in $(bgp_routers); do\n  section "$router"\n  bgp_shell "$router" \'\\\'\'show running-config\'\\\'\'\ndone\'\n'
     'c_19=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp neighbors\'\\\'\' |\nawk \'\\\'\'{'
@@ -418,19 +422,20 @@ SCRIPT: str = (
     ' neighbors json\'\\\'\' | awk \'\\\'\'/^  "/ { peer = $0 }\n/"lastShutdownDescription"/ {\nprint peer\nprint\n}\n\'\\\'\'\ndone\'\n'
     'c_20=\'for router in $(bgp_routers); do\nsection "$router"\nbgp_shell "$router" \'\\\'\'show ip bgp\'\\\'\' |\nawk \'\\\'\'NR <= 1000 '
     "|| /^Displayed|^Total/ {\nprint\nnext\n}\n/ 32768 / {\nif (/^ /) print before\nprint\n}\n{ before = $0 }\n'\\''\ndone'\n"
-    'c_21=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nset -- /var/log/midolman/quagga.*/bgpd.log /var/log/quagga/bgpd*.log\n[ -n "$(bg'
-    'p_namespaces)" ] || set -- "$@" /var/log/frr/*.log\nwords=\'\\\'\'NOTIFICATION|MD5|MAXPFX|not properly setup|No AFI|[[]EC [0-9]\'\\\''
-    '\'\nlog_records 30000 "$words|[Ee]rror|[Ww]arning|[Ff]ail|[Cc]an(.t|not) |[Uu]nable|[Ii]nvalid|[Mm]alformed" "$@"\'\n'
-    'c_22=\'root=$(service_root \'\\\'\'[C]assandraDaemon\'\\\'\' /etc/cassandra)\nfile=$(first_file "$root/etc/cassandra/cassandra.yaml" "'
-    '$root/etc/cassandra/conf/cassandra.yaml")\ncat "$file" || exit 1\necho\nsection environment\n[ ! -r "${file%/*}/cassandra-env.sh" ] ||'
-    ' cat "${file%/*}/cassandra-env.sh"\'\n'
+    'c_21=\'date \'\\\'\'+%s %Y-%m-%d %H:%M:%S %z\'\\\'\'\nfind_service agent\nset -- "$service_root"/var/log/midolman/quagga.*/bgpd.log "$'
+    'service_root"/var/log/quagga/bgpd*.log\n[ -n "$(bgp_namespaces)" ] || set -- "$@" /var/log/frr/*.log\nwords=\'\\\'\'NOTIFICATION|MD5|M'
+    'AXPFX|not properly setup|No AFI|[[]EC [0-9]\'\\\'\'\nlog_records 30000 "$words|[Ee]rror|[Ww]arning|[Ff]ail|[Cc]an(.t|not) |[Uu]nable|['
+    'Ii]nvalid|[Mm]alformed" "$@"\'\n'
+    'c_22=\'find_service cassandra\nfile=$(first_file "$service_root/etc/cassandra/cassandra.yaml" "$service_root/etc/cassandra/conf/cassan'
+    'dra.yaml")\ncat "$file" || exit 1\necho\nsection environment\n[ ! -r "${file%/*}/cassandra-env.sh" ] || cat "${file%/*}/cassandra-env.'
+    'sh"\'\n'
     "c_23='printf '\\''\\004\\000\\000\\000\\005\\000\\000\\000\\000'\\'' | say $(cassandra_at)'\n"
-    "c_24='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[C]assandraDaemon'\\'' /var/log/cassandra)/var/log/cassandra\n"
-    'log_records 40000 \'\\\'\'is now DOWN|messages were dropped\'\\\'\' "$(first_file "$logs/system.log" "$logs/cassandra.log")"\'\n'
-    "c_25='nodetool status'\n"
-    "c_26='command -v nodetool >/dev/null || { echo '\\''command not found: nodetool'\\'' >&2; exit 127; }\n"
-    'query() { section "$1"; nodetool "$1"; }\nif c_has_room 3\nthen together \'\\\'\'query info\'\\\'\' \'\\\'\'query tpstats\'\\\'\' \'\\'
-    "''query describecluster'\\''\nelse query info; query tpstats; query describecluster\nfi'\n"
+    "c_24='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service cassandra\nlogs=$service_root/var/log/cassandra\nlog_records 40000 '\\''is"
+    ' now DOWN|messages were dropped\'\\\'\' "$(first_file "$logs/system.log" "$logs/cassandra.log")"\'\n'
+    "c_25='in_service cassandra nodetool status'\n"
+    "c_26='service_has cassandra nodetool || { echo '\\''command not found: nodetool'\\'' >&2; exit 127; }\n"
+    'query() { section "$1"; in_service cassandra nodetool "$1"; }\nif c_has_room 3\nthen together \'\\\'\'query info\'\\\'\' \'\\\'\'query'
+    " tpstats'\\'' '\\''query describecluster'\\''\nelse query info; query tpstats; query describecluster\nfi'\n"
     "c_27='keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tnp state established\nelse netstat -tnp 2>/dev/null || netstat -tn"
     "\nfi | grep -E '\\'':2181([^0-9]|$)|java'\\''\ntrue'\n"
     "c_28='run_python "
@@ -515,7 +520,8 @@ SCRIPT: str = (
     "c_45='! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null\ntrue'\n"
     'c_46=\'keep_ss_passive\nif command -v ss >/dev/null 2>&1\nthen ss -tulpn\nelse netstat -tulpen\nfi\n[ "$(id -u)" = 0 ] || echo \'\\\''
     '\'only root can see which processes own sockets\'\\\'\' >&2\nfor namespace in $(bgp_namespaces); do\nsection "$namespace"\nif command '
-    '-v ss >/dev/null 2>&1\nthen ip netns exec "$namespace" ss -tulpn\nelse ip netns exec "$namespace" netstat -tulpen\nfi\ndone\'\n'
+    '-v ss >/dev/null 2>&1\nthen in_service agent ip netns exec "$namespace" ss -tulpn\nelse in_service agent ip netns exec "$namespace" ne'
+    "tstat -tulpen\nfi\ndone'\n"
     "c_47='grep -s -H . /proc/meminfo /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max \\\n/proc/sys/net"
     '/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/proxy_arp \\\n/proc/sys/net/ipv4/conf/all/arp_ignore /p'
     'roc/sys/net/ipv4/conf/all/arp_filter /proc/sys/net/ipv4/neigh/default/gc_thresh3 \\\n/proc/sys/net/ipv4/icmp_echo_ignore_all /proc/sys'
@@ -524,8 +530,9 @@ SCRIPT: str = (
     'm_max \\\n/sys/class/net/metadata/addr_assign_type\nproxied=$(ip -4 neigh show proxy 2>/dev/null) || proxied=unknown\nif [ -n "$proxie'
     'd" ]; then\nsection proxied\nprintf \'\\\'\'%s\\n\'\\\'\' "$proxied"\nfi\nsection swapped\n[ -r /proc/1/stat ] || echo \'\\\'\'process'
     "es of other users are hidden (hidepid)'\\'' >&2\ngrep -s -H '\\''^VmSwap:.*[1-9]'\\'' /proc/[0-9]*/status\nsection halted\ngrep -s -H "
-    '\'\\\'\'^State:.[TD] \'\\\'\' /proc/[0-9]*/status\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bo'
-    'nd##*/}"\ncat "$bond"\ndone\'\n'
+    '\'\\\'\'^State:.[TD] \'\\\'\' /proc/[0-9]*/status\ncontainers=$(list_containers)\nif [ -n "$containers" ]; then\nsection containers\np'
+    'rintf \'\\\'\'%s\\n\'\\\'\' "$containers"\nfi\nfor bond in /proc/net/bonding/*; do\n[ -r "$bond" ] || continue\nsection "bond ${bond##'
+    '*/}"\ncat "$bond"\ndone\'\n'
     "c_48='command -v ethtool >/dev/null 2>&1 || { echo '\\''command not found: ethtool'\\'' >&2; exit 127; }\nfor link in /sys/class/net/*"
     '/device; do\n  [ -e "$link" ] || continue\n  link=${link%/device}\n  ethtool "${link##*/}"\n  ethtool -i "${link##*/}"\n  ethtool -k "'
     '${link##*/}"\ndone\'\n'
@@ -548,8 +555,8 @@ SCRIPT: str = (
     "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
     "c_53='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"
-    "c_54='root=$(service_root '\\''[l]ibvirtd\\|[v]irtqemud'\\'' /etc/libvirt/qemu)\ndefinitions=$root/etc/libvirt/qemu\nlogs=$root/var/lo"
-    'g/libvirt/qemu\nstatuses=$root/run/libvirt/qemu\n[ -d "$root/run/libvirt" ] || statuses=$root/var/run/libvirt/qemu\n'
+    "c_54='find_service libvirt\ndefinitions=$service_root/etc/libvirt/qemu\nlogs=$service_root/var/log/libvirt/qemu\nstatuses=$service_roo"
+    't/run/libvirt/qemu\n[ -d "$service_root/run/libvirt" ] || statuses=$service_root/var/run/libvirt/qemu\n'
     'require_readable() {\n[ -e "$1" ] && [ ! -r "$1" ] || return 0\necho "$1: Permission denied" >&2\nexit 1\n}\nfor place in "${definitio'
     'ns%/*}" "$definitions" "${statuses%/*}" "$statuses"; do\nrequire_readable "$place"\ndone\nif [ ! -d "$definitions" ] && [ ! -d "$statu'
     'ses" ]; then\necho \'\\\'\'{"installed":false}\'\\\'\'\nexit 0\nfi\n'
@@ -598,20 +605,20 @@ SCRIPT: str = (
     'name = substr(rest, 1, index(rest, ".log:") - 1)\nends[name] = end_after(ends[name], substr(rest, length(name ".log:") + 1))\nnext\n}'
     '\n/\\/carrier:1$/ { carriers[$0] = 1 }\n$2 == "(libvirt)" { version = $3 }\nEND {\nfor (position = 1; position <= count; position++) p'
     'rint_domain(names[position])\nprint "{\\"installed\\":true" field("version", version) "}"\n}\n\'\\\'\'\'\n'
-    "c_55='file=$(zookeeper_config)\ncase $file in /proc/*/root/*) root=${file%%/root/*}/root ;; *) root= ;; esac\n"
+    "c_55='file=$(zookeeper_config)\nfind_service zookeeper\n"
     'setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "$file" | tail -n 1; }\ncat "$file"\necho\nservers=$(setting dynami'
-    'cConfigFile)\n[ -z "$servers" ] || cat "$root$servers"\necho\nsection myid\ncat "$root$(setting dataDir)/myid"\'\n'
+    'cConfigFile)\n[ -z "$servers" ] || cat "$service_root$servers"\necho\nsection myid\ncat "$service_root$(setting dataDir)/myid"\'\n'
     "c_56='printf ruok | say $(zookeeper_at)'\n"
     "c_57='printf srvr | say $(zookeeper_at)'\n"
     "c_58='printf mntr | say $(zookeeper_at)'\n"
     "c_59='printf isro | say $(zookeeper_at)'\n"
     "c_60='printf cons | say $(zookeeper_at)'\n"
     "c_61='printf conf | say $(zookeeper_at)'\n"
-    "c_62='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nlogs=$(service_root '\\''[Q]uorumPeerMain'\\'' /var/log/zookeeper)/var/log/zookeeper\nl"
-    'og_records 40000 \'\\\'\'Refusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE'
-    '=C TERM=dumb PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AG'
-    'ENT="$JAVA_AGENT -Duser.home=/dev/null -XX:TieredStopAtLevel=1"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRIT'
-    "EBYTECODE JAVA_AGENT\nunset ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null\nnl='\n'\n"
+    "c_62='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service zookeeper\nlogs=$service_root/var/log/zookeeper\nlog_records 40000 '\\''Re"
+    'fusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-'
+    '/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AGENT="$JAVA_AGENT -Duser.hom'
+    'e=/dev/null -XX:TieredStopAtLevel=1"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset'
+    " ENV BASH_ENV CDPATH GREP_OPTIONS\n{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null\nnl='\n'\n"
     'c_now() {\nif read -r t c_rest </proc/uptime\nthen t=${t%.*}${t#*.}\nelse t=$(date +%s)00\nfi\n}\n'
     'c_mark() {\nprintf \'\\n==%s %s\\n\' "$nonce" "$*"\n}\n'
     'c_work() {\nexec 3>&-\n(\n'
@@ -661,20 +668,25 @@ SCRIPT: str = (
     'c_main() {\nset -- /proc/[0-9]*\nbefore=" $* "\nc_now\nzero=$t\nsoft=$((t + soft))\nc_generation\n'
     'c_epoch=$(date +%s.%N)\nc_now\nc_mark hello 1 "$c_epoch" "$generation" $(((t - zero) * 10))\nc_lanes | (c_keeper)\nc_now\nc_mark bye $'
     '(((t - zero) * 10))\n}\n'
-    'c_generation() {\ngeneration=-\nif [ -e /usr/share/midolman/midolman.jar ] || [ -d /usr/share/midonet-cluster ]\nthen generation=v5\ne'
-    'lse\nfor file in /usr/share/midolman/midolman-*.jar /usr/share/midonet-api; do\n[ ! -e "$file" ] || generation=legacy\ndone\nfi\n[ "$g'
-    'eneration" != - ] || c_package_generation\n}\n'
+    'c_generation() {\ngeneration=-\nc_find_midonet\nif [ -e "$service_root/usr/share/midolman/midolman.jar" ] || [ -d "$service_root/usr/s'
+    'hare/midonet-cluster" ]\nthen generation=v5\nelse\nfor file in "$service_root"/usr/share/midolman/midolman-*.jar /usr/share/midonet-ap'
+    'i; do\n[ ! -e "$file" ] || generation=legacy\ndone\nfi\n[ "$generation" != - ] || c_package_generation\n}\n'
     'c_package_generation() { :; }\n'
-    'bgp_namespaces() {\nfor c_file in /var/run/netns/mbgp* /var/run/netns/bgp-*; do\n[ ! -e "$c_file" ] || printf \'%s\\n\' "${c_file##*/}'
-    '"\ndone\n}\n'
+    'c_find_midonet() { service_root=; }\n'
+    'c_find_run() {\nfind_service agent\n'
+    'c_run_path=$service_root/var/run\n[ -z "$service_root" ] || [ ! -L "$c_run_path" ] || c_run_path=$service_root/run\n}\n'
+    'bgp_namespaces() {\nc_find_run\nfor c_file in "$c_run_path"/netns/mbgp* "$c_run_path"/netns/bgp-*; do\n[ ! -e "$c_file" ] || printf \''
+    '%s\\n\' "${c_file##*/}"\ndone\n}\n'
     'bgp_routers() {\n'
     'c_names=$(bgp_namespaces)\nif [ -n "$c_names" ]; then\nprintf \'%s\\n\' "$c_names"\nelif [ -n "$(bgp_pids vrf:)" ] || grep -qs \'^rout'
     'er bgp\' /etc/frr/*.conf /etc/quagga/*.conf; then\nbgp_shell vrf: \'show bgp vrfs\' 2>&1 |\nawk \'$1 == "DFLT" || $1 == "VRF" {\nprint'
     ' "vrf:" $6\nfound = 1\n}\nEND {\nif (NR && !found) print "vrf:"\n}\n\'\nfi\n}\n'
-    'bgp_pids() {\ncase $1 in vrf:*) ;; *)\nip netns pids "$1"\nreturn ;;\nesac\nfor c_file in /proc/[0-9]*; do\n'
+    'bgp_pids() {\ncase $1 in vrf:*) ;; *)\nc_namespace_pids "$1"\nreturn ;;\nesac\nfor c_file in /proc/[0-9]*; do\n'
     'c_name=\nread -r c_name 2>/dev/null <"$c_file/comm"\n[ "$c_name" = bgpd ] || continue\n'
     'c_name=$(readlink "$c_file/ns/net") && [ "$c_name" != "$(readlink /proc/self/ns/net)" ] || printf \'%s\\n\' "${c_file#/proc/}"\ndone\n'
     '}\n'
+    'c_namespace_pids() {\nc_find_run\nif [ -z "$service_root" ]; then\nip netns pids "$1"\nreturn\nfi\nfor c_file in /proc/[0-9]*; do\n! ['
+    ' "$c_file/ns/net" -ef "$c_run_path/netns/$1" ] || printf \'%s\\n\' "${c_file#/proc/}"\ndone\n}\n'
     'bgp_shell() {\ncase $2 in\n\'show \'*) ;;\n*)\necho "bgp_shell only shows, it was given: $2" >&2\nreturn 64\n;;\nesac\nVTYSH_HISTFILE='
     "/dev/null HOME=/nonexistent\nexport VTYSH_HISTFILE HOME\ncase $1:$2 in\nvrf:*:'show ip bgp' | vrf:*:'show ip route')\n"
     'c_name=$(bgp_shell "$1" \'show ip bgp summary\' | awk \'/^RIB entries/ && $3 + 0 > most { most = $3 + 0 }\nEND { print most + 0 }\n\')'
@@ -682,11 +694,11 @@ SCRIPT: str = (
     '*)\ncase $2 in\n\'show ip bgp \'*) vtysh -c "show bgp vrf ${1#*:} ${2#show ip bgp }" ;;\n\'show ip \'*) vtysh -c "$2 vrf ${1#*:}" ;;\n'
     '\'show running-config\')\nvtysh -c "$2" | awk -v vrf="${1#*:}" \'/^[^ ]/ { other = /^router bgp / && vrf != ($4 ~ /^(vrf|view)$/ ? $5 '
     ': "default") }\n!other\n\'\n;;\n*) vtysh -c "$2" ;;\nesac\nreturn\n;;\nvrf:)\nvtysh -c "$2"\nreturn\n;;\nesac\n'
-    'c_name=${1%_ns}\nfor c_file in "/var/run/frr/$c_name" "/var/run/frr/$1"; do\nif [ -d "$c_file" ]; then\nip netns exec "$1" vtysh -N "$'
-    '{c_file##*/}" -c "$2"\nreturn\nfi\ndone\nip netns exec "$1" vtysh -c "$2"\n}\n'
-    "show_datapath() {\nif command -v mm-dpctl >/dev/null && ! is_loaded openvswitch; then\necho 'the openvswitch kernel module is not load"
-    "ed' >&2\nreturn 1\nfi\nrequire_room_for mm-dpctl || return\n"
-    'c_text=$(mm-dpctl --timeout 5 $1 midonet)\n'
+    'c_name=${1%_ns}\nc_find_run\nfor c_file in "$c_run_path/frr/$c_name" "$c_run_path/frr/$1"; do\nif [ -d "$c_file" ]; then\nin_service a'
+    'gent ip netns exec "$1" vtysh -N "${c_file##*/}" -c "$2"\nreturn\nfi\ndone\nin_service agent ip netns exec "$1" vtysh -c "$2"\n}\n'
+    "show_datapath() {\nif service_has agent mm-dpctl && ! is_loaded openvswitch; then\necho 'the openvswitch kernel module is not loaded' "
+    '>&2\nreturn 1\nfi\nrequire_room_for mm-dpctl || return\n'
+    'c_text=$(in_service agent mm-dpctl --timeout 5 $1 midonet)\n'
     'c_code=$?\n[ -z "$c_text" ] || printf \'%s\\n\' "$c_text"\n[ "$c_code" = 0 ] || return "$c_code"\n'
     'c_ports=$(printf \'%s\\n\' "$c_text" | awk -v name=\'.*\' \'$1 == "Port" && $3 ~ ("^" name "$") { printf "%s ", $2 }\n\')\n'
     'c_others=$(printf \'%s\\n\' "$c_text" | awk -v name=\'.tnvxlan-(vtep|recirc|fip64).\' \'$1 == "Port" && $3 ~ ("^" name "$") { printf "'
@@ -694,8 +706,8 @@ SCRIPT: str = (
     'c_text=${c_text#*Flows}\n'
     'c_text=${c_text%%"$nl"*}\n'
     'c_text=${c_text##*[ :]}\ncase $c_text in \'\' | *[!0-9]*) return 0 ;; esac\nsection tunnels\nif [ "$c_text" = 0 ] || [ "$c_text" -gt 1'
-    '00000 ]; then\necho "0 of $c_text flows at 0"\nreturn 0\nfi\nc_now\nc_guarded 15 nice -n 19 mm-dpctl --timeout 10 $2 midonet | tunnel_'
-    'flows "$t" "$c_ports" "$c_others"\n}\n'
+    '00000 ]; then\necho "0 of $c_text flows at 0"\nreturn 0\nfi\nc_now\nc_guarded 15 in_service agent nice -n 19 mm-dpctl --timeout 10 $2 '
+    'midonet | tunnel_flows "$t" "$c_ports" "$c_others"\n}\n'
     'tunnel_flows() {\nnice -n 19 awk -v now="$1" -v ports="$2" -v others="$3" \'function value(name) {\ntext = substr($0, index($0, name) '
     '+ length(name))\nreturn substr(text, 1, match(text, /[],}]/) - 1)\n}\nfunction add(peer) {\nflows[peer]++\npackets[peer] += p\nbytes[p'
     'eer] += b\nif (p && b >= 1200 * p) large[peer] += p\nif (p && b > mean[peer] * p) mean[peer] = b / p\nif (drop) dropped[peer] += p\nif'
@@ -729,10 +741,6 @@ SCRIPT: str = (
     'run_python() {\nfind_python || return\nprintf %s "$1" | (cd / && exec "$python" -E -S - ${2:+"$2"})\n}\n'
     'together() {\n'
     'c_one=$1\nshift\ncase $# in\n0) eval "$c_one" </dev/null ;;\n*) together "$@" | { eval "$c_one" </dev/null; cat; } ;;\nesac\n}\n'
-    'service_root() {\n'
-    'c_name=$1\nshift\nfor c_file in "$@"; do\n[ ! -e "$c_file" ] || return 0\ndone\n'
-    'c_text=$(grep -sl "$c_name" /proc/[0-9]*/cmdline)\nfor c_one in $c_text; do\nfor c_file in "$@"; do\n[ -e "${c_one%cmdline}root$c_file'
-    '" ] || continue\necho "${c_one%cmdline}root"\nreturn 0\ndone\ndone\n}\n'
     'is_loaded() {\n[ ! -e /proc/modules ] || [ -d "/sys/module/$1" ] || grep -qs "/$1[.]ko" "/lib/modules/$(uname -r)/modules.builtin"\n}'
     '\n'
     'keep_ss_passive() {\nif is_loaded tcp_diag && is_loaded udp_diag; then return; fi\nPROC_ROOT=/proc\nexport PROC_ROOT\n}\n'
@@ -837,24 +845,59 @@ SCRIPT: str = (
     '| text ~ /7F$/ && (length(text) == 8 || text ~ /^0+FFFF0000/)) found[i] = "127.0.0.1"\nelse if (found[i] == "") found[i] = address(tex'
     't)\n}\nEND {\nfor (i = 1; i < wanted && found[i] == ""; i++) ;\nif (found[i] == "") i = 1\nprint (found[i] == "" ? "127.0.0.1" : found'
     "[i]), port[i]\n}\n'\n}\n"
-    'zookeeper_config() {\n'
-    "c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)\n"
-    "c_name=''\nfor c_file in $c_text; do\n"
-    'c_text=$(tr \'\\000\' \'\\n\' <"$c_file" | sed -n \'/QuorumPeerMain$/{n;p;}\')\n[ ! -f "${c_file%cmdline}root$c_text" ] || c_name=${c_'
-    'file%cmdline}root$c_text\n[ -f "$c_text" ] && [ -r "$c_text" ] || continue\nprintf \'%s\\n\' "$c_text"\nreturn 0\ndone\nfirst_file /et'
-    'c/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg ${c_name:+"$c_name"}\n}\n'
+    'zookeeper_config() {\nfind_service zookeeper\n'
+    "c_text=$(grep -sl '[Q]uorumPeerMain' /proc/${service_pid:-[0-9]*}/cmdline)\nfor c_file in $c_text; do\n"
+    'c_text=$service_root$(tr \'\\000\' \'\\n\' <"$c_file" | sed -n \'/QuorumPeerMain$/{n;p;}\')\n[ -f "$c_text" ] && [ -r "$c_text" ] || c'
+    'ontinue\nprintf \'%s\\n\' "$c_text"\nreturn 0\ndone\nfirst_file "$service_root/etc/zookeeper/conf/zoo.cfg" "$service_root/etc/zookeepe'
+    'r/zoo.cfg" "$service_root/opt/zookeeper/conf/zoo.cfg"\n}\n'
     'zookeeper_port() {\nfor c_file in "$@" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do\n[ -f "$c_fi'
     'le" ] && [ -r "$c_file" ] || continue\nsed -n \'\ns/^[[:space:]]*clientPort[[:space:]]*=[[:space:]]*\\([0-9][0-9]*\\).*/\\1/p\ns/^[[:s'
     'pace:]]*server\\.[0-9][^;]*;\\(.*:\\)\\{0,1\\}\\([0-9][0-9]*\\)[[:space:]]*$/\\2/p\' "$c_file" | tail -n 1 | grep . && return\nbreak\n'
     'done\necho 2181\n}\n'
     'zookeeper_at() {\nlistening "$(zookeeper_port "$(zookeeper_config)")"\n}\n'
-    'cassandra_at() {\n'
-    'c_file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)\n'
+    'cassandra_at() {\nfind_service cassandra\n'
+    'c_file=$(first_file "$service_root/etc/cassandra/cassandra.yaml" "$service_root/etc/cassandra/conf/cassandra.yaml")\n'
     'c_text=$(sed -n \'s/^native_transport_port:[[:space:]]*\\([0-9][0-9]*\\).*/\\1/p\' "$c_file" 2>/dev/null | tail -n 1)\nlistening "${c_'
     'text:-9042}"\n}\n'
     'api_at() {\n'
     'c_text=$(sed -n \'s#^ *api_url *[=:] *[a-z]*://[^/]*:\\([0-9][0-9]*\\).*#\\1#p\' "$HOME/.midonetrc" 2>/dev/null | tail -n 1)\nlistenin'
     'g "$1" $c_text\n}\n'
+    'c_services=\'c_shares() {\n[ ! -e "/proc/self/ns/$1" ] || [ "$c_server/ns/$1" -ef "/proc/self/ns/$1" ]\n}\n'
+    'c_is_contained() {\nc_shares mnt && return 1\n! c_shares pid || ! [ "$c_server/root" -ef / ]\n}\n'
+    'c_list_servers() {\n'
+    'c_servers=\'\\\'\'\'\\\'\' c_has_container=\'\\\'\'\'\\\'\'\nfor c_server in /proc/[0-9]*; do\nread -r c_program <"$c_server/comm" || '
+    'continue\ncase $c_program in java | jsvc | libvirtd | virtqemud) ;; *) continue ;; esac\n[ -e "$c_server/ns/mnt" ] || continue\n'
+    'c_servers="$c_servers $c_server"\n! c_is_contained || c_has_container=yes\ndone\n[ -n "$c_has_container" ] || c_servers=\n}\n'
+    'c_read_owner() {\n'
+    'c_capabilities=\nwhile read -r c_field c_value c_rest; do\ncase $c_field in\nUid:) c_uid=$c_value ;;\nGid:) c_gid=$c_value ;;\nCapEff:'
+    ') c_capabilities=0x${c_value#????????} ;;\nesac\ndone <"$c_server/status"\n[ -n "$c_capabilities" ]\n}\n'
+    "c_is_service() {\ncase $1 in\nagent) c_class='\\''org[.]midonet[.]midolman[.][M]idolman'\\'' c_home=/etc/midolman ;;\ncluster) c_class"
+    "='\\''[C]lusterNode'\\'' c_home=/etc/midonet-cluster ;;\ncassandra) c_class='\\''[C]assandraDaemon'\\'' c_home=/etc/cassandra ;;\nzook"
+    "eeper) c_class='\\''[Q]uorumPeerMain'\\'' c_home=/etc/zookeeper ;;\nlibvirt) c_class='\\''[l]ibvirtd|[v]irtqemud'\\'' c_home=/etc/libv"
+    'irt/qemu ;;\nesac\nc_shares user || return\ngrep -qsE "$c_class" "$c_server/cmdline" || return\nc_read_owner || return\nif [ "$1" = ag'
+    'ent ]\nthen c_shares net && [ "$c_uid" = 0 ]\nelse c_shares net || [ ! -e "$c_home" ]\nfi\n}\n'
+    'c_choose_container() {\nservice_pid=${c_server#/proc/} service_root=$c_server/root\nc_shares net || return 0\nservice_entry="nsenter -'
+    't $service_pid -m -p"\nif [ "$c_uid" = 0 ]; then\n[ $((c_capabilities & 0x200000)) = 0 ] || return 0\n'
+    'c_uid=65534 c_gid=65534\nfi\nservice_entry="setpriv --no-new-privs $service_entry -S $c_uid -G $c_gid"\n}\n'
+    "find_service() {\nservice_pid='\\'''\\'' service_root='\\'''\\'' service_entry='\\'''\\''\nfor c_service in $1; do\nfor c_server in $c"
+    '_servers; do\nc_is_service "$c_service" 2>/dev/null || continue\nif ! c_is_contained; then\nservice_pid=\'\\\'\'\'\\\'\' service_root='
+    '\'\\\'\'\'\\\'\' service_entry=\'\\\'\'\'\\\'\'\nreturn 0\nfi\n[ -n "$service_entry" ] || c_choose_container\ndone\n[ -z "$service_pid'
+    '" ] || return 0\ndone\n}\n'
+    'in_service() {\nfind_service "$1"\nshift\nif [ -n "$service_entry" ]\nthen (c_enter "$@")\nelse "$@"\nfi\n}\n'
+    'c_enter() {\nfor c_program in nsenter "${service_entry%% *}"; do\ncommand -v "$c_program" >/dev/null && continue\necho "cannot enter t'
+    'he container without $c_program" >&2\nexit 69\ndone\n'
+    "c_wanted='\\''PATH|JAVA_HOME|CASSANDRA_(HOME|CONF)|MIDO_ZOOKEEPER_(HOSTS|ROOT_KEY)'\\''\n"
+    'c_variables=$(tr \'\\\'\'\\n\\000\'\\\'\' \'\\\'\' \\n\'\\\'\' <"/proc/$service_pid/environ" | grep -E "^($c_wanted)=[[:graph:]]*\\$")'
+    '\nset -f\nexec env -i PATH="$PATH" LC_ALL=C TERM=dumb HOME=/nonexistent VTYSH_HISTFILE=/dev/null PYTHONDONTWRITEBYTECODE=1 \\\nJAVA_AG'
+    'ENT="$JAVA_AGENT" MIDONET_COLLECTOR="$MIDONET_COLLECTOR" $service_entry env $c_variables "$@"\n}\nc_list_servers 2>/dev/null\n\'\neval'
+    ' "$c_services"\n'
+    "c_find_midonet() {\nfind_service 'agent cluster'\n}\n: c_services\n: c_services\n"
+    'service_has() {\nfind_service "$1"\nif [ -n "$service_entry" ]\nthen in_service "$1" sh -c "command -v $2" >/dev/null\nelse command -v'
+    ' "$2" >/dev/null\nfi\n}\n'
+    'list_containers() {\nfor c_name in agent cluster cassandra zookeeper; do\nfind_service "$c_name"\n[ -n "$service_pid" ] || continue\n'
+    'c_text=$(sed -n -E \'s/libpod/podman/; s#.*/(docker|podman)[-/]([0-9a-f]{12})[0-9a-f]{52}.*#\\1 exec \\2#p\' "/proc/$service_pid/cgrou'
+    'p")\ncommand -v "${c_text%% *}" >/dev/null || c_text=$service_entry\n[ -z "$c_text" ] || echo "$service_pid ${c_text%%"$nl"*}"\ndone\n'
+    '}\n'
     'c_guarded() {\nexec 4<&0\n'
     'c_seconds=$1\nshift\n"$@" <&4 4<&- &\n'
     'c_child=$!\n(\nexec >/dev/null 2>&1 4<&-\ntrap \'kill $!; exit\' TERM\nsleep "$c_seconds" &\nwait $!\ntrap \'\' TERM\nc_end_family "$c'

@@ -104,7 +104,7 @@ def test_secrets_are_taken_out_and_nothing_else(patient_script, tmp_path, monkey
     ps.chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     facts = on_host.facts(["agent", "processes"], PATIENCE_S)
-    assert facts["processes"] == [{"program": "agent", "pid": 4711, "parent_pid": 1, "age_s": 3723, "state": "normal"}]
+    assert facts["processes"] == [{"program": "agent", "pid": 4711, "parent_pid": 1, "age_s": 3723, "state": "normal", "entered_by": None}]
     assert facts["agent"]["running"] is True
 
 

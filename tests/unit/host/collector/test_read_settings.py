@@ -70,6 +70,15 @@ def test_what_it_does_not_understand_is_left_to_mn_conf(
     assert capsys.readouterr().out == ""
 
 
+def test_the_files_of_the_agents_image(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "etc/midolman").mkdir(parents=True)
+    (tmp_path / "etc/id").write_text(f"host_uuid={HOST}\n")
+    monkeypatch.setenv("service_root", str(tmp_path))
+    with stored({}) as server:
+        (tmp_path / "etc/midolman/midolman.conf").write_text(f'[zookeeper]\nzookeeper_hosts = "{server.address}"\n')
+        assert read_settings.main("/etc/id") == 0
+
+
 def test_without_a_server_it_says_so(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / "id").write_text(f"host_uuid={HOST}\n")
     with socket.socket() as closed:

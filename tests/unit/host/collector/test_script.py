@@ -430,18 +430,6 @@ def test_where_somebody_listens():
     assert said == [*(f"127.0.0.1 {port}" for port in ports), f"127.0.0.1 {ports[0]}", "127.0.0.1 1"]
 
 
-def test_the_files_of_a_service_in_another_mount_namespace(tmp_path):
-    script = f"mount -t tmpfs none {tmp_path} && echo inside > {tmp_path}/only && echo ready && read -r _line"
-    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
-    with subprocess.Popen(["unshare", "-Urm", "sh", "-c", script, "ContainedService"], text=True, **pipes) as service:
-        if service.stdout.readline() != "ready\n":
-            pytest.skip("mount namespaces are not allowed here")
-        inside = item("inside", f"cat \"$(service_root '[C]ontainedService' {tmp_path}/only){tmp_path}/only\"")
-        outside = item("outside", f"service_root '[C]ontainedService' {tmp_path}/only {tmp_path}")
-        outputs = Run([inside, outside], "dash").outputs
-    assert (outputs["inside"].stdout, outputs["outside"].stdout) == ("inside\n", "")
-
-
 def test_the_port_of_zookeeper(tmp_path):
     files = {
         "address first": "clientPortAddress=192.0.2.11\nclientPort=2182\n",

@@ -3,11 +3,23 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
 # Find and query the BGP daemons.
+#
+# shellcheck disable=SC2154  # variables come from other parts of the script
+# shellcheck disable=SC3013  # every shell has -ef, and POSIX since 2024
+
+#:: c_find_run
+# c_find_run: set c_run_path to the agent's /var/run. A container's is usually an absolute link, which would lead back to the host.
+c_find_run() {
+  find_service agent
+  c_run_path=$service_root/var/run
+  [ -z "$service_root" ] || [ ! -L "$c_run_path" ] || c_run_path=$service_root/run
+}
 
 #:: bgp_namespaces
 # bgp_namespaces: list the agent's BGP namespaces, one per line.
 bgp_namespaces() {
-  for c_file in /var/run/netns/mbgp* /var/run/netns/bgp-*; do
+  c_find_run
+  for c_file in "$c_run_path"/netns/mbgp* "$c_run_path"/netns/bgp-*; do
     [ ! -e "$c_file" ] || printf '%s\n' "${c_file##*/}"
   done
 }
@@ -30,7 +42,7 @@ bgp_routers() {
 # bgp_pids ROUTER: list the processes in a namespace or, for a VRF, the BGP daemons in the host's namespace.
 bgp_pids() {
   case $1 in vrf:*) ;; *)
-    ip netns pids "$1"
+    c_namespace_pids "$1"
     return ;;
   esac
   for c_file in /proc/[0-9]*; do
@@ -39,6 +51,18 @@ bgp_pids() {
     [ "$c_name" = bgpd ] || continue
     # Only root can see the namespaces of other users' processes.
     c_name=$(readlink "$c_file/ns/net") && [ "$c_name" != "$(readlink /proc/self/ns/net)" ] || printf '%s\n' "${c_file#/proc/}"
+  done
+}
+
+# c_namespace_pids NAMESPACE: list its processes by the host's PIDs, which ip does not know inside a container.
+c_namespace_pids() {
+  c_find_run
+  if [ -z "$service_root" ]; then
+    ip netns pids "$1"
+    return
+  fi
+  for c_file in /proc/[0-9]*; do
+    ! [ "$c_file/ns/net" -ef "$c_run_path/netns/$1" ] || printf '%s\n' "${c_file#/proc/}"
   done
 }
 
@@ -84,12 +108,13 @@ bgp_shell() {
       ;;
   esac
   c_name=${1%_ns}
+  c_find_run
   # FRR started with -N keeps its sockets in a directory of that name.
-  for c_file in "/var/run/frr/$c_name" "/var/run/frr/$1"; do
+  for c_file in "$c_run_path/frr/$c_name" "$c_run_path/frr/$1"; do
     if [ -d "$c_file" ]; then
-      ip netns exec "$1" vtysh -N "${c_file##*/}" -c "$2"
+      in_service agent ip netns exec "$1" vtysh -N "${c_file##*/}" -c "$2"
       return
     fi
   done
-  ip netns exec "$1" vtysh -c "$2"
+  in_service agent ip netns exec "$1" vtysh -c "$2"
 }

@@ -323,10 +323,11 @@ c_main() {
 # c_generation: set generation to legacy or v5 by the installed files, or to "-".
 c_generation() {
   generation=-
-  if [ -e /usr/share/midolman/midolman.jar ] || [ -d /usr/share/midonet-cluster ]
+  c_find_midonet
+  if [ -e "$service_root/usr/share/midolman/midolman.jar" ] || [ -d "$service_root/usr/share/midonet-cluster" ]
   then generation=v5
   else
-    for file in /usr/share/midolman/midolman-*.jar /usr/share/midonet-api; do
+    for file in "$service_root"/usr/share/midolman/midolman-*.jar /usr/share/midonet-api; do
       [ ! -e "$file" ] || generation=legacy
     done
   fi
@@ -335,3 +336,6 @@ c_generation() {
 
 # Replaced in generation.sh, if a command depends on the generation.
 c_package_generation() { :; }
+
+# Replaced in services.sh, if a command concerns a service.
+c_find_midonet() { service_root=; }

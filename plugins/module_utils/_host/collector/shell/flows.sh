@@ -12,12 +12,12 @@
 # JVM, and are skipped if there are no flows or more than 100,000.
 show_datapath() {
   # mm-dpctl would load the module, and connection tracking with it.
-  if command -v mm-dpctl >/dev/null && ! is_loaded openvswitch; then
+  if service_has agent mm-dpctl && ! is_loaded openvswitch; then
     echo 'the openvswitch kernel module is not loaded' >&2
     return 1
   fi
   require_room_for mm-dpctl || return
-  c_text=$(mm-dpctl --timeout 5 $1 midonet)
+  c_text=$(in_service agent mm-dpctl --timeout 5 $1 midonet)
   c_code=$?
   [ -z "$c_text" ] || printf '%s\n' "$c_text"
   [ "$c_code" = 0 ] || return "$c_code"
@@ -34,7 +34,7 @@ show_datapath() {
   fi
   # Read the clock first, so that any later use counts as current.
   c_now
-  c_guarded 15 nice -n 19 mm-dpctl --timeout 10 $2 midonet | tunnel_flows "$t" "$c_ports" "$c_others"
+  c_guarded 15 in_service agent nice -n 19 mm-dpctl --timeout 10 $2 midonet | tunnel_flows "$t" "$c_ports" "$c_others"
 }
 
 #:: tunnel_flows
@@ -54,7 +54,8 @@ tunnel_flows() {
 dump_flows() {
   require_room_for 'a dump of the flows' || return
   run_python "$1" flows 2>/dev/null ||
-    c_either 'nice -n 19 mm-dpctl --timeout 8 --dump-dp midonet' 'nice -n 19 mm-dpctl --timeout 8 datapath --dump midonet'
+    c_either 'in_service agent nice -n 19 mm-dpctl --timeout 8 --dump-dp midonet' \
+      'in_service agent nice -n 19 mm-dpctl --timeout 8 datapath --dump midonet'
 }
 
 #:: path_flows

@@ -70,22 +70,3 @@ together() {
     *) together "$@" | { eval "$c_one" </dev/null; cat; } ;;
   esac
 }
-
-#:: service_root
-# service_root PATTERN PATH…: print the prefix under which a service finds its files. It is empty if the host has one of the paths. Otherwise
-# it is /proc/PID/root of a process that matches PATTERN and has one, as a service in a container does.
-service_root() {
-  c_name=$1
-  shift
-  for c_file in "$@"; do
-    [ ! -e "$c_file" ] || return 0
-  done
-  c_text=$(grep -sl "$c_name" /proc/[0-9]*/cmdline)
-  for c_one in $c_text; do
-    for c_file in "$@"; do
-      [ -e "${c_one%cmdline}root$c_file" ] || continue
-      echo "${c_one%cmdline}root"
-      return 0
-    done
-  done
-}

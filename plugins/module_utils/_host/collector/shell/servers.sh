@@ -5,6 +5,7 @@
 # Find the addresses and ports of the local servers.
 #
 # shellcheck disable=SC2086  # lists of words are split on purpose
+# shellcheck disable=SC2154  # variables come from other parts of the script
 
 #:: listening
 # listening PORT…: print "ADDRESS PORT" for the first listening TCP port, preferring 127.0.0.1, or 127.0.0.1 and the first port if none is
@@ -14,18 +15,17 @@ listening() {
 }
 
 #:: zookeeper_config
-# zookeeper_config: the file that the running server was started with, else the first of the usual ones, else that of a server in a container.
+# zookeeper_config: the file that the running server was started with, else the first of the usual ones.
 zookeeper_config() {
-  c_text=$(grep -sl '[Q]uorumPeerMain' /proc/[0-9]*/cmdline)
-  c_name=''
+  find_service zookeeper
+  c_text=$(grep -sl '[Q]uorumPeerMain' /proc/${service_pid:-[0-9]*}/cmdline)
   for c_file in $c_text; do
-    c_text=$(tr '\000' '\n' <"$c_file" | sed -n '/QuorumPeerMain$/{n;p;}')
-    [ ! -f "${c_file%cmdline}root$c_text" ] || c_name=${c_file%cmdline}root$c_text
+    c_text=$service_root$(tr '\000' '\n' <"$c_file" | sed -n '/QuorumPeerMain$/{n;p;}')
     [ -f "$c_text" ] && [ -r "$c_text" ] || continue
     printf '%s\n' "$c_text"
     return 0
   done
-  first_file /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg ${c_name:+"$c_name"}
+  first_file "$service_root/etc/zookeeper/conf/zoo.cfg" "$service_root/etc/zookeeper/zoo.cfg" "$service_root/opt/zookeeper/conf/zoo.cfg"
 }
 
 #:: zookeeper_port
@@ -50,7 +50,8 @@ zookeeper_at() {
 #:: cassandra_at
 # cassandra_at: the server's client address and port.
 cassandra_at() {
-  c_file=$(first_file /etc/cassandra/cassandra.yaml /etc/cassandra/conf/cassandra.yaml)
+  find_service cassandra
+  c_file=$(first_file "$service_root/etc/cassandra/cassandra.yaml" "$service_root/etc/cassandra/conf/cassandra.yaml")
   c_text=$(sed -n 's/^native_transport_port:[[:space:]]*\([0-9][0-9]*\).*/\1/p' "$c_file" 2>/dev/null | tail -n 1)
   listening "${c_text:-9042}"
 }

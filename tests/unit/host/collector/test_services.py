@@ -1,0 +1,88 @@
+"""Finding and entering a service's container, with real namespaces.
+
+Each test has a process namespace as its host, so that it sees no other test's service.
+"""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+
+import pytest
+from support import SHELLS, Run, available_shells, item
+
+CONTAINER = "unshare --pid --fork --mount-proc"
+AGENT = "org.midonet.midolman.Midolman"
+AS_USER = "setpriv --reuid 1234 --regid 1234 --clear-groups"
+
+SERVICE = """
+mount -t tmpfs none /mnt
+cp /usr/bin/env /mnt/tool
+export PATH=/mnt:$PATH JAVA_HOME=/jvm
+exec {owner} sh -c 'printf java >/proc/$$/comm; echo ready; sleep 600; :' {main_class}
+"""
+HOST = """
+({isolation} sh {directory}/service </dev/null &) | read -r _ready
+{shell} "$@"
+"""
+
+
+@pytest.fixture
+def ask(tmp_path, monkeypatch):
+    """Run commands on a host with one service, and return the output of the last."""
+    if subprocess.run(f"{CONTAINER} {AS_USER} unshare -Ur true", shell=True, check=False, capture_output=True).returncode:
+        pytest.skip("needs root and namespaces")
+
+    def run(command, isolation=CONTAINER, owner="", main_class=AGENT, shell="dash", before=()):
+        (tmp_path / "service").write_text(SERVICE.format(owner=owner, main_class=main_class))
+        (tmp_path / "host").write_text(HOST.format(isolation=isolation, directory=tmp_path, shell=" ".join(SHELLS[shell])))
+        monkeypatch.setitem(SHELLS, "host", [*CONTAINER.split(), "sh", str(tmp_path / "host")])
+        return Run([*before, item("last", command)], "host", env={"OS_PASSWORD": "secret"}).outputs["last"]
+
+    return run
+
+
+@pytest.mark.parametrize("shell", available_shells())
+def test_a_tool_runs_with_the_environment_of_the_container(ask, shell):
+    variables = ask("in_service agent tool", shell=shell).stdout
+    assert "JAVA_HOME=/jvm" in variables
+    assert "secret" not in variables
+
+
+def test_an_undo_script_finds_the_container_again(ask):
+    assert "JAVA_HOME=/jvm" in ask('sh -c "$c_services in_service agent tool"').stdout
+
+
+def test_the_container_is_listed(ask):
+    assert ask("find_service agent; list_containers | grep -c .; $service_entry ls /mnt").stdout == "1\ntool\n"
+
+
+@pytest.mark.parametrize(
+    "service",
+    [{"isolation": "unshare --mount"}, {"isolation": f"{CONTAINER} -Ur"}, {"isolation": f"{CONTAINER} --net"}, {"owner": AS_USER}],
+    ids=["PrivateTmp", "user namespace", "own network", "not root"],
+)
+def test_what_is_not_the_container_of_an_agent(ask, service):
+    assert ask('find_service agent; pgrep -cx java; echo "[$service_root$service_entry]"', **service).stdout == "1\n[]\n"
+
+
+@pytest.mark.parametrize(("owner", "uid"), [(AS_USER, "1234"), ("setpriv --bounding-set -sys_admin", "65534")])
+def test_a_confined_service_does_not_get_root(ask, owner, uid):
+    status = ask("in_service cassandra cat /proc/self/status", owner=owner, main_class="CassandraDaemon").stdout
+    assert f"Uid:\t{uid}\t{uid}" in status
+    assert "NoNewPrivs:\t1" in status
+
+
+def test_a_container_with_its_own_network_is_read_but_not_entered(ask):
+    command = 'find_service cluster; ls "$service_root/mnt"; echo "[$service_entry]"'
+    assert ask(command, isolation=f"{CONTAINER} --net", main_class="ClusterNode").stdout == "tool\n[]\n"
+
+
+def test_a_timeout_ends_what_was_started_inside(ask):
+    hanging = item("hanging", "in_service agent sh -c '(sleep 777 &); sleep 777'", timeout_s=1)
+    assert ask("pgrep -cf '^sleep 777'", before=[hanging]).stdout == "0\n"
+
+
+def test_without_nsenter_the_reason_is_given(ask, tmp_path):
+    (tmp_path / "grep").symlink_to(shutil.which("grep"))
+    assert "without nsenter" in ask(f"PATH={tmp_path}; in_service agent tool").stderr
