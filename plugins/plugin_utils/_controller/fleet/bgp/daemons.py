@@ -27,8 +27,22 @@ def daemons_of(host: Host) -> list[Daemon] | None:
     bgp = host.facts["bgp"]
     if bgp is None:
         return None
-    has_agent = host.is_in("gateway")
-    return [daemon for daemon in bgp["routers"] if _is_run_by_agent(daemon) == has_agent]
+    daemons = [daemon for daemon in bgp["routers"] if _is_run_by_agent(daemon) == host.is_in("gateway")]
+    return None if not daemons and _hides_namespaces(host, bgp["routers"]) else daemons
+
+
+def why_daemons_are_unknown(host: Host) -> str:
+    return "the agent's BGP namespaces cannot be seen, as in a container" if host.facts["bgp"] else host.why("bgp")
+
+
+def _hides_namespaces(host: Host, visible: list[Daemon]) -> bool:
+    """Whether the agent seems to run in a container that the collector did not find."""
+    agents = [process for process in host.processes if process["program"] == "agent"]
+    if not agents or any(agent["entered_by"] for agent in agents):
+        return False
+    visible_pids = {pid for daemon in visible for pid in daemon["daemon_pids"] or ()}
+    has_unseen_daemon = any(process["program"] == "bgpd" and process["pid"] not in visible_pids for process in host.processes)
+    return has_unseen_daemon or host.agent["packages"] == []
 
 
 def _is_run_by_agent(daemon: Daemon) -> bool:

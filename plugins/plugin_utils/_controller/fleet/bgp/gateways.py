@@ -24,6 +24,7 @@ from .daemons import (
     daemons_of,
     has_peers,
     nsdb_lists_as_numbers,
+    why_daemons_are_unknown,
 )
 
 
@@ -88,7 +89,7 @@ def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
     gateway = Gateway(host=host.name, bgp_uplinks=uplinks, numbers_told=nsdb_lists_as_numbers(fleet))
     daemons = daemons_of(host)
     if daemons is None:
-        return replace(gateway, reason=host.why("bgp"))
+        return replace(gateway, reason=why_daemons_are_unknown(host))
     all_sessions_known = all(map(are_sessions_known, daemons)) and host.is_complete("bgp", "bgp.namespaces", "bgp.summary")
     gateway.namespaces = certain_count(len(daemons), host.is_complete("bgp", "bgp.namespaces"))
     gateway.established = certain_count(sum(map(count_working_sessions, daemons)), all_sessions_known)

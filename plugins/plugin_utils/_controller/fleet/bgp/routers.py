@@ -25,6 +25,7 @@ from .daemons import (
     namespace_label,
     nsdb_lists_as_numbers,
     peers_of,
+    why_daemons_are_unknown,
     without_prefix_length,
 )
 from .route_stages import Stop, default_route_stop
@@ -92,7 +93,7 @@ def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
     for host in bgp_hosts(fleet):
         daemons = daemons_of(host)
         if daemons is None:
-            routers.append(BgpRouter(host=host.name, by_agent=host.is_in("gateway"), reason=host.why("bgp")))
+            routers.append(BgpRouter(host=host.name, by_agent=host.is_in("gateway"), reason=why_daemons_are_unknown(host)))
             continue
         for daemon in daemons:
             router = _router(fleet, host, daemon, port_numbers)

@@ -17,7 +17,7 @@ from ..hosts import Host
 from ..index import Fleet
 from ..values import lower
 from . import session_ends
-from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details
+from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details, why_daemons_are_unknown
 from .route_stages import denier
 
 
@@ -51,7 +51,7 @@ def _sessions(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:
     """One entry for each session of a host, and one without data wherever its sessions are unknown."""
     daemons = daemons_of(host)
     if daemons is None:
-        yield _unknown_session(host, None, host.why("bgp"))
+        yield _unknown_session(host, None, why_daemons_are_unknown(host))
         return
     for daemon in daemons:
         if daemon["peers"] is None:
