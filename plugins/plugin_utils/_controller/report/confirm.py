@@ -15,7 +15,9 @@ from ..check_files.definition import Proof
 from ..model import PLACEHOLDER
 from ..topology.model import group_by
 from .check_details import CheckDetails
+from .containers import command_for
 from .entries import proof_values
+from .material import HostSummary
 
 _MOST = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.
@@ -98,27 +100,30 @@ def _ad_hoc(module: str, hosts: Sequence[str], login: str) -> str:
 
 
 def prove(
-    cause: Mapping[str, Any], login: str, members: Mapping[str, str], generations: Mapping[str, str | None], details: CheckDetails
+    cause: Mapping[str, Any], login: str, members: Mapping[str, str], summaries: Mapping[str, HostSummary], details: CheckDetails
 ) -> list[str]:
     """Read-only commands that show the fault, one for each of its first checks.
 
-    members      one host of each group that answered
-    generations  of MidoNet, by host
+    members    one host of each group that answered
+    summaries  of all hosts, by name
     """
     by_check = group_by(cause["findings"], lambda finding: finding["check"])
-    commands = dict.fromkeys(_proof(details[check].proof, findings, login, members, generations) for check, findings in by_check.items())
+    commands = dict.fromkeys(_proof(details[check].proof, findings, login, members, summaries) for check, findings in by_check.items())
     return list(filter(None, commands))[:_MOST]
 
 
 def _proof(
-    proof: Proof, findings: Sequence[Mapping[str, Any]], login: str, members: Mapping[str, str], generations: Mapping[str, str | None]
+    proof: Proof, findings: Sequence[Mapping[str, Any]], login: str, members: Mapping[str, str], summaries: Mapping[str, HostSummary]
 ) -> str:
     """The ad-hoc command that shows the first finding: the check's shell command if it can be filled in, else a call of its module."""
     first = findings[0]
     hosts = _hosts_to_ask(proof, findings, members)
-    command = _filled_in(_for_generation(proof, generations.get(hosts[0])), first)
+    asked = [summaries.get(name) or HostSummary(name) for name in hosts]
+    command = _filled_in(_for_generation(proof, asked[0].labels.get("generation")), first)
     if command:
-        return on_hosts(command, hosts, login)
+        by_command = group_by(asked, lambda host: command_for(host, command))
+        calls = [on_hosts(adapted, [host.name for host in alike], login) for adapted, alike in by_command.items()]
+        return "; ".join(filter(None, calls))
     query = _filled_in(proof.query, first)
     # A query or -v makes the module print its data. Its table would only sum it up.
     option = f"-a {shlex.quote(f'query={json.dumps(query)}')}" if query else "-v"

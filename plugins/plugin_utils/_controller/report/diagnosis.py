@@ -364,14 +364,14 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
     entries = [(_cause(cause), impact) for cause, impact in with_impact]
     recheck = rerun(material.login, material.options, material.record)
     members = _first_host_by_group(material.hosts)
-    generations = {host.name: host.labels.get("generation") for host in material.hosts}
+    summaries = {host.name: host for host in material.hosts}
     return [
         {
             "number": number,
             "is_new": False,
             "since": None,
             "impact": impact,
-            "prove": prove(cause, material.login, members, generations, material.details),
+            "prove": prove(cause, material.login, members, summaries, material.details),
             "look_for": look_for(cause, material.details),
             "confirm": [recheck],
             **cause,

@@ -28,6 +28,7 @@ class HostSummary(Struct, frozen=True):
     missing: tuple[str, ...] = ()
     labels: dict[str, str] = {}  # role, kernel, generation, and those from the inventory
     uid: int | None = None  # of the user that ran the commands
+    containers: tuple[tuple[str, int, str], ...] = ()  # program, PID, and the command that enters its container
 
     @property
     def answered(self) -> bool:

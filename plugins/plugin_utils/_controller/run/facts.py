@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
 from typing import Any, TypeVar
 
@@ -115,7 +115,8 @@ class LoadedFacts:
 
     def overview(self, record: Record) -> HostOverview:
         infos = {host.name: host.info for host in self.hosts}
-        hosts = {name: _describe_host(record, name, infos.get(name, {})) for name in record.hosts()}
+        processes = {host.name: host.processes for host in self.hosts}
+        hosts = {name: _describe_host(record, name, infos.get(name, {}), processes.get(name, ())) for name in record.hosts()}
         indexed = cache(self.indexed)
         idle = set(record.run.nova.idle).intersection(record.hosts())
         unknown_hosts = self._guarded("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
@@ -175,7 +176,7 @@ def _about_log(key: str, topology: Topology | None) -> str:
     return t(key, host=topology.origin.host, since=since, until=until)
 
 
-def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> HostSummary:
+def _describe_host(record: Record, name: str, info: Mapping[str, Any], processes: Iterable[Mapping[str, Any]]) -> HostSummary:
     """A host's entry in the overview. info: its own facts about itself, or empty if they could not be built."""
     if info.get("answer"):
         groups = sorted([*info["groups"], *info["without_agent"]])
@@ -192,4 +193,5 @@ def _describe_host(record: Record, name: str, info: Mapping[str, Any]) -> HostSu
     labels.update(record.planned(name).labels)
 
     missing = info.get("missing") if state == "partial" else None
-    return HostSummary(name, tuple(groups), state, reason, tuple(missing or ()), labels, info.get("uid"))
+    containers = tuple((process["program"], process["pid"], process["entered_by"]) for process in processes if process["entered_by"])
+    return HostSummary(name, tuple(groups), state, reason, tuple(missing or ()), labels, info.get("uid"), containers)

@@ -133,6 +133,7 @@ progress:
   interrupted: "interrupted: diagnosing what was collected; press Ctrl-C again to quit"
 
 cause:
+  in_container: '{fix}. The files are in a container: while it runs, {host} has them under {root}.'
   impact:
     - "affects {vms:VM} on {networks:network}, with {floating:floating IP}"
     - "affects {vms:VM} on {networks:network}"

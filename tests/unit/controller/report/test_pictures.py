@@ -9,6 +9,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.confirm import as_given, prove
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.material import HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import (
     draw,
     host_rows,
@@ -28,7 +29,8 @@ def probe(host: str, peer: str, check: str = "underlay.ping.peer", status: str =
 
 
 def proofs(cause: dict, members: dict, generations: dict) -> list[str]:
-    return prove(cause, "-i x", members, generations, CheckDetails())
+    summaries = {name: HostSummary(name, labels={"generation": generation}) for name, generation in generations.items()}
+    return prove(cause, "-i x", members, summaries, CheckDetails())
 
 
 def entries(*found):
