@@ -196,6 +196,7 @@ def _environment(host: Host) -> str:
         "VNI": str(VNI),
         "UDP_PORT": str(host.fleet.zone["udp_port"]),
         "PEERS": " ".join(other.underlay_address for other in others),
+        "CONTAINED": "yes" if host.role == "gateway" and host.fleet.contained_gateways else "",
         # By how many seconds its clock is wrong, and whether one is somewhere.
         "CLOCK": f"{clock:+d}" if (clock := host.fleet.wrong_clocks.get(host.name, 0)) else "",
         "CLOCKS_DIFFER": "yes" if len({host.fleet.wrong_clocks.get(server.name, 0) for server in host.fleet.of_role("time")}) > 1 else "",

@@ -16,6 +16,7 @@ The file (fleets/*.yml; fleet_schema.py is its form, docs/lab.md tells it to peo
       time: [1, 0]             # NTP servers
     vms: 1                     # on each compute host
     tunnels: kernel            # what carries them: kernel (its VXLAN device) or openvswitch (in userspace)
+    contained_gateways: false  # whether their agents and bgpd have mount and process namespaces of their own
     wrong_clocks: {}           # NTP servers that tell a wrong time: {ntp1: 90} is ahead by 90 seconds
     tunnel_zone: {name: overlay, type: vxlan, udp_port: 6677}
     provider_router: {name: MidoNet Provider Router, asn: 64513, advertise: [198.51.100.0/24]}
@@ -59,6 +60,7 @@ DEFAULTS: dict[str, Any] = {
     "racks": 2,
     "vms": 1,
     "tunnels": "kernel",
+    "contained_gateways": False,
     "wrong_clocks": {},
     "tunnel_zone": {"name": "overlay", "type": "vxlan", "udp_port": 6677},
     "provider_router": {"name": "MidoNet Provider Router", "asn": 64513, "advertise": ["198.51.100.0/24"]},
@@ -130,6 +132,7 @@ class Fleet:
         # A version of the other generation says nothing about this one.
         self.version: str = (data.get("version") if self.generation == data["generation"] else None) or VERSIONS[self.generation]
         self.tunnels: str = data["tunnels"]
+        self.contained_gateways: bool = data["contained_gateways"]
         self.wrong_clocks: dict[str, int] = data["wrong_clocks"]
         self.zone: dict[str, Any] = data["tunnel_zone"]
         self.provider: dict[str, Any] = data["provider_router"]

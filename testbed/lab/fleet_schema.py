@@ -46,6 +46,7 @@ class FleetFile(Strict):
     racks: Annotated[int, Meta(ge=1, le=16)] | UnsetType = UNSET
     vms: Annotated[int, Meta(ge=0, le=50)] | UnsetType = UNSET
     tunnels: Literal["kernel", "openvswitch"] | UnsetType = UNSET
+    contained_gateways: bool = False
     wrong_clocks: dict[str, Annotated[int, Meta(ge=-86400, le=86400)]] = {}
     tunnel_zone: TunnelZone | UnsetType = UNSET
     provider_router: Speaker | UnsetType = UNSET

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -85,7 +86,8 @@ def on_host(host: str, line: str) -> None:
 
 
 def test_vms_that_change_during_a_run_are_no_cause_but_one_outside_the_datapath_is(clean: None, tmp_path: Path) -> None:
-    assert lab("up", *FLEET).returncode == 0
+    """The gateway's agent is in a container, which spares a run that finds such a gateway healthy."""
+    assert lab("up", "--fleet", "container").returncode == 0
     on_host("compute1", "/opt/lab/vm boot 101; /opt/lab/vm boot 102")
     on_host("compute2", "/opt/lab/vm boot 103; /opt/lab/vm boot 104; /opt/lab/plug out tap00000104-00")
     moments = Moments()
@@ -101,8 +103,24 @@ def test_vms_that_change_during_a_run_are_no_cause_but_one_outside_the_datapath_
         settings = [f"{name}={value}" for name, value in variables.items()]
         ended = lab("run", "env", *settings, *playbook, "-i", str(STATE / "inventory.yml"), "-e", f"midonet_record_dir={tmp_path}")
     assert not moments.waiting, ended.stdout + ended.stderr
-    causes = json.loads(next(tmp_path.glob("*/diagnosis.json")).read_text("utf-8"))["causes"]
+    diagnosis = json.loads(next(tmp_path.glob("*/diagnosis.json")).read_text("utf-8"))
+    assert diagnosis["counts"]["by_check"]["bgp.session"]["pass"] == 1
+    causes = diagnosis["causes"]
     assert {finding["subject"]["text"] for cause in causes for finding in cause["findings"]} == {"compute2:tap00000104-00"}, ended.stdout
+
+
+def test_a_dead_session_in_a_container_is_named_and_its_proof_runs(clean: None, tmp_path: Path) -> None:
+    assert lab("up", "--fleet", "container").returncode == 0
+    on_host("gw1", 'test -z "$(ip netns list)"')
+    on_host("rtr1", "/opt/lab/service frr stop")
+    path = f"PATH={Path(sys.executable).parent}:{os.environ['PATH']}"
+    options = ["-i", str(STATE / "inventory.yml"), "--limit", "gw1,localhost", "-e", f"midonet_record_dir={tmp_path}"]
+    options += ["-e", "bgp_session_settle_s=0"]
+    ended = lab("run", "env", path, "ansible-playbook", "midonet.diagnostics.troubleshoot", *options)
+    causes = json.loads(next(tmp_path.glob("*/diagnosis.json")).read_text("utf-8"))["causes"]
+    assert [cause["findings"][0]["check"] for cause in causes] == ["bgp.session"], ended.stdout
+    proved = lab("run", "env", path, "sh", "-c", causes[0]["prove"][0])
+    assert re.search(r"\b(Active|Connect|Idle)\b", proved.stdout), proved.stdout + proved.stderr
 
 
 @pytest.mark.parametrize("seconds", [0.6, 1.5])
