@@ -286,7 +286,7 @@ checks:
     subjects: fleet.revalidated_flows
     subject: {kind: flow, name: interface, key: ending}
     rests_on: [interface, ending, path]
-    keeps: [source, destination, vm_ports, may_linger]
+    keeps: [source, destination, vm_ports, may_linger, missed_in_full]
     none_reason: the run has no agent host
     skip_when: confirmed == 0 and actual == ''
     skip_reason: no flow that forwards packets could be compared with the topology
@@ -294,7 +294,7 @@ checks:
     unknown_when: outvotes_us
     message:
       fail:
-        - "the agent on {host} has a stale view of the topology: {actual}, but {expected}. It missed that {missed}"
+        - "the agent on {host} has missed that {missed}: {actual}, but {expected}"
         - "the agent on {host} does not follow the topology: {actual}, but {expected}"
       unknown: >-
         this collection's simulator may be wrong: at least three agents contradict it in the same way, and none agrees with it.
@@ -307,7 +307,7 @@ checks:
       shows: {connections: flows that follow the topology}
       breaks: [connections, changes]
       merges_healthy: true
-      volatile: [confirmed, source, destination, actual, expected, path, missed, may_linger]
+      volatile: [confirmed, source, destination, actual, expected, path, missed, missed_in_full, may_linger]
       proof:
         run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={destination},
         run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={destination},
@@ -329,7 +329,10 @@ checks:
     skip_when: installed == 0
     skip_reason: no flows were sampled
     info_when: installed > 0
-    message: "Replayed {replayed} of {installed} flows: {agreeing} agree with the topology, {undecided} undecided"
+    message:
+      - when: replayed == agreeing + undecided
+        text: "Replayed {replayed} of {installed} flows: {agreeing} agree with the topology, {undecided} undecided"
+      - "Replayed {replayed} of {installed} flows: {agreeing} agree with the topology, {undecided} undecided, {replayed - agreeing - undecided} suspected"
     report:
       label: replayed flows
       volatile: [installed, replayed, agreeing, undecided]

@@ -206,6 +206,8 @@ class ActionModule(FleetAction):
             firewall_findings = underlay.not_quiet(_FIREWALL_CHECK)
             verdict = add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
         path = render_result(verdict)
+        if path["fix"] and len(path["hosts"]) == 1:
+            path["fix"] = pipeline.fix_on(record, path["hosts"][0], path["fix"])
         traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
         of_past = _dated(past, earlier.of_trace(past, endpoints, traffic)) if past else []
         notes = _notes(tool_results, diagnosis) + of_past

@@ -81,6 +81,8 @@ def change_entry(event: Event) -> RecentChange:
 
 def fix_with_former_value(cause: Mapping[str, Any], changes: Iterable[RecentChange]) -> str:
     """The cause's fix, with what was taken away by the change that it names. If it names none, by the last one that touches it."""
+    if all(finding["subject"]["kind"] == "flow" for finding in cause["findings"]):  # the change was right, and the agent is wrong
+        return str(cause["remedy"])
     touching = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
     named = [change for change in touching if any(change["text"] in finding["message"] for finding in cause["findings"])]
     losses = [change for change in named or touching if change["former"]]
@@ -94,6 +96,7 @@ def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Iterable[Rece
     """
     findings = [finding for cause in causes for finding in cause["findings"]]
     text = "\n".join(f"{finding['subject']['key']} {finding['message']} {finding['remedy']}" for finding in findings)
+    text += "".join(finding["values"].get("missed_in_full") or "" for finding in findings)
     hosts = {("host", finding["subject"]["host"]) for finding in findings}
     # For other objects a name would not do: every project has a security group "default".
     return [change for change in changes if change["id"] in text or change["text"] in text or (change["kind"], change["name"]) in hosts]

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from itertools import chain
 from pathlib import Path
 from typing import Any
@@ -16,7 +15,6 @@ from ..model import Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import ERROR_LOG, Record
 from ..report.confirm import as_given
-from ..report.containers import remedy_for
 from ..report.material import Material
 from ..report.verdict import scope, times
 from .differences import with_differences
@@ -80,10 +78,6 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
     hosts = list(overview.hosts.values())
     answered = {host.name: host.groups for host in hosts if host.answered}
     silent = overview.hosts.keys() - answered.keys()
-    with_containers = {host.name: host for host in hosts if host.containers}
-    for number, finding in enumerate(results.findings):
-        if finding.subject.host in with_containers:
-            results.findings[number] = replace(finding, remedy=remedy_for(with_containers[finding.subject.host], finding.remedy))
 
     errors = [*_collection_errors(record), *results.tool_errors]
     errors += _not_yet_reported(overview.crashes, errors)

@@ -36,12 +36,13 @@ from ..model import Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
 from ..report.comparison import Side, comparison
+from ..report.containers import remedy_for
 from ..report.diagnosis import diagnosis
 from ..report.html import comparison_html
 from ..topology.access.past import Past
 from ..topology.model.history import as_datetime
 from .connections import connection_changes
-from .facts import LoadedFacts
+from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
 from .history import diagnose_with_history
 from .host_facts import facts_of
@@ -139,6 +140,12 @@ def has_working_endpoints(record: Record, host: str) -> bool:
 def needs_watch(look: Record, host: str) -> bool:
     """Whether a look has yet to show what the host's agent does with its packets."""
     return processing.needs_watch(fleet.Host(facts_of(look, host), is_asked_again=True))
+
+
+def fix_on(record: Record, host: str, fix: str) -> str:
+    """A fix for that host, in a form that also works if its services run in containers."""
+    summary = HostOverview.of(record, Rules.of(record)).hosts.get(host)
+    return remedy_for(summary, fix) if summary else fix
 
 
 def evaluate(record: Record, role: str) -> CheckResults:

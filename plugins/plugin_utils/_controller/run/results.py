@@ -18,8 +18,9 @@ from ..model import QUIET, Cause, Finding, QuietCount, Status
 from ..record import findings as findings_file
 from ..record.findings import CheckResults, QuietSubject
 from ..record.record import Record, RecordError
+from ..report.containers import remedy_for
 from ..report.pictures import checks_drawn
-from .facts import LoadedFacts
+from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
 from .host_facts import topology_of
 from .out_of_service import with_excuses
@@ -78,7 +79,7 @@ def _findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> l
 
 def keep_results(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
     """Conclude the review, and keep its results in the record if that can be written."""
-    results = with_excuses(review.conclude(record, rules), record, rules)
+    results = _concluded(review, record, rules)
     with contextlib.suppress(RecordError):
         for role_results in results.values():
             findings_file.write(record, role_results, rules.stamp)
@@ -97,7 +98,21 @@ def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dic
     rules = replace(rules, checks=checks)
     review = begin_review(record, roles, rules)
     consider_looks(review, record, rules)
-    return with_excuses(review.conclude(record, rules), record, rules)
+    return _concluded(review, record, rules)
+
+
+def _concluded(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
+    """The final results, with remedies that work on hosts whose services run in containers."""
+    by_role = with_excuses(review.conclude(record, rules), record, rules)
+    hosts = {name: host for name, host in HostOverview.of(record, rules).hosts.items() if host.containers}
+
+    def adapted(finding: Finding) -> Finding:
+        host = hosts.get(finding.subject.host)
+        return replace(finding, remedy=remedy_for(host, finding.remedy)) if host else finding
+
+    for results in by_role.values():
+        results.findings = {check: list(map(adapted, findings)) for check, findings in results.findings.items()}
+    return by_role
 
 
 def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:

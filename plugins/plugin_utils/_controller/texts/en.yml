@@ -693,7 +693,7 @@ trace_fix:
     mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
   not_plugged: 'If the agent on {x} is running, and the VM is not starting, stopping or migrating, bind the port again there:
-    mm-ctl --unbind-port {port}, then mm-ctl --bind-port {port} {tap}.
+    `mm-ctl --unbind-port {port}`, then `mm-ctl --bind-port {port} {tap}`.
     This interrupts only that port. If it doesn''t help, search the agent log for {tap}.'
   inactive: Check on {x} that the VM is running and that {tap} is up (ip link show {tap}), then search the agent log for it.
   silent:

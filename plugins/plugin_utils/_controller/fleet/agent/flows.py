@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import ChainMap, Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Annotated, NamedTuple
@@ -18,6 +18,7 @@ from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet
 from ...texts import t
 from ...topology.access.past import Past
 from ...topology.explain import drops, names
+from ...topology.explain.events import Event
 from ...topology.model import NotSimulated, Topology, group_by
 from ...topology.model.history import Since
 from ...topology.simulation import Disposition, Outcome
@@ -46,6 +47,7 @@ class RevalidatedFlows(HostEntry, kw_only=True):
     path: Annotated[str, "UUIDs of the objects that decide that, separated by spaces."] = ""
     vm_ports: Annotated[list[str], "UUIDs of the ports at which it enters and should end."] = field(default_factory=list)
     missed: Annotated[str | None, "The change until which it was right, as a clause."] = None
+    missed_in_full: Annotated[str, "The same with the values before and after."] = ""
     may_linger: Annotated[bool, "It may be left from a change of the last minute."] = False
     outvotes_us: Annotated[bool, "Several agents do the same, and nothing supports the simulator."] = False
 
@@ -76,12 +78,13 @@ class Replay(NamedTuple):
 
 
 @intermediate("replays")
-def build_replays(fleet: Fleet) -> Iterator[Replay]:
+def build_replays(fleet: Fleet) -> list[Replay]:
     """The sampled flows that enter at a bound port."""
     topology = fleet.topology
     ports = {(binding.host_id, binding.interface): binding.port for binding in fleet.bindings}
     zones = {zone.id: {member.address: member.host_id for member in zone.members.known} for zone in topology.zones.values()}
     memberships = group_by(topology.zone_members.known, lambda member: member.host_id)
+    replays = []
     for host in fleet.agents:
         sample, host_id = host.facts["flow_sample"], host.host_id or ""
         if not sample or _has_no_working_agent(fleet, host):
@@ -93,7 +96,8 @@ def build_replays(fleet: Fleet) -> Iterator[Replay]:
             port_id = ports.get((host_id, interfaces.get(sampled["in_port"], "")))
             if port_id:
                 flow = _installed(sampled, port_id, sampled["tunnel_to"] or interfaces.get(sampled["out_port"]))
-                yield Replay(host, revalidator, flow, *revalidator.replay(flow))
+                replays.append(Replay(host, revalidator, flow, *revalidator.replay(flow)))
+    return replays
 
 
 def _has_no_working_agent(fleet: Fleet, host: Host) -> bool:
@@ -111,7 +115,7 @@ def _installed(sampled: SampledFlow, port_id: str, output: str | None) -> Instal
 
 
 @fleet_fact("flow_counts")
-def build_flow_counts(fleet: Fleet, replays: Sequence[Replay]) -> Built[FlowCounts | None]:
+def build_flow_counts(fleet: Fleet, replays: list[Replay]) -> Built[FlowCounts | None]:
     """How many flows were replayed."""
     if fleet.agents and all(host.state("flow_sample") == "unknown" for host in fleet.agents):
         return None, about("unknown", fleet.agents[0].why("flow_sample"))
@@ -121,7 +125,7 @@ def build_flow_counts(fleet: Fleet, replays: Sequence[Replay]) -> Built[FlowCoun
 
 
 @fleet_fact("revalidated_flows")
-def build_revalidated_flows(fleet: Fleet, replays: Sequence[Replay]) -> Built[Iterable[RevalidatedFlows]]:
+def build_revalidated_flows(fleet: Fleet, replays: list[Replay]) -> Built[Iterable[RevalidatedFlows]]:
     """What the replay of each agent's flows has shown."""
     by_host = group_by(replays, lambda replay: replay.host.name)
     outvoted = _outvoted_decisions(replays)
@@ -169,14 +173,20 @@ def _disagreements(replays: Sequence[Replay], outvoted: set[tuple[str, str]], pa
     for entry, replay in zip(entries, examples[:_MOST_EXPLAINED], strict=False):
         # Most first disagreements are gone at the second look, and not worth an earlier topology.
         is_worth_it = replay.host.is_asked_again or replay.decision in outvoted
-        was_right = partial(replay.revalidator.agrees_with, replay.flow)
-        if past and is_worth_it and (event := past.last_ending(was_right, entry.path.split())):
-            entry.missed = event.text
+        if past and is_worth_it and (event := _missed_change(past, replay, entry.path.split())):
+            entry.missed, entry.missed_in_full = event.headline, event.text
             ages_s.append(event.age_s)
     for entry, replay in zip(entries, examples, strict=True):
         entry.may_linger = max(ages_s, default=0) <= FLOW_LIFETIME_S
         entry.outvotes_us = replay.decision in outvoted and not ages_s
     return entries
+
+
+def _missed_change(past: Past, replay: Replay, path: Sequence[str]) -> Event | None:
+    """The change until which the flow was right. One from before the agent started is a coincidence."""
+    event = past.last_ending(partial(replay.revalidator.agrees_with, replay.flow), path)
+    uptime_s = replay.host.agent["uptime_s"]
+    return None if event and uptime_s and event.age_s > uptime_s else event
 
 
 def _entry(replay: Replay) -> RevalidatedFlows:

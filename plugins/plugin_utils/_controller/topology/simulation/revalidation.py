@@ -62,7 +62,12 @@ class Revalidator:
         outcomes = simulate(other, flow.port_id, flow.received)
         if not flow.is_opening and then._may_be_reply(flow):
             outcomes += then._as_reply(flow)
-        return any(then._matches(flow, outcome) for outcome in outcomes)
+        return any(then._matches(flow, outcome) or (flow.sent is None and then._ends_at_lost_tap(outcome)) for outcome in outcomes)
+
+    def _ends_at_lost_tap(self, outcome: Outcome) -> bool:
+        """An agent that has missed a migration drops the packets for the tap that has left."""
+        ports = (self.topology.port(delivery.port) for delivery in outcome.deliveries)
+        return any(port.host_id == self.host_id and port.interface not in self.interfaces for port in ports)
 
     def _compare(self, flow: InstalledFlow, outcomes: list[Outcome]) -> Verdict:
         outcome, *alternatives = outcomes

@@ -42,8 +42,10 @@ def match_causes(result: TraceResult, endpoints: Sequence[ResolvedEndpoint], cau
 
 def _is_flow_between(finding: Mapping[str, Any], endpoints: Sequence[ResolvedEndpoint]) -> bool:
     """Whether a finding is about a flow between the endpoints. Tenants share addresses, so one of their ports must be on its path."""
+    if finding["subject"]["kind"] != "flow":
+        return False
     values = finding["values"]
-    if finding["subject"]["kind"] != "flow" or not any(endpoint["port"] in values.get(HURT_PORTS, ()) for endpoint in endpoints):
+    if not any(endpoint["port"] in values.get(HURT_PORTS, ()) for endpoint in endpoints):
         return False
     addresses = {values.get("source"), values.get("destination")}
     return all(endpoint["outside"] or addresses & {*endpoint["addresses"], *endpoint["floating"]} for endpoint in endpoints)
