@@ -86,3 +86,14 @@ def test_a_timeout_ends_what_was_started_inside(ask):
 def test_without_nsenter_the_reason_is_given(ask, tmp_path):
     (tmp_path / "grep").symlink_to(shutil.which("grep"))
     assert "without nsenter" in ask(f"PATH={tmp_path}; in_service agent tool").stderr
+
+
+@pytest.mark.parametrize(("engine", "group"), [("podman", "/libpod_parent/libpod-"), ("docker", "/docker/")])
+def test_the_engine_is_known_by_the_control_group(engine, group):
+    """The groups are those of Podman 4.3.1 and Docker 20.10.24."""
+    stand_ins = f"""
+        find_service() {{ service_pid=7; }}
+        {engine}() {{ :; }}
+        sed() {{ echo 9:name=systemd:{group}{"a" * 64} | command sed "$1" "$2" "$3"; }}
+    """
+    assert Run([item("list", stand_ins + "list_containers")], "dash").outputs["list"].stdout.startswith(f"7 {engine} exec {'a' * 12}\n")

@@ -38,7 +38,7 @@ list_containers() {
   for c_name in agent cluster cassandra zookeeper; do
     find_service "$c_name"
     [ -n "$service_pid" ] || continue
-    c_text=$(sed -n -E 's/libpod/podman/; s#.*/(docker|podman)[-/]([0-9a-f]{12})[0-9a-f]{52}.*#\1 exec \2#p' "/proc/$service_pid/cgroup")
+    c_text=$(sed -n -E 's/libpod/podman/g; s#.*/(docker|podman)[-/]([0-9a-f]{12})[0-9a-f]{52}.*#\1 exec \2#p' "/proc/$service_pid/cgroup")
     command -v "${c_text%% *}" >/dev/null || c_text=$service_entry
     [ -z "$c_text" ] || echo "$service_pid ${c_text%%"$nl"*}"
   done

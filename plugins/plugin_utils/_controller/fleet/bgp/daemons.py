@@ -38,7 +38,7 @@ def why_daemons_are_unknown(host: Host) -> str:
 def _hides_namespaces(host: Host, visible: list[Daemon]) -> bool:
     """Whether the agent seems to run in a container that the collector did not find."""
     agents = [process for process in host.processes if process["program"] == "agent"]
-    is_plain_host = host.agent["packages"] and host.info["uid"] == 0  # root would have found a container
+    is_plain_host = host.agent["packages"] and not host.info["uid"]  # root would have found a container
     if is_plain_host or not agents or any(agent["entered_by"] for agent in agents):
         return False
     visible_pids = {pid for daemon in visible for pid in daemon["daemon_pids"] or ()}
