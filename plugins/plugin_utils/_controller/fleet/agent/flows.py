@@ -37,7 +37,7 @@ _MOST_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
 class RevalidatedFlows(HostEntry, kw_only=True):
     """The flows from one interface that disagree with one ending; or all flows of a host on which none does."""
 
-    confirmed: Annotated[int | None, "Flows that forward packets as the topology says (count)."] = 0
+    confirmed: Annotated[int | None, "Flows that forward IP packets as the topology says (count)."] = 0
     interface: Annotated[str, "Where they enter."] = ""
     ending: Annotated[str, "How and where the topology ends them. Their peers may come and go."] = ""
     source: Annotated[str, "The source address of one of them."] = ""
@@ -144,7 +144,8 @@ def _without_disagreement(host: Host, replays: Sequence[Replay]) -> RevalidatedF
     for subsystem in ("flow_sample", "datapath"):
         if host.state("flow_sample") != "not_applicable" and (host.state(subsystem) == "unknown" or not host.is_complete(subsystem)):
             return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why(subsystem))
-    return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in replays if replay.flow.sent))
+    forwarding = (replay for replay in replays if replay.flow.sent and replay.flow.sent.ether_type == IPV4)
+    return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in forwarding))
 
 
 def _outvoted_decisions(replays: Sequence[Replay]) -> set[tuple[str, str]]:
