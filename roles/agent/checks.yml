@@ -171,10 +171,11 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    # A loop that began minutes ago has not reached the hourly limit yet.
+    # A loop that began minutes ago has not reached the hourly limit yet. Exit code 143 is a stop on request.
     fails_when: >-
       not restarts_stopped and (restarts_last_hour >= limit('agent_restarts_fail')
-      or (restarts_last_hour > limit('agent_restarts_fail') / 2 and known(uptime_s) and uptime_s * limit('agent_restarts_fail') < 3600))
+      or (restarts_last_hour > limit('agent_restarts_fail') / 2 and known(uptime_s) and uptime_s * limit('agent_restarts_fail') < 3600
+      and not (known(last_exit_code) and last_exit_code == 143)))
     log: agent
     warns_when: restarts_last_hour >= limit('agent_restarts_warn')
     message:
@@ -311,7 +312,7 @@ checks:
       proof:
         run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={destination},
         run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={destination},
-        look_for: flows from {source} with these actions; one without Output drops its packets
+        look_for: where the flows from {source} lead; one without Output drops its packets
         output: overlay.flow_sample
         line: ' {source} .* {destination} '
     explains:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ..model import Finding, Subject
@@ -79,7 +79,7 @@ def change_entry(event: Event) -> RecentChange:
     )
 
 
-def fix_with_former_value(cause: Mapping[str, Any], changes: Iterable[RecentChange]) -> str:
+def fix_with_former_value(cause: Mapping[str, Any], changes: Sequence[RecentChange]) -> str:
     """The cause's fix, with what was taken away by the change that it names. If it names none, by the last one that touches it."""
     if all(finding["subject"]["kind"] == "flow" for finding in cause["findings"]):  # the change was right, and the agent is wrong
         return str(cause["remedy"])
@@ -89,17 +89,18 @@ def fix_with_former_value(cause: Mapping[str, Any], changes: Iterable[RecentChan
     return " ".join([cause["remedy"], *(t("past.fix", time=moment(loss["time"]), former=loss["former"]) for loss in losses[:1])])
 
 
-def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Iterable[RecentChange]) -> list[RecentChange]:
-    """The recent changes to objects that a cause is about, or that its fix would change. The VMs that it affects do not count.
+def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Sequence[RecentChange]) -> list[RecentChange]:
+    """The recent changes to objects that a cause is about, or that its fix would change, and then those of its hosts.
 
-    In a cloud that is in use, something has always just changed.
+    The VMs that it affects do not count. In a cloud that is in use, something has always just changed.
     """
     findings = [finding for cause in causes for finding in cause["findings"]]
     text = "\n".join(f"{finding['subject']['key']} {finding['message']} {finding['remedy']}" for finding in findings)
     text += "".join(finding["values"].get("missed_in_full") or "" for finding in findings)
     hosts = {("host", finding["subject"]["host"]) for finding in findings}
     # For other objects a name would not do: every project has a security group "default".
-    return [change for change in changes if change["id"] in text or change["text"] in text or (change["kind"], change["name"]) in hosts]
+    named = [change for change in changes if change["id"] in text or change["text"] in text]
+    return named + [change for change in changes if (change["kind"], change["name"]) in hosts and change not in named]
 
 
 def age_of(cause: Mapping[str, Any]) -> str:
