@@ -13,8 +13,8 @@ NOT_YET = [no_tap(), NO_DOMAIN]
 GUARD = [{"hosts": "all", "gather_facts": False, "roles": [{"role": "midonet.diagnostics.vm", "vm_fail_on": "fail"}]}]
 
 
-def replay(shop: Shop, *readings: list[Edit]) -> None:
-    record = record_with(shop.path, *readings)
+def replay(shop: Shop, *readings: list[Edit], name: str = "nova-healthy") -> None:
+    record = record_with(shop.path, *readings, name=name)
     groups = {"compute": ["compute1", "gw1"], "gateway": ["gw1"], "zookeeper": [READER], "api": [READER]}
     children = {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in groups.items()}
     variables = {"midonet_replay": str(record.path), "ansible_connection": "local"}
@@ -35,3 +35,10 @@ def test_a_role_looks_again_too(look: list[Edit], code: int, shop: Shop) -> None
     (shop.path / "guard.yml").write_text(json.dumps(GUARD))
     ended = shop.run("ansible-playbook", "-i", "fleet.yml", "guard.yml")
     assert (ended.code, "not confirmed" in ended.output) == (code, bool(code)), ended.output
+
+
+@pytest.mark.newest_only
+def test_an_agent_without_a_result_is_watched(shop: Shop) -> None:
+    replay(shop, [], [], name="nova-agent-hung-on-quiet-host")
+    ended = shop.play("smoke")
+    assert (ended.code, "watching compute1" in ended.output) == (2, True), ended.output

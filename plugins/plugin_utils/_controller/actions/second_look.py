@@ -35,9 +35,10 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
     questions = pipeline.plan_look(record, available, private_file("review"))
     if questions is None:
         return {}
-    note(t("progress.looking", n=questions.suspicions, hosts=plain.hosts(questions.hosts)))
+    if questions.reads_topology:
+        note(t("progress.looking", n=questions.suspicions - len(questions.watched), hosts=plain.hosts(questions.hosts)))
     if questions.watched:
-        note(t("progress.watching", hosts=plain.hosts(questions.watched), seconds=WATCH_LIMIT_S))
+        note(t("progress.watching_agents", hosts=plain.hosts(questions.watched), seconds=WATCH_LIMIT_S))
     if questions.outwaits_flows and not is_replay:
         _outwait_flows(looks[0], note)
 

@@ -104,7 +104,7 @@ coverage:
   no_witness: no peer could tell whether it is up
 
 progress:
-  watching: "watching {hosts} for up to {seconds} s, until the agent shows that it handles packets"
+  watching_agents: "watching {hosts} for up to {seconds} s, until the agent shows that it handles packets"
   outwaiting: "waiting {seconds} s for older flows to expire"
   watched: watched
   fail: "{n} failed"
