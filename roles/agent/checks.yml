@@ -287,7 +287,7 @@ checks:
     subjects: fleet.revalidated_flows
     subject: {kind: flow, name: interface, key: ending}
     rests_on: [interface, ending, path]
-    keeps: [source, destination, vm_ports, may_linger, missed_in_full]
+    keeps: [source, destination, vm_ports, may_linger]
     none_reason: the run has no agent host
     skip_when: confirmed == 0 and actual == ''
     skip_reason: no flow that forwards packets could be compared with the topology
@@ -295,7 +295,7 @@ checks:
     unknown_when: outvotes_us
     message:
       fail:
-        - "the agent on {host} has missed that {missed}: {actual}, but {expected}"
+        - "the agent on {host} has missed a change: {actual}, but {expected}; {changed}"
         - "the agent on {host} does not follow the topology: {actual}, but {expected}"
       unknown: >-
         this collection's simulator may be wrong: at least three agents contradict it in the same way, and none agrees with it.
@@ -308,7 +308,7 @@ checks:
       shows: {connections: flows that follow the topology}
       breaks: [connections, changes]
       merges_healthy: true
-      volatile: [confirmed, source, destination, actual, expected, path, missed, missed_in_full, may_linger]
+      volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger]
       proof:
         run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={destination},
         run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={destination},

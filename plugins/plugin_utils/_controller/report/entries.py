@@ -96,7 +96,6 @@ def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Sequence[Rece
     """
     findings = [finding for cause in causes for finding in cause["findings"]]
     text = "\n".join(f"{finding['subject']['key']} {finding['message']} {finding['remedy']}" for finding in findings)
-    text += "".join(finding["values"].get("missed_in_full") or "" for finding in findings)
     hosts = {("host", finding["subject"]["host"]) for finding in findings}
     # For other objects a name would not do: every project has a security group "default".
     named = [change for change in changes if change["id"] in text or change["text"] in text]

@@ -365,7 +365,7 @@ def _title_and_change(cause: Mapping[str, Any]) -> tuple[str, str]:
     title = plain(cause["title"])
     changed = plain(cause["findings"][0]["values"].get("changed") or "") if cause["findings"] else ""
     if changed:
-        title = title.removesuffix(f"; {changed}")
+        title = title.replace(f"; {changed}", "")
     return title, changed
 
 

@@ -46,8 +46,7 @@ class RevalidatedFlows(HostEntry, kw_only=True):
     expected: Annotated[str, "What the topology says instead, as a clause."] = ""
     path: Annotated[str, "UUIDs of the objects that decide that, separated by spaces."] = ""
     vm_ports: Annotated[list[str], "UUIDs of the ports at which it enters and should end."] = field(default_factory=list)
-    missed: Annotated[str | None, "The change until which it was right, as a clause."] = None
-    missed_in_full: Annotated[str, "The same with the values before and after."] = ""
+    changed: Annotated[str | None, "The change until which it was right, as a clause."] = None
     may_linger: Annotated[bool, "It may be left from a change of the last minute."] = False
     outvotes_us: Annotated[bool, "Several agents do the same, and nothing supports the simulator."] = False
 
@@ -134,7 +133,7 @@ def build_revalidated_flows(fleet: Fleet, replays: list[Replay]) -> Built[Iterab
     for host in fleet.agents:
         own = by_host.get(host.name, [])
         entries += _disagreements(own, outvoted, past) or [_without_disagreement(host, own)]
-    explained = {entry.ending for entry in entries if entry.missed}
+    explained = {entry.ending for entry in entries if entry.changed}
     for entry in entries:
         entry.outvotes_us &= entry.ending not in explained
     return entries, about(evidence=[COMMAND])
@@ -175,7 +174,7 @@ def _disagreements(replays: Sequence[Replay], outvoted: set[tuple[str, str]], pa
         # Most first disagreements are gone at the second look, and not worth an earlier topology.
         is_worth_it = replay.host.is_asked_again or replay.decision in outvoted
         if past and is_worth_it and (event := _missed_change(past, replay, entry.path.split())):
-            entry.missed, entry.missed_in_full = event.headline, event.text
+            entry.changed = event.text
             ages_s.append(event.age_s)
     for entry, replay in zip(entries, examples, strict=True):
         entry.may_linger = max(ages_s, default=0) <= FLOW_LIFETIME_S

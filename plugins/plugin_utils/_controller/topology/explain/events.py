@@ -54,11 +54,6 @@ class Event(NamedTuple):
     time_ms: int | None = None  # only from the log
     former: str = ""
 
-    @property
-    def headline(self) -> str:
-        """The text without the values before and after."""
-        return re.split(r" \((?:before|after): ", self.text)[0]
-
 
 def timeline(topology: Topology) -> list[Event]:
     """All that the log shows, newest first. Agents' sessions that ended together are one event."""
