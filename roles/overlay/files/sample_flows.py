@@ -44,6 +44,7 @@ from ovs_netlink import (
     usage,
 )
 
+ENOUGH_FLOWS = 20000  # unless certain ones are wanted: the kernel lists them in the order of a hash
 FLOW_LIFETIME_MS = 60000
 TCP_SYN = 0x02
 TCP_ACK = 0x10
@@ -66,7 +67,8 @@ def sample(channel, size, *addresses):
         return ["0 of 0 flows"]
     _hits, _misses, _lost, flow_count = struct.unpack_from("=4Q", datapath[DATAPATH_STATS])
     flows = (flow for _index, flow in dump(channel, families["ovs_flow"], index))
-    lines = sample_lines(islice(flows, MOST_FLOWS), 10 * uptime_centiseconds(), int(size), addresses)
+    most_flows = MOST_FLOWS if addresses else ENOUGH_FLOWS
+    lines = sample_lines(islice(flows, most_flows), 10 * uptime_centiseconds(), int(size), addresses)
     return ["%d of %d flows" % (len(lines), max(flow_count, len(lines)))] + lines
 
 
