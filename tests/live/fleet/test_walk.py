@@ -129,6 +129,7 @@ def test_a_healthy_host_is_fully_judged(walk: Walk, host: str) -> None:
         unknown = {name: reason for name, reason in unknown.items() if name not in ("datapath", "tunnels", "agent")}
     if host == "bare":
         assert "Python is not installed" in unknown.pop("upcalls")
+        assert "Python is not installed" in unknown.pop("flow_sample")
     if host == "cassandra1":  # whose nodetool knows status alone
         unknown.pop("cassandra", None)
     if host == "api1":  # to whose API nobody can log in

@@ -71,6 +71,7 @@ class Progress:
     nsdb_failure: str = ""  # what the first host that could not read NSDB has met
     nsdb_s: float = 0  # spent on NSDB, by all hosts
     reading_s: float = 0  # spent by the attempt that succeeded, and on Neutron
+    is_replayed: bool = False
     is_final: bool = False  # it was replayed from a record that has no second look
     needs_whole: bool = False  # a part was read, and is not enough
     failed_clients: list[str] = field(default_factory=list)

@@ -417,7 +417,7 @@ class ActionModule(FleetAction):
         record_ansible_errors(record, task_vars)
         available = set(common.play_hosts(task_vars)).intersection(record.hosts())
         try:
-            look = second_look.prepare(record, available, self.note, bool(public.read_one("midonet_replay", task_vars, self.template)))
+            look = second_look.prepare(record, available, self.note)
         except FileError as error:  # a full disk must not cost the diagnosis, which reports a wrong file itself
             self.note(f"there is no second look: {one_line(error)}")
             look = {}

@@ -25,7 +25,7 @@ from .focus import Focus
 _LEAST_APART_S = 3
 
 
-def prepare(record: Record, available: Collection[str], note: Callable[[str], None], is_replay: bool = False) -> dict[str, Any]:
+def prepare(record: Record, available: Collection[str], note: Callable[[str], None]) -> dict[str, Any]:
     """The look's "number", "hosts", "rounds" and "readers"; {} if the run needs no further one. Raises FileError."""
     if record.run.plan or readers.Progress.of(record).is_final:  # merge looks for all slices
         return {}
@@ -39,7 +39,7 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
         note(t("progress.looking", n=questions.suspicions - len(questions.watched), hosts=plain.hosts(questions.hosts)))
     if questions.watched:
         note(t("progress.watching_agents", hosts=plain.hosts(questions.watched), seconds=WATCH_LIMIT_S))
-    if questions.outwaits_flows and not is_replay:
+    if questions.outwaits_flows and not readers.Progress.of(record).is_replayed:
         _outwait_flows(looks[0], note)
 
     attempts = readers.attempts_again(record, available) if questions.reads_topology else []
