@@ -41,6 +41,7 @@ PARAMETERS = {
     "bgp_prefix": ["0.0.0.0", "0"],
     "cassandra_servers": "192.0.2.10:9042",
     "path_dump": "yes",
+    "sample_size": 200,
     "path_from": "10.0.0.11",
     "path_peers": "192.0.2.12",
     "path_to": "10.0.0.12",

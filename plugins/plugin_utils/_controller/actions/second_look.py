@@ -39,8 +39,8 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
         note(t("progress.looking", n=questions.suspicions - len(questions.watched), hosts=plain.hosts(questions.hosts)))
     if questions.watched:
         note(t("progress.watching_agents", hosts=plain.hosts(questions.watched), seconds=WATCH_LIMIT_S))
-    if questions.outwaits_flows and not readers.Progress.of(record).is_replayed:
-        _outwait_flows(looks[0], note)
+    if questions.outwaits_flows:
+        _outwait_flows(record, note)
 
     attempts = readers.attempts_again(record, available) if questions.reads_topology else []
     hosts = {host: record.planned(host) for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
@@ -58,10 +58,10 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
     return {"number": number, "hosts": questions.hosts, "rounds": questions.rounds, "readers": attempts}
 
 
-def _outwait_flows(first_look: Record, note: Callable[[str], None]) -> None:
+def _outwait_flows(record: Record, note: Callable[[str], None]) -> None:
     """Wait until all flows that were installed before the first look have expired."""
-    began_s = (first_look.path / "manifest.json").stat().st_mtime
+    began_s = (record.looks()[0].path / "manifest.json").stat().st_mtime
     seconds = round(began_s + FLOW_LIFETIME_S + _LEAST_APART_S - time.time())
-    if seconds > 0:
+    if seconds > 0 and not readers.Progress.of(record).is_replayed:
         note(t("progress.outwaiting", seconds=seconds))
         time.sleep(seconds)
