@@ -22,11 +22,12 @@ class Call(NamedTuple):
     commands: list[str]
 
 
-class Reply(TypedDict):
+class Reply(TypedDict, total=False):
     """The answer of a generated host."""
 
     outputs: list[dict[str, Any]]  # the fields of each Output
     to_run: list[str]  # the commands that must really run
+    not_reached: str  # instead of both, what SSH says of a host that is off
 
 
 # With None, the call goes to the real host.

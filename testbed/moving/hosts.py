@@ -8,6 +8,7 @@ import json
 import time
 from collections import Counter
 from dataclasses import asdict, replace
+from functools import cache
 from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
@@ -49,6 +50,9 @@ class Hosts:
 
     def answer(self, call: Call) -> Reply:
         """A command that the simulator cannot print is left out, as in a replay."""
+        host = self._cloud.fleet.hosts[call.host]
+        if not host.powered:
+            return Reply(not_reached=write.NOT_REACHED.format(address=host.management))
         real = [command for command in call.commands if command.startswith(NSDB_COMMAND)]
         slow = [command for command in call.commands if command in _SLOW_COMMANDS]
         outputs = self._outputs(call, [command for command in call.commands if command not in real + slow])
@@ -67,21 +71,25 @@ class Hosts:
             return [_output(command, call.round, edited(command, said[command], host.edits, call.round)) for command in printed]
 
     def _print(self, host: Host, commands: list[str]) -> dict[str, Said]:
-        world = self._cloud.world
         self._times_asked.update((host.name, command) for command in commands)
         sample = max(self._times_asked[host.name, command] for command in commands)
-        # Counters and the uptime beside them grow by the sample, so their rates are the same on all hosts.
-        said = write.sample_of(world, self._at(host, self._cloud.began_s), sample)
+        said = dict(self._sample(host.name, sample))
         if "topology.rest" in commands:
             said["topology.rest"] = self._brief_lists()
         if "topology.neutron" in commands:
             said["topology.neutron"] = self._neutron_lists()
         if said.keys() >= set(commands):
             return said
-        now_s = int(time.time())
+        return self._state(host.name) | said
+
+    def _sample(self, host: str, number: int) -> dict[str, Said]:
+        # Counters and the uptime beside them grow by the sample, so their rates are the same on all hosts.
+        return write.sample_of(self._cloud.world, self._at(self._cloud.fleet.hosts[host], self._cloud.began_s), number)
+
+    def _state(self, host: str) -> dict[str, Said]:
+        world, now_s = self._cloud.world, int(time.time())
         hosts = {name: self._at(other, now_s) for name, other in world.fleet.hosts.items()}
-        world_now = replace(world, fleet=replace(world.fleet, hosts=hosts))
-        return write.state_of(world_now, hosts[host.name]) | said
+        return write.state_of(replace(world, fleet=replace(world.fleet, hosts=hosts)), hosts[host])
 
     def _at(self, host: Host, now_s: int) -> Host:
         """The host with its clock and its uptimes at that time."""
@@ -97,6 +105,26 @@ class Hosts:
         if not self._has_neutron:
             return "", _NO_CREDENTIALS, 0
         return neutron.tenants_lists(self._cloud.fleet), "", 0
+
+
+class ReplayedHosts(Hosts):
+    """Hosts of a still cloud whose answers are printed beforehand, so that printing takes none of a run's time."""
+
+    def __init__(self, cloud: Cloud) -> None:
+        super().__init__(cloud)
+        self._sample, self._state = cache(self._sample), cache(self._state)
+        self._brief_lists, self._neutron_lists = cache(self._brief_lists), cache(self._neutron_lists)
+        self._brief_lists()
+        self._neutron_lists()
+        for host in cloud.fleet.hosts.values():
+            if host.powered:
+                self._state(host.name)
+                self._sample(host.name, 1)
+                self._sample(host.name, 2)
+
+    def rewind(self) -> None:
+        """Begin another run."""
+        self._times_asked.clear()
 
 
 def _output(command: str, round_number: int, said: Said) -> Output:

@@ -18,7 +18,7 @@ from typing import Any
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output, Params
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import Answer
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import Transport
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import NotReached, Transport
 
 _run_on_host = Transport.run
 _TRUE_CLOCK = {"skew_s": 0.0, "skew_error_s": 0.03}
@@ -40,6 +40,8 @@ def _run(
     reply = _report(str(transport._task_vars["inventory_hostname"]), round_number, commands)
     if reply is None:
         return _run_on_host(transport, commands, params, deadline_s, round_number, token_key)
+    if "not_reached" in reply:
+        raise NotReached(reply["not_reached"])
     real = [command for command in commands if command.id in reply["to_run"]]
     if real:
         answer = _run_on_host(transport, real, params, deadline_s, round_number, token_key)

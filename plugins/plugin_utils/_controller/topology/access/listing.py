@@ -77,7 +77,7 @@ class _Listing:
         branches = self._reach_noting_unknown(vm, guest).branches
         answered = [branch for branch in branches if branch.disposition is Disposition.ANSWERED]
         arrived = [branch for branch in branches if branch.disposition is Disposition.ARRIVED]
-        one_way = [branch._replace(connections=branch.connections & self._space.one_way) for branch in arrived]
+        one_way = [branch.only(self._space.one_way) for branch in arrived]
         return [branch for branch in (*answered, *one_way) if branch.connections]
 
     def _results(self, disposition: Disposition, connections: Connections, to_anybody: Connections) -> Iterator[tuple[Result, Connections]]:

@@ -96,7 +96,9 @@ class Filters:
     def _check(self, guest: Guest, port: Port, direction: Direction) -> Iterator[Violation]:
         grant = self._grants.of_port(port.id, direction)
         made = self._engine.port_filter(port, direction == "egress", guest.address, guest.mac)
-        for rule, connections in made.decided.items():
+        passed = self._space.union(flow.connections for flow in made.passed)
+        differs = ((passed - grant.permitted) | (grant.required - passed)) & self._compared
+        for rule, connections in made.by_deciding_rule().items() if differs else ():
             if rule is None or rule.type == "accept":
                 wrong, explain = connections - grant.permitted, self._too_open
             else:
@@ -248,7 +250,9 @@ class Filters:
             return
         wanted = topology.neutron.ports[port.id]
         own = within_any(space, space.client, [*(wanted.addresses or ()), *(wanted.address_pairs or ())])
-        for rule, connections in self._engine.port_filter(port, True, space.client, guest.mac).decided.items():
+        made = self._engine.port_filter(port, True, space.client, guest.mac)
+        lets_others_pass = any((flow.connections - own) & self._spoofable for flow in made.passed)
+        for rule, connections in made.by_deciding_rule().items() if lets_others_pass else ():
             is_accepted_by_group = rule is not None and rule.type == "accept" and rule.chain_id != port.in_filter
             spoofed = (connections - own) & self._spoofable if is_accepted_by_group else None
             if spoofed:

@@ -7,12 +7,11 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from functools import cache, cached_property
-from itertools import chain
+from functools import cache, cached_property, partial
 
 from ...model import Function
 from ...network.endpoint import Endpoint, outside
-from ...network.ip import MalformedAddress
+from ...network.ip import PRIVATE_NETWORKS, MalformedAddress
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..guests import Guest, Guests
@@ -53,7 +52,6 @@ class Paths:
         elsewhere = list(_not_beyond_uplinks(self._topology))
         self._to_outside = engine.outside(space.server) - within_any(space, space.server, elsewhere)
         self._from_outside = engine.outside(space.client) - within_any(space, space.client, elsewhere)
-        self._reach_from_outside = cache(engine.reach_from_outside)
         self._of_rule: dict[tuple[str, Kind], Violation] = {}
         self._witnesses: Counter[tuple[Endpoint, str]] = Counter()  # by destination and culprit
         self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # broken for all, by id(Promise.destinations)
@@ -63,20 +61,36 @@ class Paths:
         found: list[Violation] = []
         for guest in tracked(self._guests.running, "checking the connections of VMs"):
             found += self._verify_guest(guest, sources)
-        for source in sources:
-            found += self._guarded(chain.from_iterable(map(self._verify_from_outside, source.of_outside())), [])
-        return found
+        return [*found, *self._guarded(self._verify_outside(sources), [])]
 
     def _verify_guest(self, guest: Guest, sources: Iterable[Promises]) -> Iterator[Violation]:
         promises: list[Promise] = []
         for source in sources:
             try:
-                promises += source.of_guest(guest)
+                promises += map(self._narrowed, source.of_guest(guest))
             except (NotSimulated, MalformedAddress) as error:
                 yield not_simulated(error, [guest.port_id])
         reach = self._engine.reach(guest, self._space.union(promise.connections for promise in promises))
         for promise in promises:
             yield from self._guarded(self._verify(promise, reach), [guest.port_id])
+
+    def _verify_outside(self, sources: Iterable[Promises]) -> Iterator[Violation]:
+        """Verify each promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
+        space = self._space
+        promises: list[Promise] = []
+        for source in sources:
+            try:
+                promises += map(self._narrowed, source.of_outside())
+            except (NotSimulated, MalformedAddress) as error:
+                yield not_simulated(error, [])
+        public = space.server.within(frozenset(address for promise in promises for address in promise.destinations))
+        reach_from = cache(partial(self._engine.reach_from_outside, among=public - within_any(space, space.client, PRIVATE_NETWORKS)))
+        for promise in promises if self._topology.uplinks else ():
+            space.collect_garbage()
+            is_unlinked = promise.device in self._topology.bridges and promise.device not in self._behind_edges
+            if not is_unlinked:
+                edge = nearest_uplinks(self._topology, promise.device)[0].device_id
+                yield from self._guarded(self._verify(promise, reach_from(edge)), self._vms_of(promise))
 
     def _guarded(self, violations: Iterable[Violation], vms: list[str]) -> Iterator[Violation]:
         try:
@@ -86,28 +100,23 @@ class Paths:
         except Disagreement as error:
             yield error.violation
 
-    def _verify_from_outside(self, promise: Promise) -> Iterator[Violation]:
-        """Verify a promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
-        self._space.collect_garbage()
-        is_unlinked = promise.device in self._topology.bridges and promise.device not in self._behind_edges
-        if self._topology.uplinks and not is_unlinked:
-            edge = nearest_uplinks(self._topology, promise.device)[0].device_id
-            yield from self._guarded(self._verify(promise, self._reach_from_outside(edge)), self._vms_of(promise))
-
     @cached_property
     def _behind_edges(self) -> dict[str, int]:
         return distances_from(self._topology, self._topology.uplinks)
 
     # The sets
 
+    def _narrowed(self, promise: Promise) -> Promise:
+        """A promise about the outside holds only for what lies beyond the uplinks."""
+        if not promise.is_with_outside:
+            return promise
+        return replace(promise, connections=promise.connections & (self._to_outside if promise.source else self._from_outside))
+
     def _verify(self, promise: Promise, reach: Reach) -> Iterator[Violation]:
-        promised = promise.connections & self._space.valid
-        if promise.is_with_outside:
-            promised &= self._to_outside if promise.source else self._from_outside
-        promise = replace(promise, connections=promised)
         missing = self._missing(promise, reach)
         if not missing:
             return
+        promise = replace(promise, connections=promise.connections & self._space.valid)
         unknown = reach.connections(Disposition.UNKNOWN, missing)
         filtered = reach.connections(Disposition.FILTERED, missing)
         if unknown:
@@ -120,13 +129,10 @@ class Paths:
 
     def _missing(self, promise: Promise, reach: Reach) -> Connections:
         """The promised connections that fail, with the chances by which they do. If one VM is the destination, no other may answer."""
-        missing = self._space.nothing
         receiver = promise.only_destination.port if promise.only_destination else None
-        two_way, one_way = promise.connections & self._space.two_way, promise.connections - self._space.two_way
-        for disposition, wanted in ((Disposition.ANSWERED, two_way), (Disposition.ARRIVED, one_way)):
-            if wanted:
-                missing |= wanted - (reach.at(disposition, receiver) if receiver else reach.connections(disposition, wanted))
-        return missing
+        two_way, one_way = self._space.valid & self._space.two_way, self._space.valid - self._space.two_way
+        unanswered = reach.lacking(Disposition.ANSWERED, promise.connections & two_way, receiver)
+        return unanswered | reach.lacking(Disposition.ARRIVED, promise.connections & one_way, receiver)
 
     def _report_unknown(self, promise: Promise, reach: Reach, unknown: Connections) -> Iterator[Violation]:
         """A note for unknown connections. The run is also incomplete if they leave nothing of an essential promise to check."""

@@ -20,6 +20,7 @@ from ..links import is_default_route
 from ..model import FloatingAddress, NeutronObjects, NeutronPort, NeutronRoute, NeutronRouter, NeutronSubnet
 from ..simulation.values import Prefix
 from ..symbolic import Connections, Space
+from ..symbolic.reach import ClientUnion, Part
 from ..symbolic.sets import AddressVariable
 from .grants import Grants
 
@@ -68,16 +69,15 @@ class _Destinations:
     """Addresses that many VMs may send to. Their grants are united once, so that no pair of VMs is visited."""
 
     def __init__(self, grants: Grants, guests: Iterable[tuple[str, Guest]]) -> None:
-        space = self._space = grants.space
+        space = grants.space
         self.endpoints = {address: guest.endpoint(address) for address, guest in sorted(guests)}
         self.addresses = space.server.within(frozenset(self.endpoints))
         ingress = {address: grants.of_port(str(vm.port), "ingress") for address, vm in self.endpoints.items()}
-        self._granted = space.union(grant.required & space.server.equal_to(address) for address, grant in ingress.items())
+        self._granted = ClientUnion(space, [Part(space.server.equal_to(address), grant.required) for address, grant in ingress.items()])
 
     def granted_to(self, *clients: str) -> Connections:
         """What a sender may open, whichever of these addresses it arrives with."""
-        first, *others = (self._space.client.given(self._granted, client) for client in clients)
-        return reduce(and_, others, first)
+        return reduce(and_, map(self._granted.of, clients))
 
 
 class NeutronPromises:
@@ -193,8 +193,8 @@ class NeutronPromises:
                 public = {guest.address: subnet}
             for address, external in public.items():
                 granted = self._grants.of_port(guest.port_id, "ingress").required & self._carried
-                connections = granted & self._space.server.equal_to(address) & self.from_internet
-                connections -= self._diverted(subnet.routes, self._space.client)
+                from_internet = (granted & self.from_internet) - self._diverted(subnet.routes, self._space.client)
+                connections = from_internet & self._space.server.equal_to(address)
                 yield Promise(None, connections, {address: guest.endpoint(address)}, external.network_id)
 
     def of_guest(self, guest: Guest) -> Iterator[Promise]:

@@ -9,7 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import lru_cache, partial
+from operator import attrgetter
 from typing import Any, NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..model import Condition, NotSimulated, Rule, Topology
 from .values import MaskedMac, PathsThrough, Prefix, Values
@@ -32,7 +36,7 @@ class GroupReference(NamedTuple):
     holds_ports: bool = False
 
 
-class Test(NamedTuple):
+class Test(Struct, frozen=True, gc=False):
     """An attribute of the packet or of its path must have one of some values; if the test is inverted, none of them."""
 
     attribute: str
@@ -47,7 +51,7 @@ class Test(NamedTuple):
         return topology.port_groups.resolve(wanted.id).member_set if wanted.holds_ports else topology.addresses_in(wanted.id)
 
 
-class Match(NamedTuple):
+class Match(Struct, frozen=True, gc=False, cache_hash=True):
     """A rule matches if its fragment policy admits the packet, and all tests hold; if the match is inverted, if one fails.
 
     Inversions do not affect the policy, and the inversion of an empty field means nothing (Condition.matches; case chains-by-hand/4).
@@ -56,6 +60,7 @@ class Match(NamedTuple):
     fragment_policy: str
     tests: tuple[Test, ...]
     is_inverted: bool
+    unmodelled: str = ""  # why it is unknown whether the rule matches what passes the tests
 
 
 @lru_cache(maxsize=1024)
@@ -97,12 +102,13 @@ _FIELDS: dict[str, tuple[str, Callable[[Any], Values | GroupReference]]] = {
     "quoted_destination": ("quoted_destination", Prefix),
     "destination_rewritten": ("destination_rewritten", _only),
 }
+_values_of = attrgetter(*_FIELDS)
 
 
 def set_fields(condition: Condition) -> dict[str, Any]:
     """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
-    values = {name: getattr(condition, name) for name in _FIELDS}
-    return {name: value for name, value in values.items() if value or (value == 0 and value is not False)}
+    values = zip(_FIELDS, _values_of(condition), strict=True)
+    return {name: value for name, value in values if value is not None and value is not False and (value or value == 0)}
 
 
 @lru_cache(maxsize=65536)
@@ -118,12 +124,14 @@ def compile_condition(condition: Condition) -> Match:
     return Match(condition.fragments or default_policy, tuple(tests), "all" in condition.inverted)
 
 
-def unknown_policy(rule: Rule) -> NotSimulated:
-    return NotSimulated(f"rule {rule.id} has the fragment policy {rule.condition.fragments}, which is not modelled")
-
-
-def unknown_fields(rule: Rule) -> NotSimulated:
-    return NotSimulated(f"rule {rule.id} uses {', '.join(rule.condition.unknown_fields)}, which is not modelled")
+def compile_rule(rule: Rule, condition: Condition) -> Match:
+    """Like compile_condition(), with what is not modelled of it. condition: the rule's own, or one that an experiment puts in its place."""
+    match = compile_condition(condition)
+    if match.fragment_policy not in FRAGMENT_POLICIES:
+        return Match("any", (), False, f"rule {rule.id} has the fragment policy {match.fragment_policy}, which is not modelled")
+    if rule.condition.unknown_fields:
+        return replace(match, unmodelled=f"rule {rule.id} uses {', '.join(rule.condition.unknown_fields)}, which is not modelled")
+    return match
 
 
 # One packet
@@ -131,16 +139,14 @@ def unknown_fields(rule: Rule) -> NotSimulated:
 
 def matches(rule: Rule, walk: Walk) -> bool:
     """Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress."""
-    match = compile_condition(walk.world.conditions.get(rule, rule.condition))
-    if match.fragment_policy not in FRAGMENT_POLICIES:
-        raise unknown_policy(rule)
+    match = compile_rule(rule, walk.world.conditions.get(rule, rule.condition))
     if walk.packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:
         return False
     for test in match.tests:
         if _has_value(walk, test) == test.is_inverted:
             return match.is_inverted
-    if rule.condition.unknown_fields:
-        raise unknown_fields(rule)
+    if match.unmodelled:
+        raise NotSimulated(match.unmodelled)
     return not match.is_inverted
 
 

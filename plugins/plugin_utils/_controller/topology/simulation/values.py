@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from msgspec import Struct
 
 from ...network.ip import contains
 from ...network.packet import mac_number
 
 
-@dataclass(frozen=True, slots=True)
-class Prefix:
+class Prefix(Struct, frozen=True, gc=False):
     """A network in CIDR notation, or one address."""
 
     text: str
@@ -21,8 +20,7 @@ class Prefix:
         return address is not None and contains(self.text, address)
 
 
-@dataclass(frozen=True, slots=True)
-class MaskedMac:
+class MaskedMac(Struct, frozen=True, gc=False):
     """A MAC address, with /mask if it has one."""
 
     text: str
@@ -35,8 +33,7 @@ class MaskedMac:
         return (mac_number(wanted) ^ mac_number(mac)) & mac_number(mask or "ffff.ffff.ffff") == 0
 
 
-@dataclass(frozen=True, slots=True)
-class PathsThrough:
+class PathsThrough(Struct, frozen=True, gc=False):
     """Every set of ports and devices that has this one."""
 
     device: str

@@ -16,11 +16,11 @@ from .neighbours import ResolvedMac
 def forward(leg: Leg, bridge: Bridge, flow: Flow, learned: Mapping[str | None, Port]) -> None:
     """Filter a flow, and switch each part to its port. learned: by MAC address, the ports learned from this connection."""
     for accepted in leg.run_filters(bridge.id, [bridge.in_filter], flow):
-        for to_neighbour in _split_by_neighbour(accepted):
+        for to_neighbour in split_by_neighbour(accepted):
             leg.attempt(partial(_switch, leg, learned), bridge, to_neighbour)
 
 
-def _split_by_neighbour(flow: Flow) -> list[Flow]:
+def split_by_neighbour(flow: Flow) -> list[Flow]:
     """Split a flow whose destination MAC address varies (a ResolvedMac) into one flow for each neighbour."""
     resolved = flow.state.destination_mac
     if not isinstance(resolved, ResolvedMac):

@@ -8,15 +8,18 @@ from collections.abc import Iterator, Sequence
 from functools import cache, cached_property, partial
 from typing import Any, TypeVar
 
+from msgspec.structs import replace
+
 from ...network.packet import ARP, ECHO_REPLY
 from ..announcements import Announcements
 from ..explain import drops
-from ..model import Device, NotSimulated, Router, Rule, Topology
+from ..model import Device, NotSimulated, Port, Router, Rule, Topology
 from ..simulation import balancer
-from ..simulation.conditions import FRAGMENT_POLICIES
+from ..simulation.router import own_addresses
 from ..simulation.values import MaskedMac, Prefix
 from .expressions import Address, PickedPort, Piecewise, TransportField, having
 from .flow import Flow, Socket, State
+from .matcher import Matcher
 from .neighbours import NeighbourTable
 from .sets import Connections
 from .space import Space
@@ -33,19 +36,30 @@ class Context:
         self.space = space
         self._routed_upstream = routed_upstream
         self._announcements = Announcements(topology)
-        self.chain = cache(partial(compile_chain, topology, space))
-        self.routing_table = cache(partial(RoutingTable, topology))
+        self.matcher = cache(partial(Matcher, topology, space))
+        self.chain = cache(partial(compile_chain, topology, space, self.matcher))
+        self.routing_table = cache(partial(RoutingTable, topology, space))
         self.neighbour_table = cache(partial(NeighbourTable, topology, space))
         self.vips = cache(partial(balancer.enabled_vips, topology))
         self.members = cache(partial(balancer.members_up, topology))
+        self.has_effect = cache(self._has_effect)
+        self.cannot_be_loaded = cache(lambda device: bool(topology.missing_chains(device) or topology.missing_groups(device)))
+        self.for_port_itself = cache(self._for_port_itself)
         self.is_fixed_drop = cache(partial(_is_fixed_drop, topology))
         self.filters_arp = cache(partial(_filters_arp, topology))
         # States are compared by the identity of their expressions, so there must be one of each.
         self.transport_field = cache(partial(TransportField, space))
         self.picked_port = cache(partial(PickedPort, space))
         self.if_trackable = Piecewise(space, {True: space.trackable, False: ~space.trackable})
-        fragments = {None: space.unfragmented, "first": space.first_fragments, "later": space.later_fragments}
-        self.admitted_by_policy = {name: space.union(fragments[kind] for kind in kinds) for name, kinds in FRAGMENT_POLICIES.items()}
+
+    def _has_effect(self, chain: str) -> bool:
+        try:
+            return bool(self.chain(chain))
+        except NotSimulated:
+            return True
+
+    def _for_port_itself(self, port: Port, destination: Address) -> Connections:
+        return self.within_any(destination, list(filter(None, own_addresses(self.topology, port))))
 
     def request(self, source: Address, destination: Address, **fields: Any) -> State:
         """The headers of any service, as its client sends them."""
@@ -100,7 +114,8 @@ class Context:
         """Clear the ports and MAC addresses that no later rule tests from a state inside a device, so that many senders share the state."""
         is_named_mac = any(state.source_mac in macs for macs in self._named_source_macs)
         needs_destination_mac = device not in self._routers_blind_to_macs
-        return state._replace(
+        return replace(
+            state,
             source_mac=state.source_mac if is_named_mac else None,
             destination_mac=state.destination_mac if needs_destination_mac else None,
             first_port=state.first_port if state.first_port in self._grouped_ports else None,

@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import cache, cached_property, partial
 
+from msgspec.structs import replace
+
 from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import IPV6, REMOTE_MAC
 from ..guests import Guest
@@ -46,17 +48,18 @@ class Engine:
         """The dispositions of a VM's connections from one address. among: follow only these. The sets do not mention Space.client."""
         self.space.collect_garbage()
         request = self._context.request(guest.address, self.space.server, source_mac=guest.mac, first_port=guest.port_id)
-        requests = _Requests(self._context, request, guest.port_id, self._summary)
+        requests = _Requests(self._context, request, guest.port_id, partial(self._summary, pings_routers=among is None))
         flow = Flow(self.space.everything if among is None else among, request)
         requests.attempt(partial(hosts.send_from_vm, requests), guest, flow)
         return requests.reach()
 
-    def reach_from_outside(self, edge: str) -> Reach:
+    def reach_from_outside(self, edge: str, among: Connections | None = None) -> Reach:
         """The dispositions of connections from outside_addresses into a router's active uplinks. Chance picks the uplink."""
         request = self._context.request(self.space.client, self.space.server)
-        requests = _Requests(self._context, request, OUTSIDE, self._summary)
+        requests = _Requests(self._context, request, OUTSIDE, partial(self._summary, pings_routers=among is None))
         uplinks = sorted(filter(is_plugged, self.topology.uplinks.get(edge, [])), key=lambda port: port.id)
-        requests.attempt(requests.enter_by_one_of, uplinks, Flow(self.outside_addresses, request))
+        flow = Flow(self.outside_addresses, request)
+        requests.attempt(requests.enter_by_one_of, uplinks, flow if among is None else flow.only(among))
         return requests.reach()
 
     def port_filter(self, port: Port, is_inbound: bool, local: str | AddressVariable, mac: str) -> Filter:
@@ -175,7 +178,7 @@ class _Requests(RequestLeg):
         if state.devices_entered + summary.depth >= MOST_DEVICES:
             return flow
         seen_as = state.source if isinstance(state.source, str) else None
-        unsettled = flow.only(of_client(self.space, seen_as, _after_snat(state, summary.unsettled).united))
+        unsettled = flow.only(_after_snat(state, summary.unsettled).united.of(seen_as))
         settled = flow.connections - unsettled.connections
         for disposition, fan_out in summary.by_disposition.items():
             self.record(disposition, settled, "", _after_snat(state, fan_out), seen_as)
@@ -190,7 +193,7 @@ class _Requests(RequestLeg):
 
     def _state_of_any_client(self, device: Bridge | Router, flow: Flow) -> State:
         any_client = self.context.with_source(flow, Socket(self.space.client, self.space.client_port))
-        return self.context.generalise(device, any_client.state._replace(bindings=(), devices_entered=0))
+        return self.context.generalise(device, replace(any_client.state, bindings=(), devices_entered=0))
 
 
 def _after_snat(state: State, fan_out: FanOut) -> FanOut:

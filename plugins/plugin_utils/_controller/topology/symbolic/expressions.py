@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import cached_property
 from typing import Any
 
@@ -80,10 +80,11 @@ class PickedPort(Expression):
         return self._clamp(self._space.snat_port.within(values), self._first in values)
 
     @cached_property
-    def bits(self) -> list[Connections]:
-        """For each bit of the port, the connections in which it is 1, as Variable.substitute() takes them."""
+    def as_client_port(self) -> Callable[[Connections], Connections]:
+        """Puts this port in place of Space.client_port in a set."""
         digits = f"{self._first:016b}"
-        return [self._clamp(Connections(bit), digit == "1") for bit, digit in zip(self._space.snat_port.bits, digits, strict=True)]
+        bits = [self._clamp(Connections(bit), digit == "1") for bit, digit in zip(self._space.snat_port.bits, digits, strict=True)]
+        return self._space.client_port.substitution(bits)
 
     def _clamp(self, picked: Connections, holds_for_first: bool) -> Connections:
         """Correct a set over Space.snat_port: values outside the range are in it exactly if the range's first port is."""

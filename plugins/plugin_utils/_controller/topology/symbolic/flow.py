@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, TypeVar
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.packet import IPV4
 from ..model import NotSimulated, Port
@@ -17,18 +20,16 @@ from .space import Space
 T = TypeVar("T")
 
 
-class Socket(NamedTuple):
+class Socket(Struct, frozen=True):
     address: Address
     port: PortNumber
 
     def where_equal(self, space: Space, other: Socket) -> Connections:
-        if self == other:
-            return space.everything
         same_port = where_equal(space, self.port, other.port) | ~space.with_ports
         return where_equal(space, self.address, other.address) & same_port
 
 
-class Binding(NamedTuple):
+class Binding(Struct, frozen=True):
     """What dynamic NAT remembers.
 
     kind                 the type of rule that undoes it: rev_snat or rev_dnat
@@ -42,7 +43,7 @@ class Binding(NamedTuple):
     original: Socket
 
 
-class State(NamedTuple):
+class State(Struct, frozen=True):
     """The counterpart of the simulator's Walk. It has every attribute that simulation/conditions.py names.
 
     learned_port  where the answer to ARP for destination_mac came from; the bridge prefers that to its MAC table
@@ -84,10 +85,12 @@ class State(NamedTuple):
 
     def where_reply_to(self, space: Space, source: Socket, destination: Socket) -> Connections:
         """The connections in which these headers are the mirror image of a request's."""
+        if (self.source_socket, self.destination_socket) == (destination, source):
+            return space.everything
         return self.source_socket.where_equal(space, destination) & self.destination_socket.where_equal(space, source)
 
 
-class Flow(NamedTuple):
+class Flow(Struct, frozen=True):
     """A packet set on its way: the connections as they were sent, and their present headers. It is false if it is empty."""
 
     connections: Connections
@@ -103,7 +106,7 @@ class Flow(NamedTuple):
         return Flow(self.connections - connections, self.state)
 
     def rewrite(self, **fields: Any) -> Flow:
-        return Flow(self.connections, self.state._replace(**fields))
+        return Flow(self.connections, replace(self.state, **fields))
 
     def split_by(self, chance: Variable, options: Sequence[T]) -> list[tuple[T, Flow]]:
         """Each option, with the part in which the variable has its index. The last gets all further values. Raises NotSimulated."""
@@ -118,7 +121,9 @@ def merge(flows: list[Flow]) -> list[Flow]:
     """One flow for each state."""
     if len(flows) < 2:
         return flows
-    by_state: dict[State, Connections] = {}
-    for connections, state in flows:
-        by_state[state] = by_state.get(state, connections) | connections
-    return [Flow(connections, state) for state, connections in by_state.items()]
+    by_state: dict[State, Flow] = {}
+    for flow in flows:
+        earlier = by_state.setdefault(flow.state, flow)
+        if earlier is not flow:
+            by_state[flow.state] = Flow(earlier.connections | flow.connections, flow.state)
+    return list(by_state.values())

@@ -111,7 +111,7 @@ def _replies_via_gateways(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:
         for gateway, routed in _route(leg, Endpoint("vm", "", address, port.id), part).items():
             router_port = bridge.router_port_with(gateway)
             if router_port and routed:
-                yield Flow(routed, reply.state._replace(destination_mac=router_port.mac))
+                yield Flow(routed, reply.state).rewrite(destination_mac=router_port.mac)
 
 
 def _split_by_subnet(leg: Leg, port: Port, reply: Flow) -> list[tuple[str, Flow]]:

@@ -67,20 +67,23 @@ class Leg(ABC):
         if not _can_pass(port, flow) or is_for_other_mac or port.device.admin_up is False:
             return []
         flow = flow.rewrite(devices_entered=state.devices_entered + 1, in_port=port.id, out_port=None, destination_rewritten=False)
-        if self.topology.missing_chains(port.device_id) or self.topology.missing_groups(port.device_id):
+        if self.context.cannot_be_loaded(port.device_id):
             flow = flow.without(self.space.agent_restarted)
-        accepted = self.run_filters(port.device_id, [port.in_filter], self._note_passed(port.id, flow))
-        return [self._note_passed(port.device_id, part) for part in accepted]
+        return [self._note_passed(port.device_id, part) for part in self._filter_at(port, port.in_filter, flow)]
 
     def leave(self, port: Port, flow: Flow) -> None:
         """Out of a port: to its host, or into its peer. Raises NotSimulated."""
         if not _can_pass(port, flow):
             return
-        for accepted in self.run_filters(port.device_id, [port.out_filter], self._note_passed(port.id, flow)):
+        for accepted in self._filter_at(port, port.out_filter, flow):
             if port.is_bound:
                 self.attempt(self.deliver, port, self._taken_at(port, accepted))
             elif port.peer_id:
                 self.attempt(self.enter, self.topology.port(port.peer_id), accepted)
+
+    def _filter_at(self, port: Port, chain: str | None, flow: Flow) -> list[Flow]:
+        flow = self._note_passed(port.id, flow)
+        return self._run_filter(port.device_id, chain, flow) if chain else [flow]
 
     def _taken_at(self, port: Port, flow: Flow) -> Flow:
         """Without the frames that the host behind a bound port ignores."""
@@ -90,7 +93,7 @@ class Leg(ABC):
     def run_filters(self, device: str, chains: Iterable[str | None], flow: Flow) -> list[Flow]:
         """The parts of a flow that pass all the chains in turn. Records the FILTERED and UNKNOWN parts."""
         flows = [flow]
-        for chain in filter(None, chains):
+        for chain in filter(self.context.has_effect, filter(None, chains)):
             flows = merge([accepted for part in flows for accepted in self._run_filter(device, chain, part)])
         return flows
 
@@ -98,8 +101,8 @@ class Leg(ABC):
         result = Filter(self.context, device, chain, flow)
         for reason, connections in result.unknown.items():
             self.record(Disposition.UNKNOWN, connections, reason)
-        for rule, connections in result.decided.items():
-            if rule and rule.type in ("drop", "reject") and not self.context.is_fixed_drop(rule):
+        for rule, connections in result.dropped:
+            if not self.context.is_fixed_drop(rule):
                 self.record(Disposition.FILTERED, connections, rule.id)
         return result.passed
 
@@ -107,7 +110,7 @@ class Leg(ABC):
         """The part of a flow whose next hop answers ARP, addressed to it. Raises NotSimulated or MalformedAddress."""
         if isinstance(next_hop, str):
             mac, holder = table.find(next_hop) or (None, None)
-            answered = flow.only(self.space.all_if(mac is not None)).rewrite(destination_mac=mac, learned_port=holder)
+            answered = (flow if mac else flow.only(self.space.nothing)).rewrite(destination_mac=mac, learned_port=holder)
         else:
             resolved = table.resolve(next_hop)
             answered = flow.only(resolved.answered).rewrite(destination_mac=resolved)

@@ -24,7 +24,7 @@ def apply(context: Context, device: str, instruction: Instruction, flow: Flow) -
 
 
 def _apply_static(instruction: Instruction, flow: Flow) -> list[Flow]:
-    rule, _match, table = instruction
+    rule, table = instruction.rule, instruction.table
     if table:
         listed, address = table.translate(getattr(flow.state, TRANSLATED_FIELD[rule.type]))
         flow = flow.only(listed)

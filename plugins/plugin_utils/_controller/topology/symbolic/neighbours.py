@@ -77,7 +77,7 @@ class NeighbourTable:
         listed = sorted(filter(self._by_address.__contains__, candidates))
         for constant in listed:
             yield address.equal_to(constant), constant, self._by_address[constant]
-        taken = self.space.union(map(address.equal_to, listed))
+        taken = self.space.union(map(address.equal_to, listed) if self._by_prefix else ())
         for prefix, neighbour in self._by_prefix.items():
             yield address.within(Prefix(prefix)) - taken, address, neighbour
             taken |= address.within(Prefix(prefix))
@@ -152,11 +152,11 @@ class ResolvedMac(Expression):
 
     def forwarded_to(self, port: Port) -> Connections:
         """The connections that the bridge sends out of a port. Raises NotSimulated."""
-        return self.table.space.union(self._by_port.get(port, ()))
+        return self._by_port.get(port, self.table.space.nothing)
 
     @cached_property
-    def _by_port(self) -> dict[Port | None, list[Connections]]:
+    def _by_port(self) -> dict[Port | None, Connections]:
         by_port = defaultdict(list)
         for connections, _address, (mac, holder) in self.table.neighbours(self.address):
             by_port[holder or self.table.port_of(mac) or self.table.owners.get(mac)].append(connections)
-        return by_port
+        return {port: self.table.space.union(sets) for port, sets in by_port.items()}

@@ -5,10 +5,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from enum import Enum
-from functools import cached_property
-from typing import NamedTuple
+from functools import cached_property, reduce
+from itertools import chain
+from operator import and_
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .expressions import PickedPort
 from .sets import Connections
@@ -26,37 +30,77 @@ class Disposition(Enum):
     UNKNOWN = "unknown"  # the reason, as a clause, stands in for the location
 
 
+class Part(Struct, frozen=True):
+    """The intersection of two sets, kept apart. `servers` does not mention the client; `rest` is often the same for many servers."""
+
+    servers: Connections
+    rest: Connections
+
+
+class ClientUnion:
+    """A union of many sets, of which each sender needs its own share.
+
+    The whole union would tell apart every client that any rule names. So it is built for one block of clients at a time.
+    """
+
+    def __init__(self, space: Space, parts: Sequence[Part]) -> None:
+        self._space = space
+        self._parts = parts
+        self._by_block: dict[int, Connections] = {}
+
+    def of(self, client: str | None) -> Connections:
+        """What holds for one client address; all of it for None."""
+        if client is None:
+            return self._whole
+        space, block = self._space, int(client.partition(".")[0])
+        if block not in self._by_block:
+            self._by_block[block] = self._unite(lambda rest: space.client_block.given(rest, block))
+        return space.client.given(self._by_block[block], client)
+
+    @cached_property
+    def _whole(self) -> Connections:
+        return self._unite(lambda rest: rest)
+
+    def _unite(self, narrow: Callable[[Connections], Connections]) -> Connections:
+        return self._space.union(part.servers & narrow(part.rest) for part in self._parts)
+
+
 class FanOut:
     """The connections that get from one device to each location beyond it. Space.client is any sender's address at that device."""
 
-    def __init__(self, space: Space, by_location: dict[str, Connections]) -> None:
+    def __init__(self, space: Space, parts: Mapping[str, Sequence[Part]]) -> None:
+        """parts: by location."""
         self._space = space
-        self.by_location = by_location
+        self.parts = parts
+        self._all_parts = list(chain.from_iterable(parts.values()))
+        self.united = ClientUnion(space, self._all_parts)
         self._behind_snat: dict[PickedPort, FanOut] = {}
 
     @cached_property
-    def united(self) -> Connections:
-        return self._space.union(self.by_location.values())
+    def by_location(self) -> dict[str, Connections]:
+        return {location: ClientUnion(self._space, parts).of(None) for location, parts in self.parts.items()}
 
     @cached_property
     def clients(self) -> Connections:
-        return self._space.union(map(self._space.clients_of, self.by_location.values()))
+        return self._space.union(map(self._space.clients_of, {part.rest for part in self._all_parts}))
 
     @cached_property
-    def labelled(self) -> Connections:
+    def labelled(self) -> ClientUnion:
         """Like `united`, with each location as the value of Space.receiver."""
-        return self._space.union(part & self._space.receiver.equal_to(location) for location, part in self.by_location.items())
+        label = self._space.receiver.equal_to
+        parts = [Part(part.servers & label(location), part.rest) for location, parts in self.parts.items() for part in parts]
+        return ClientUnion(self._space, parts)
 
     def behind_snat(self, port: PickedPort) -> FanOut:
         """The same for clients whose port SNAT has replaced. Few rules test a client's port, so this is usually the same object."""
         if port not in self._behind_snat:
-            substitute = self._space.client_port.substitute
-            by_location = {location: substitute(connections, port.bits) for location, connections in self.by_location.items()}
-            self._behind_snat[port] = self if by_location == self.by_location else FanOut(self._space, by_location)
+            translate = port.as_client_port
+            parts = {location: [Part(part.servers, translate(part.rest)) for part in parts] for location, parts in self.parts.items()}
+            self._behind_snat[port] = self if parts == self.parts else FanOut(self._space, parts)
         return self._behind_snat[port]
 
 
-class Branch(NamedTuple):
+class Branch(Struct, frozen=True):
     """Connections of one sender that have the same disposition, at one location or beyond one fan-out.
 
     location  empty if the locations are those of the fan-out
@@ -69,6 +113,9 @@ class Branch(NamedTuple):
     location: str
     fan_out: FanOut | None = None
     seen_as: str | None = None
+
+    def only(self, connections: Connections) -> Branch:
+        return replace(self, connections=self.connections & connections)
 
 
 class Reach:
@@ -84,13 +131,25 @@ class Reach:
 
     def at(self, disposition: Disposition, location: str) -> Connections:
         """The connections with a disposition at one location, such as all that one port answers or one rule drops."""
-        found = self._space.nothing
+        return self._space.union(reduce(and_, factors) for factors in self._terms(disposition, location))
+
+    def lacking(self, disposition: Disposition, wanted: Connections, location: str | None = None) -> Connections:
+        """The part of `wanted` without that disposition, at one location or at any. If that is empty, hardly any set is built."""
+        for factors in self._terms(disposition, location) if wanted else ():
+            wanted = _without_intersection(wanted, factors)
+            if not wanted:
+                break
+        return wanted
+
+    def _terms(self, disposition: Disposition, location: str | None) -> Iterator[tuple[Connections, ...]]:
+        """Sets whose intersections add up to the connections with a disposition."""
         for branch in self._branches(disposition):
-            if branch.location == location:
-                found |= self._at_any_location(branch)
-            elif not branch.location and branch.fan_out and location in branch.fan_out.by_location:
-                found |= self._through_fan_out(branch, branch.fan_out.by_location[location])
-        return found
+            fan_out = branch.fan_out
+            if location in (None, branch.location):
+                yield (branch.connections, fan_out.united.of(branch.seen_as)) if fan_out else (branch.connections,)
+            elif fan_out and not branch.location:
+                for part in fan_out.parts.get(str(location), ()):
+                    yield branch.connections, part.servers, of_client(self._space, branch.seen_as, part.rest)
 
     def by_location(self, disposition: Disposition, among: Connections | None = None) -> dict[str, Connections]:
         """The connections with a disposition, by receiver, dropping rule or reason. Slow if `among` leads to a large fan-out."""
@@ -111,19 +170,27 @@ class Reach:
         branches = [branch for branch in self.branches if branch.disposition is disposition]
         if among is None:
             return branches
-        narrowed = (branch._replace(connections=branch.connections & among) for branch in branches)
+        narrowed = (branch.only(among) for branch in branches)
         return [branch for branch in narrowed if branch.connections]
 
     def _at_any_location(self, branch: Branch) -> Connections:
-        return self._through_fan_out(branch, branch.fan_out.united) if branch.fan_out else branch.connections
+        return branch.connections & branch.fan_out.united.of(branch.seen_as) if branch.fan_out else branch.connections
 
     def _labelled(self, branch: Branch) -> Connections:
         if branch.fan_out:
-            return self._through_fan_out(branch, branch.fan_out.labelled)
+            return branch.connections & branch.fan_out.labelled.of(branch.seen_as)
         return branch.connections & self._space.receiver.equal_to(branch.location)
 
     def _through_fan_out(self, branch: Branch, of_any_client: Connections) -> Connections:
         return branch.connections & of_client(self._space, branch.seen_as, of_any_client)
+
+
+def _without_intersection(wanted: Connections, factors: Sequence[Connections]) -> Connections:
+    left = wanted - factors[0]
+    for factor in factors[1:]:
+        if left != wanted:
+            left |= wanted - factor
+    return left
 
 
 def of_client(space: Space, client: str | None, of_any_client: Connections) -> Connections:

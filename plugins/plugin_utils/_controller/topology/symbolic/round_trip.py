@@ -7,6 +7,8 @@ from __future__ import annotations
 from abc import abstractmethod
 from functools import partial
 
+from msgspec.structs import replace
+
 from ..model import Bridge, Port, Router, Topology
 from . import bridge, hosts, router
 from .context import Context
@@ -44,7 +46,7 @@ class RequestLeg(Leg):
         """A router answers pings, and its reply counts as return traffic."""
         pings = flow.connections & self.space.pings
         self.record(Disposition.ARRIVED, pings, router.id)
-        reply = self.context.reply_to(flow.state)._replace(is_made_by_router=True, is_return=self.context.if_trackable)
+        reply = replace(self.context.reply_to(flow.state), is_made_by_router=True, is_return=self.context.if_trackable)
         replies = self.replies_from(router.id, flow.state)
         replies.attempt(replies.cross, router, Flow(pings - self.space.one_way, reply))
 

@@ -9,15 +9,14 @@ from functools import partial
 
 from ...network.packet import TCP
 from ..model import NotSimulated, Port, Router
-from ..simulation.router import UNKNOWN_MAC, own_addresses
+from ..simulation.router import UNKNOWN_MAC
 from ..simulation.values import Prefix
 from . import nat
 from .expressions import having
 from .flow import Flow, Socket, merge
 from .leg import Leg
 from .neighbours import ResolvedMac
-from .sets import Connections
-from .tables import Candidate, NextHop
+from .tables import NextHop
 
 
 def forward(leg: Leg, router: Router, flow: Flow) -> None:
@@ -51,30 +50,12 @@ def _balance(leg: Leg, balancer: str, flow: Flow) -> tuple[list[Flow], Flow]:
 
 def _look_up(leg: Leg, router: Router, flow: Flow) -> list[tuple[NextHop, Flow]]:
     """Each next hop, with what is routed to it."""
-    unrouted, state = flow
     by_next_hop: dict[NextHop, list[Flow]] = defaultdict(list)
-    for routes in leg.context.routing_table(router).routes_for(state.destination):
-        fitting = unrouted & having(leg.space, state.destination, routes.destination)
-        if not fitting:
-            continue
-        for next_hops, connections in _split_by_usable_routes(leg, routes.candidates, Flow(fitting, state)):
-            unrouted -= connections
-            for next_hop, chosen in leg.context.choose(Flow(connections, state), sorted(next_hops)):
-                by_next_hop[next_hop].append(chosen)
+    for next_hops, connections in leg.context.routing_table(router).look_up(flow.state.source, flow.state.destination).items():
+        routed = flow.only(connections)
+        for next_hop, chosen in leg.context.choose(routed, next_hops) if routed else ():
+            by_next_hop[next_hop].append(chosen)
     return [(next_hop, routed) for next_hop, flows in by_next_hop.items() for routed in merge(flows)]
-
-
-def _split_by_usable_routes(leg: Leg, candidates: list[Candidate], flow: Flow) -> list[tuple[set[NextHop], Connections]]:
-    """Split a flow by the next hops that it can take, since equal routes may be for different sources. Unrouted parts are left out."""
-    classes: list[tuple[set[NextHop], Connections]] = [(set(), flow.connections)]
-    for candidate in candidates:
-        usable = having(leg.space, flow.state.source, candidate.source)
-        if candidate.is_stale:
-            usable -= leg.space.agent_restarted
-        with_route = [(next_hops | {candidate.next_hop}, connections & usable) for next_hops, connections in classes]
-        without_route = [(next_hops, connections - usable) for next_hops, connections in classes]
-        classes = [(next_hops, connections) for next_hops, connections in with_route + without_route if connections]
-    return [(next_hops, connections) for next_hops, connections in classes if next_hops]
 
 
 def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> None:
@@ -86,8 +67,7 @@ def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> No
     if next_hop.type != "normal":
         raise NotSimulated(f"a route of type {next_hop.type} is not modelled")
     port = leg.topology.port(next_hop.port_id)
-    for address in filter(None, own_addresses(leg.topology, port)):
-        flow = flow.without(having(leg.space, flow.state.destination, Prefix(address)))
+    flow = flow.without(leg.context.for_port_itself(port, flow.state.destination))
     for accepted in _after_routing(leg, router, flow.rewrite(out_port=port.id)):
         _send(leg, port, _address_to_next_hop(leg, port, next_hop, accepted.rewrite(source_mac=port.mac)))
 
@@ -115,7 +95,10 @@ def _address_to_next_hop(leg: Leg, port: Port, next_hop: NextHop, flow: Flow) ->
 def _send(leg: Leg, port: Port, flow: Flow) -> None:
     """Send a flow out of a router port. Frames for the port's own MAC address enter it again instead."""
     mac = flow.state.destination_mac
-    for_own_port = flow.only(mac.equal_to(port.mac) if isinstance(mac, ResolvedMac) else leg.space.all_if(mac == port.mac))
+    if not isinstance(mac, ResolvedMac):
+        leg.attempt(leg.enter if mac == port.mac else leg.leave, port, flow)
+        return
+    for_own_port = flow.only(mac.equal_to(port.mac))
     if for_own_port:
         leg.attempt(leg.enter, port, for_own_port.rewrite(destination_mac=port.mac))
     leg.attempt(leg.leave, port, flow.without(for_own_port.connections))

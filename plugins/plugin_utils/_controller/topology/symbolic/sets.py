@@ -5,23 +5,23 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from operator import or_
 from typing import Any
 
+from msgspec import Struct
 from netaddr import IPAddress
 from oxidd.bcdd import BCDDFunction, BCDDManager
+from oxidd.util import BooleanOperator
 
 from ...network.ip import IPV4_BITS, parse_network
 from ..simulation.values import Prefix, Values
 
 
-class Connections:
+class Connections(Struct, frozen=True, gc=False):
     """An immutable packet set. Equal sets of one Space have the same diagram, so comparing and hashing take constant time."""
 
-    __slots__ = ("diagram",)
-
-    def __init__(self, diagram: BCDDFunction) -> None:
-        self.diagram = diagram
+    diagram: BCDDFunction
 
     def __bool__(self) -> bool:
         return self.diagram.satisfiable()
@@ -41,26 +41,19 @@ class Connections:
     def __invert__(self) -> Connections:
         return Connections(~self.diagram)
 
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, Connections) and self.diagram == other.diagram
-
     @property
     def fraction(self) -> float:
         """The size of the set relative to the whole header space, from 0 to 1."""
         bits = self.diagram.manager.num_vars()
         return float(self.diagram.sat_count_float(bits) / 2**bits)
 
-    def __hash__(self) -> int:
-        return hash(self.diagram)
-
 
 def unite(manager: BCDDManager, sets: Iterable[Connections]) -> Connections:
     """The union, built in pairs: adding one set at a time would rebuild the top of a large diagram for each."""
     diagrams = [connections.diagram for connections in sets] or [manager.false()]
     while len(diagrams) > 1:
-        if len(diagrams) % 2:
-            diagrams.append(manager.false())
-        diagrams = [left | right for left, right in zip(diagrams[::2], diagrams[1::2], strict=True)]
+        unpaired = diagrams[-1:] if len(diagrams) % 2 else []
+        diagrams = [*map(or_, diagrams[::2], diagrams[1::2]), *unpaired]
     return Connections(diagrams[0])
 
 
@@ -99,6 +92,8 @@ class Variable(Expression):
     # Building sets
 
     def _build(self, values: Values) -> Connections:
+        if isinstance(values, range) and values.start + 1 == values.stop and 0 <= values.start < self.size:
+            return self._starting_with(values.start, len(self.levels))
         if isinstance(values, range):
             return self._below(values.stop) - self._below(values.start)
         if isinstance(values, frozenset):
@@ -129,7 +124,7 @@ class Variable(Expression):
 
     def given(self, connections: Connections, value: Any) -> Connections:
         """What is in the set if this field has this value (the cofactor). The result no longer mentions the field."""
-        return self.forget(connections & self.equal_to(value))
+        return Connections(connections.diagram.apply_exists(BooleanOperator.AND, self.equal_to(value).diagram, self._all_bits))
 
     def lowest(self, connections: Connections) -> int:
         """The lowest value of this field in a set that is not empty."""
@@ -171,10 +166,11 @@ class Variable(Expression):
         yield from self._blocks(lower, level + 1, range(block.start, middle))
         yield from self._blocks(upper, level + 1, range(middle, block.stop))
 
-    def substitute(self, connections: Connections, bits: Sequence[Connections]) -> Connections:
-        """The set with an expression in place of this field. bits: where each bit of the expression is 1."""
+    def substitution(self, bits: Sequence[Connections]) -> Callable[[Connections], Connections]:
+        """A function that puts an expression in place of this field. bits: where each bit of the expression is 1."""
         pairs = zip(self.levels, (bit.diagram for bit in bits), strict=True)
-        return Connections(connections.diagram.substitute(connections.diagram.make_substitution(pairs)))
+        substitution = BCDDFunction.make_substitution(pairs)  # oxidd reuses results only for the same object
+        return lambda connections: Connections(connections.diagram.substitute(substitution))
 
 
 class AddressVariable(Variable):

@@ -16,6 +16,7 @@ from ...network.packet import ECHO_REPLY, ECHO_REQUEST, ICMP, SCTP, TCP, UDP
 from ...network.service import Service
 from ..model import Topology
 from ..simulation import dhcp
+from ..simulation.conditions import FRAGMENT_POLICIES
 from ..simulation.values import Prefix
 from .sets import AddressVariable, Connections, NameVariable, Variable, unite
 
@@ -67,6 +68,7 @@ def header_space(*topologies: Topology) -> Iterator[Space]:
 class Space:
     """The variables, and the sets that everybody needs. Sets of different spaces cannot be combined.
 
+    client_block  the first byte of the client's address
     server        the address that the client dials
     remote_ipv6   the far end, where only a port's filter is computed
     receiver      where a request arrives; only Reach.labelled() sets it
@@ -101,11 +103,14 @@ class Space:
         self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _choice in range(_MOST_CHOICES)]
         self.agent_restarted = Variable(manager, manager.add_vars(1)).equal_to(1)
         self._chance = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
+        self.client_block = Variable(manager, self.client.levels[:8])
         self._below_client = Variable(manager, range(self.client.levels.stop, manager.num_vars()))
 
         self.unfragmented = self.fragment.equal_to(0)
         self.first_fragments = self.fragment.equal_to(1)
         self.later_fragments = ~(self.unfragmented | self.first_fragments)
+        by_kind = {None: self.unfragmented, "first": self.first_fragments, "later": self.later_fragments}
+        self.admitted_by_policy = {name: self.union(by_kind[kind] for kind in kinds) for name, kinds in FRAGMENT_POLICIES.items()}
         self.icmp = self.protocol.equal_to(ICMP)
         self.with_ports = self.protocol.within(frozenset([TCP, UDP, SCTP])) - self.later_fragments
         self.with_icmp_header = self.icmp - self.later_fragments

@@ -11,15 +11,18 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from ..model import Bridge, Port, Router
+from .bridge import split_by_neighbour
 from .context import Context
 from .flow import Flow, State
 from .neighbours import ResolvedMac
-from .reach import Disposition, FanOut
+from .reach import Disposition, FanOut, Part
 from .round_trip import ReplyLeg, RequestLeg
 from .sets import Connections
 
-_ByLocation = dict[str, list[Connections]]
+_ByLocation = dict[str, list[Part]]
 
 
 class Summary(NamedTuple):
@@ -37,42 +40,63 @@ class Summary(NamedTuple):
     depth: int
 
 
-def summarise(context: Context, device: Bridge | Router, entry: State) -> Summary:
-    """Follow all connections that enter a device in the state `entry`, whose source is Space.client. Never raises."""
+def summarise(context: Context, device: Bridge | Router, entry: State, pings_routers: bool) -> Summary:
+    """Follow all connections that enter a device in the state `entry`, whose source is Space.client. Never raises.
+
+    pings_routers  if false, what is addressed to a router stays unsettled
+    """
     space = context.space
-    requests = _Requests(context, device, entry)
-    requests.attempt(requests.cross, device, Flow(space.everything, entry))
-
-    def fan_out(found: _ByLocation) -> FanOut:
-        return FanOut(space, {location: space.union(sets) for location, sets in found.items()})
-
+    requests = _Requests(context, device, entry, pings_routers)
+    for flow in split_by_neighbour(Flow(space.everything, entry)):
+        requests.follow(flow)
     return Summary(
-        by_disposition={disposition: fan_out(found) for disposition, found in requests.by_disposition.items()},
-        returning={state: fan_out(found) for state, found in requests.returning.items()},
-        unsettled=fan_out(requests.unsettled),
+        by_disposition={disposition: FanOut(space, found) for disposition, found in requests.by_disposition.items()},
+        returning={state: FanOut(space, found) for state, found in requests.returning.items()},
+        unsettled=FanOut(space, requests.unsettled),
         depth=requests.depth,
     )
 
 
 class _Requests(RequestLeg):
-    def __init__(self, context: Context, device: Bridge | Router, entry: State) -> None:
+    def __init__(self, context: Context, device: Bridge | Router, entry: State, pings_routers: bool) -> None:
         super().__init__(context, entry)
         self.device = device
-        self.by_disposition: dict[Disposition, _ByLocation] = defaultdict(lambda: defaultdict(list))
-        self.returning: dict[State, _ByLocation] = defaultdict(lambda: defaultdict(list))
-        self.unsettled: _ByLocation = defaultdict(list)
+        self.entry = entry
+        self._pings_routers = pings_routers
+        self._servers = self.space.everything  # of the requests that are being followed
+        self.by_disposition: dict[Disposition, _ByLocation] = defaultdict(dict)
+        self.returning: dict[State, _ByLocation] = defaultdict(dict)
+        self.unsettled: _ByLocation = {}
         self.depth = 0
         self.path: list[Bridge | Router] = []  # of the requests whose replies are being followed
 
+    def follow(self, flow: Flow) -> None:
+        """Once the destination is a constant, the sets need not name it. They are then small, and the same for many servers."""
+        everything = self.space.everything
+        has_one_server = isinstance(flow.state.destination, str)
+        self._servers, rest = (flow.connections, everything) if has_one_server else (everything, flow.connections)
+        self.request = flow.state
+        self.attempt(self.cross, self.device, Flow(rest, flow.state))
+
+    def note(self, found: _ByLocation, location: str, connections: Connections) -> None:
+        if connections:
+            found.setdefault(location, []).append(Part(self._servers, connections))
+
     def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
         if connections:
-            self.by_disposition[disposition][location].append(connections)
+            self.note(self.by_disposition[disposition], location, connections)
+
+    def deliver_to_router(self, router: Router, flow: Flow) -> None:
+        if self._pings_routers:
+            super().deliver_to_router(router, flow)
+        else:
+            self.note(self.unsettled, router.id, flow.connections & self.space.pings)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
         """Forward requests, unless they fan out again at the next device. An external network's own summary is too large to repeat."""
         is_next_device = flow.state.devices_entered == 1
         if is_next_device and isinstance(flow.state.destination_mac, ResolvedMac):
-            self.unsettled[device.id].append(flow.connections)
+            self.note(self.unsettled, device.id, flow.connections)
             return
         self.path.append(device)
         self.attempt(super().cross, device, flow)
@@ -100,7 +124,7 @@ class _Replies(ReplyLeg):
             self._note_astray(flow)
         elif isinstance(device, Router) and device not in self._requests.path:
             # It may be the sender's router, whose NAT bindings are not known here.
-            self._requests.unsettled[self.receiver].append(flow.connections)
+            self._requests.note(self._requests.unsettled, self.receiver, flow.connections)
             return
         if flow:
             super().cross(device, flow)
@@ -112,20 +136,19 @@ class _Replies(ReplyLeg):
         """Record the replies that the client expects in `returning`. Returns the others, which some router may still translate back."""
         expected = self.expected(flow)
         if expected:
-            state = self.context.generalise(self._requests.device, as_reply_to(self.context, self.request, flow.state))
-            self._requests.returning[state][self.receiver].append(expected)
+            state = self.context.generalise(self._requests.device, as_reply_to(self.context, self._requests.entry, flow.state))
+            self._requests.note(self._requests.returning[state], self.receiver, expected)
         return flow.without(expected)
 
     def _note_astray(self, flow: Flow) -> None:
-        expected = self.expected(flow)
-        if expected:
-            self._requests.unsettled[self.receiver].append(expected)
+        self._requests.note(self._requests.unsettled, self.receiver, self.expected(flow))
 
 
 def as_reply_to(context: Context, request: State, reply: State) -> State:
     """A reply's state, with its addresses, ports and NAT bindings taken from the request."""
     mirrored = context.reply_to(request)
-    return reply._replace(
+    return replace(
+        reply,
         source=mirrored.source,
         destination=mirrored.destination,
         source_port=mirrored.source_port,

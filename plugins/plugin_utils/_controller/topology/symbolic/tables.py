@@ -5,51 +5,92 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache
+from itertools import groupby
 from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.ip import is_ipv4, parse_network
 from ..model import Route, Router, Rule, Topology
 from ..simulation.chains import rules_to_run
-from ..simulation.conditions import Match, Test, compile_condition
+from ..simulation.conditions import Match, Test, compile_condition, compile_rule
 from ..simulation.nat import is_static
 from ..simulation.router import is_local, is_plugged
 from ..simulation.values import Prefix
-from .expressions import Address, NatTable
+from .expressions import Address, NatTable, having
+from .matcher import Matcher
+from .sets import Connections
 from .space import Space
 
+_ANY_SOURCE = "0.0.0.0/0"
 _ENDING_TYPES = ("accept", "drop", "reject", "return")
 TRANSLATED_FIELD = {"dnat": "destination", "snat": "source"}
 
 
-class Instruction(NamedTuple):
-    """A rule, or with `table` a run of static NAT rules that differ only in their addresses. Then `match` is what they share."""
+class Instruction(Struct, frozen=True):
+    """A rule, or a run of rules that act as one.
+
+    rule                the first of `rules`
+    asks_for_direction  it tests for forward or return flow
+    table               for a run of static NAT rules that differ only in their addresses. Then `matcher` has what they share
+    """
+
+    rule: Rule
+    rules: Sequence[Rule]
+    matcher: Matcher
+    asks_for_direction: bool
+    table: NatTable | None
+
+
+class _Step(Struct, frozen=True):
+    """A rule that can have an effect. address: the one that it translates, if `match` lacks that test."""
 
     rule: Rule
     match: Match
-    table: NatTable | None = None
+    address: str | None = None
 
-    @property
-    def asks_for_direction(self) -> bool:
-        """Whether the rule tests for forward or return flow. That matters only for whole packets, since fragments get no reply."""
-        condition = self.rule.condition
-        return (condition.forward_flow or condition.return_flow) and condition.fragments != "nonheader"
+    def run_key(self) -> object:
+        """Equal for rules that act as one if they follow each other. Each drop stays apart, because it may be reported."""
+        if self.address:
+            return self.rule.type, self.rule.action, self.match
+        is_mergeable = self.rule.type in ("accept", "return") and not _asks_for_direction(self.rule)
+        return self.rule.type if is_mergeable else self.rule
 
 
-def compile_chain(topology: Topology, space: Space, chain: str) -> list[Instruction]:
-    """A chain's instructions, without the repeats that Neutron adds for each floating IP, which never match. Raises NotSimulated."""
-    instructions: list[Instruction] = []
+def compile_chain(topology: Topology, space: Space, matcher_of: Callable[[Sequence[Match]], Matcher], chain: str) -> list[Instruction]:
+    """A chain's instructions. Raises NotSimulated."""
+    instructions = []
+    for _key, run in groupby(_steps(topology, chain), _Step.run_key):
+        steps = list(run)
+        first = steps[0]
+        matcher = matcher_of(tuple({step.match: None for step in steps}))
+        table = _nat_table(space, steps) if first.address else None
+        instructions.append(Instruction(first.rule, [step.rule for step in steps], matcher, _asks_for_direction(first.rule), table))
+    return instructions
+
+
+def _steps(topology: Topology, chain: str) -> Iterator[_Step]:
+    """Without the repeats that Neutron adds for each floating IP, which never match."""
     ending_matches: set[Match] = set()
     for rule in rules_to_run(topology, chain):
-        match = compile_condition(rule.condition)
+        match = compile_rule(rule, rule.condition)
         if match in ending_matches or _has_no_effect(topology, rule):
             continue
         if rule.type in _ENDING_TYPES:
             ending_matches.add(match)
-            instructions.append(Instruction(rule, match))
+            yield _Step(rule, match)
         else:
             ending_matches.clear()  # the headers may change here
-            _append(space, instructions, Instruction(rule, match))
-    return instructions
+            yield _without_address_test(rule, match)
+
+
+def _asks_for_direction(rule: Rule) -> bool:
+    """That matters only for whole packets, since fragments get no reply."""
+    condition = rule.condition
+    return (condition.forward_flow or condition.return_flow) and condition.fragments != "nonheader"
 
 
 def _has_no_effect(topology: Topology, rule: Rule) -> bool:
@@ -62,21 +103,20 @@ def _has_no_effect(topology: Topology, rule: Rule) -> bool:
     return needs_quoted_packet or rule.type == "trace"
 
 
-def _append(space: Space, instructions: list[Instruction], instruction: Instruction) -> None:
-    """Append an instruction. Consecutive static NAT rules that differ only in their single addresses are merged into one NatTable."""
-    rule, match, _table = instruction
+def _without_address_test(rule: Rule, match: Match) -> _Step:
     prefix = _translated_prefix(rule)
     if prefix is None:
-        instructions.append(instruction)
-        return
+        return _Step(rule, match)
     address_test = Test(TRANSLATED_FIELD[rule.type], Prefix(prefix), is_inverted=False)
-    shared = match._replace(tests=tuple(test for test in match.tests if test != address_test))
-    last = instructions[-1] if instructions else instruction
-    table = last.table
-    if table is None or (last.rule.type, last.rule.action, last.match) != (rule.type, rule.action, shared):
-        table = NatTable(space)
-        instructions.append(Instruction(rule, shared, table))
-    table.targets.setdefault(prefix.removesuffix("/32"), rule.nat_targets[0].first_address)
+    shared = replace(match, tests=tuple(test for test in match.tests if test != address_test))
+    return _Step(rule, shared, prefix.removesuffix("/32"))
+
+
+def _nat_table(space: Space, steps: Sequence[_Step]) -> NatTable:
+    table = NatTable(space)
+    for step in steps:
+        table.targets.setdefault(str(step.address), step.rule.nat_targets[0].first_address)
+    return table
 
 
 def _translated_prefix(rule: Rule) -> str | None:
@@ -114,7 +154,10 @@ class EqualRoutes(NamedTuple):
 class RoutingTable:
     """The IPv4 routes of a router's plugged ports. Raises NotSimulated or MalformedAddress."""
 
-    def __init__(self, topology: Topology, router: Router) -> None:
+    def __init__(self, topology: Topology, space: Space, router: Router) -> None:
+        self._space = space
+        self._classes = cache(self._classify)
+        self._tests_source = any(route.source != _ANY_SOURCE for route in router.routes.all())
         by_rank: dict[tuple[int, int, int], EqualRoutes] = {}
         for route in router.routes.all():
             destination = parse_network(route.destination)
@@ -128,7 +171,35 @@ class RoutingTable:
         for (host_bits, leading_bits, _weight), routes in zip(sorted(by_rank), self._best_first, strict=True):
             self._by_host_bits[host_bits].setdefault(leading_bits, []).append(routes)
 
-    def routes_for(self, destination: Address) -> list[EqualRoutes]:
+    def look_up(self, source: Address, destination: Address) -> dict[tuple[NextHop, ...], Connections]:
+        """The routed connections, by the next hops among which chance picks. Raises MalformedAddress."""
+        return self._classes(source if self._tests_source else self._space.client, destination)
+
+    def _classify(self, source: Address, destination: Address) -> dict[tuple[NextHop, ...], Connections]:
+        unrouted = self._space.everything
+        classes: dict[tuple[NextHop, ...], Connections] = {}
+        for routes in self._routes_for(destination):
+            fitting = unrouted & having(self._space, destination, routes.destination)
+            for next_hops, connections in self._split_by_usable_routes(routes.candidates, source, fitting) if fitting else ():
+                unrouted -= connections
+                classes[next_hops] = classes.get(next_hops, connections) | connections
+        return classes
+
+    def _split_by_usable_routes(
+        self, candidates: list[Candidate], source: Address, fitting: Connections
+    ) -> list[tuple[tuple[NextHop, ...], Connections]]:
+        """Split a set by the next hops that it can take, since equal routes may be for different sources. Unrouted parts are left out."""
+        classes: list[tuple[set[NextHop], Connections]] = [(set(), fitting)]
+        for candidate in candidates:
+            usable = having(self._space, source, candidate.source)
+            if candidate.is_stale:
+                usable -= self._space.agent_restarted
+            with_route = [(next_hops | {candidate.next_hop}, connections & usable) for next_hops, connections in classes]
+            without_route = [(next_hops, connections - usable) for next_hops, connections in classes]
+            classes = [(next_hops, connections) for next_hops, connections in with_route + without_route if connections]
+        return [(tuple(sorted(next_hops)), connections) for next_hops, connections in classes if next_hops]
+
+    def _routes_for(self, destination: Address) -> list[EqualRoutes]:
         """The routes that may match, the best first. A constant address uses an index: an edge can have a route for each floating IP."""
         if not isinstance(destination, str):
             return self._best_first
