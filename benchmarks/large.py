@@ -53,6 +53,22 @@ if hasattr(readers, "Ensemble"):
         return preceded_by('zookeeper_config() { echo "$ZOO_CFG"; }', _requested(structs.replace(ensemble, size=1), *arguments))
     readers.Ensemble.requested = _requested_of_one
 """
+# Appended too: promises that have waited for a look are verified within its play, and must count.
+AFTER_LOOK = """
+with contextlib.suppress(ImportError):
+    import os
+    from ..run.stages import _Stages
+    def _timed(step):
+        def timed(stages, *arguments, **keywords):
+            began = time.process_time()
+            result = step(stages, *arguments, **keywords)
+            if stages._record.looks() and "PLAY_TIMES" in os.environ:
+                with open(os.environ["PLAY_TIMES"] + "-after-look", "a") as log:
+                    print(time.process_time() - began, file=log)
+            return result
+        return timed
+    _Stages._with_promises, _Stages._finish = _timed(_Stages._with_promises), _timed(_Stages._finish)
+"""
 # The kernel counts a parent's memory in its child's peak, so the parent must be small.
 MEASURED = """
 import resource, subprocess, sys
@@ -126,6 +142,9 @@ def seconds_by_play(play_times: Path) -> Counter[str]:
     by_play: Counter[str] = Counter()
     for (play, _wall_s, before_s), (*_next, after_s) in itertools.pairwise(map(json.loads, play_times.read_text().splitlines())):
         by_play[play] += after_s - before_s
+    for log in play_times.parent.glob(f"{play_times.name}-after-look"):
+        by_play["Promises"] = sum(map(float, log.read_text().split()))
+        by_play[SECOND_LOOK] -= by_play["Promises"]
     return by_play
 
 
@@ -189,7 +208,7 @@ def main() -> int:
     parser.add_argument("--keep", type=Path, help="a new directory for the records, and for the screens with the time of each play")
     given = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="large-") as name:
-        builds = whole.both_builds(given.commit, Path(name), ONE_MEMBER)
+        builds = whole.both_builds(given.commit, Path(name), ONE_MEMBER + AFTER_LOOK)
         work = (given.keep or Path(name, "work")).resolve()
         work.mkdir()
         with scene_of(given.hosts, given.ports, work) as scene:

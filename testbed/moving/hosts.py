@@ -67,8 +67,8 @@ class Hosts:
         host = self._cloud.fleet.hosts[call.host]
         with self._cloud.lock:
             said = self._print(host, commands)
-            printed = [command for command in commands if command in said]
-            return [_output(command, call.round, edited(command, said[command], host.edits, call.round)) for command in printed]
+            printed = {command: edited(command, said[command], host.edits, call.round) for command in commands if command in said}
+            return [_output(command, call.round, text, self._now_s()) for command, text in printed.items()]
 
     def _print(self, host: Host, commands: list[str]) -> dict[str, Said]:
         self._times_asked.update((host.name, command) for command in commands)
@@ -82,12 +82,15 @@ class Hosts:
             return said
         return self._state(host.name) | said
 
+    def _now_s(self) -> int:
+        return int(time.time())
+
     def _sample(self, host: str, number: int) -> dict[str, Said]:
         # Counters and the uptime beside them grow by the sample, so their rates are the same on all hosts.
         return write.sample_of(self._cloud.world, self._at(self._cloud.fleet.hosts[host], self._cloud.began_s), number)
 
     def _state(self, host: str) -> dict[str, Said]:
-        world, now_s = self._cloud.world, int(time.time())
+        world, now_s = self._cloud.world, self._now_s()
         hosts = {name: self._at(other, now_s) for name, other in world.fleet.hosts.items()}
         return write.state_of(replace(world, fleet=replace(world.fleet, hosts=hosts)), hosts[host])
 
@@ -112,6 +115,7 @@ class ReplayedHosts(Hosts):
 
     def __init__(self, cloud: Cloud) -> None:
         super().__init__(cloud)
+        self._now_s = cache(self._now_s)
         self._sample, self._state = cache(self._sample), cache(self._state)
         self._brief_lists, self._neutron_lists = cache(self._brief_lists), cache(self._neutron_lists)
         self._brief_lists()
@@ -127,9 +131,9 @@ class ReplayedHosts(Hosts):
         self._times_asked.clear()
 
 
-def _output(command: str, round_number: int, said: Said) -> Output:
+def _output(command: str, round_number: int, said: Said, now_s: int) -> Output:
     text, complaint, code = said
-    started = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    started = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now_s))
     output = Output(command, round_number, exit_code=code, duration_ms=10, stdout=text, stderr=complaint, started=started)
     if not code:
         return output

@@ -13,7 +13,7 @@ import yaml
 
 from .shop import ROOT, Shop
 
-DERIVED = ("diagnosis.json", "hosts.json", "findings", "report.html", "report.md", "affected.csv", "junit.xml", "screen.txt")
+DERIVED = ("diagnosis.json", "findings", "report.html", "report.md", "affected.csv", "junit.xml", "screen.txt")
 
 ROLE = """
 - hosts: web

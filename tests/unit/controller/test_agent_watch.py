@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import WATCH_LIMIT_S, WATCH_STEP_S
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
 from nova_edits import Edit, record_with, replaced, rewritten, silent
 
 HUNG = "nova-agent-hung-on-quiet-host"
@@ -75,7 +75,7 @@ def test_what_a_watch_shows(name, tmp_path):
 )
 def test_who_is_watched(edits, is_watched, tmp_path):
     record = record_with(tmp_path, edits, name=HUNG)
-    questions = pipeline.plan_look(record, record.hosts(), tmp_path / "state")
+    questions = stages.plan_look(record, record.hosts(), tmp_path / "state")
     assert (questions and (questions.watched, questions.reads_topology)) == ((["compute1"], False) if is_watched else None)
 
 

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts import SUBSYSTEMS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, Evaluator
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import findings
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.derived import Derived
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import (
@@ -30,11 +30,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview, LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from msgspec import structs
 
 sys.path.insert(0, str(Path(__file__).parents[3] / "testbed"))
 from simulator import generate, write
 
-DERIVED = ("diagnosis.json", "hosts.json", "report.html", "report.md", "affected.csv", "junit.xml", "screen.txt", "findings")
+DERIVED = ("diagnosis.json", "report.html", "report.md", "affected.csv", "junit.xml", "screen.txt", "findings")
 HEAD = "Filesystem 1024-blocks Used Available Capacity Mounted on\n"
 HEALTHY = HEAD + "/dev/sda1 41152736 9152736 30152736 24% /\n"
 FULL = HEAD + "/dev/sda1 41152736 41152736 0 100% /\n"
@@ -83,9 +84,9 @@ def roots(diagnosis: dict) -> list[tuple[str, str]]:
 def test_stored_findings_keep_bytes_that_are_not_utf_8(record: Record) -> None:
     evaluated = pipeline.evaluate(record, "underlay")
     evaluated.findings["underlay.resource.disk"][0].values["device"] = "/dev/caf\udce9"
-    findings.write(record, evaluated, "stamp")
-    assert findings.read(record, "underlay", "stamp") == evaluated
-    assert findings.read(record, "underlay", "another stamp") is None
+    Derived(record, "underlay", type(evaluated), "stamp").write(evaluated)
+    assert Derived(record, "underlay", type(evaluated), "stamp").read() == evaluated
+    assert Derived(record, "underlay", type(evaluated), "another stamp").read() is None
 
 
 @pytest.fixture(scope="module")
@@ -224,7 +225,7 @@ def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> Non
         "manifest": ["manifest.json"],
         "host": ["hosts/zk1/host.json"],
         "evidence": ["hosts/compute1/underlay.evidence"],
-        "everything derived": ["hosts.json", *(f"findings/{role}.json" for role in roles())],
+        "everything derived": [f"findings/{name}.json" for name in ("hosts", "promises", *roles())],
     }
     for name in files.get(damage, []):
         path = record.path / name
@@ -237,13 +238,12 @@ def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> Non
     assert pipeline.diagnose(Record.open(record.path)) == first
 
 
-def test_the_saved_overview_is_used_unless_it_has_a_wrong_type(record: Record) -> None:
+def test_the_saved_overview_is_used_unless_it_was_changed(record: Record) -> None:
     pipeline.diagnose(record)
-    saved = record.read_json("hosts.json")
-    record.write_json("hosts.json", {**saved, "zones": ["saved"]})
+    structs.replace(LoadedFacts(record).overview, zones=["saved"]).save(record, Rules.of(record))
     assert HostOverview.of(record, Rules.of(record)).zones == ["saved"]
-    record.write_json("hosts.json", {**saved, "vms": [5]})
-    assert HostOverview.of(record, Rules.of(record)) == LoadedFacts(record).overview(record)
+    record.write_text("findings/hosts.json", record.read_text("findings/hosts.json").replace("saved", "other"))
+    assert HostOverview.of(record, Rules.of(record)) == LoadedFacts(record).overview
 
 
 def test_a_crash_in_facts_spares_the_rest(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:

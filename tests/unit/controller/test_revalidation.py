@@ -13,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent import flows
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from dumped_flows import sample_of
 from nova_edits import Edit, nodes, record_with, replaced, silent
@@ -143,7 +143,7 @@ def test_a_disagreement_counts_only_if_it_stays(name, tmp_path):
 
 def test_the_look_asks_for_the_suspected_flows_first(tmp_path):
     record = record_with(tmp_path, [DENIED], name=STALE)
-    questions = pipeline.plan_look(record, record.hosts(), tmp_path / "state")
+    questions = stages.plan_look(record, record.hosts(), tmp_path / "state")
     params = Focus(questions.addresses).sample_params("compute1", 3000)
     assert (params["sample_size"], questions.outwaits_flows) == (200, False)
     assert " 10.0.2.11 5432 " in sample_of(dump("nova/flows/stale-rule.compute1"), 3, params["sample_addresses"])

@@ -15,12 +15,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Container
 from typing import Any, Dict, NamedTuple
 
 from ..parsing.json_text import get_int, get_object, get_objects, get_str, get_strings
 from ..parsing.lines import outcome
 from ..parsing.parsed import Parsed, Unread
-from ..parsing.sections import Section, sections
+from ..parsing.sections import Section, sections, spans
 
 Node = Dict[str, Any]
 
@@ -73,6 +74,17 @@ def parse(text: str) -> Parsed[Tree]:
         history=get_object(about, "history") or None,
     )
     return outcome(text, tree, True, unread)
+
+
+def excerpt(text: str, kinds: Container[str]) -> str:
+    """The text of a reading that had listed only these kinds of node. A text without a header is returned as it is."""
+    parts = {name: text[start:end] for name, _line, start, end in spans(text) if name in kinds or name == "reading"}
+    about = _decode(parts.get("reading", ""))
+    if not isinstance(about, dict):
+        return text
+    listed = {kind: count for kind, count in get_object(about, "listed").items() if kind in kinds}
+    parts["reading"] = json.dumps({**about, "listed": listed, "history": None}) + "\n"
+    return "".join(f"### {name}\n{part}" for name, part in parts.items())
 
 
 def _part(about: Node) -> Part:

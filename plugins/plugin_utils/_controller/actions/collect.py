@@ -293,7 +293,7 @@ class ActionModule(HostAction):
         if host.options.replay:
             answer = host.run(as_client)
             if any("history" in nsdb_journal.header_of(output) for output in answer.outputs):
-                self._keep_reading(host, answer, progress)
+                self._keep_reading(host, source, answer, progress)
         elif source == "root":
             for output in host.run([preceded_by("nsdb_question=+root", as_client[0])]).outputs:
                 progress.ensemble.add_root(output)
@@ -312,10 +312,11 @@ class ActionModule(HostAction):
         elif accepts == "unconfirmed":
             self._keep(host, answer)
         else:
-            self._keep_reading(host, replace(answer, outputs=(replace(output, item=readers.NSDB_COMMAND),)), progress)
+            self._keep_reading(host, accepts, replace(answer, outputs=(replace(output, item=readers.NSDB_COMMAND),)), progress)
 
-    def _keep_reading(self, host: TaskHost, answer: HostAnswer, progress: readers.Progress) -> None:
+    def _keep_reading(self, host: TaskHost, source: readers.Source, answer: HostAnswer, progress: readers.Progress) -> None:
         progress.add(host.name, "nsdb", self._keep(host, answer), succeeded=True)
+        progress.of_files = readers.Attempt(host=host.name, source=source)
 
     def _add_to_round_1(self, host: TaskHost, commands: list[Command]) -> tuple[Output, ...]:
         return self._keep(host, host.run(commands)) if commands else ()

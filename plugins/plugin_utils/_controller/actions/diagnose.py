@@ -16,6 +16,7 @@ from ..report.recheck import Changes, changes
 from ..report.screen import screen
 from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent, unmet_requirements
 from ..run import pipeline
+from ..run.early import EarlyCauses
 from ..texts import t
 from . import common, display
 from . import options as public
@@ -49,6 +50,7 @@ class ActionModule(FleetAction):
         report = stored_report or own_report
         text = screen(diagnosis, display.width(), display.coloured(options.color), report)
         self.say("\n" + text.rstrip("\n") + "\n")
+        EarlyCauses(record, self.say).account_for(diagnosis)
         verdict = RunResult(diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"], summary(diagnosis))
         if record.run.recheck.record:
             try:

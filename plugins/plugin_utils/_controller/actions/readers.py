@@ -67,6 +67,7 @@ class Progress:
     outdated: list[str] = field(default_factory=list)  # API hosts whose lists are from an earlier run or attempt
     source: Source | None = None  # of the attempt that succeeded
     reader: str = ""  # the host of that attempt
+    of_files: Attempt | None = None  # that attempt, if it read ZooKeeper's files
     wants_neutron: bool = False  # Neutron is yet to be asked
     nsdb_failure: str = ""  # what the first host that could not read NSDB has met
     nsdb_s: float = 0  # spent on NSDB, by all hosts
@@ -132,9 +133,10 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
 
 
 def attempts_again(record: Record, available: Collection[str]) -> list[Attempt]:
-    """The attempts for a second look. NSDB is skipped if the first reading had to fall back to the API."""
-    sources = ("api",) if Progress.of(record).source == "api" else ("part", "nsdb", "api")
-    return [attempt for attempt in _attempts(record, available) if attempt["source"] in sources]
+    """The attempts for a second look. It skips files that could not be used before, and NSDB if the API had to stand in."""
+    progress = Progress.of(record)
+    sources = ("api",) if progress.source == "api" else ("part", "nsdb", "api")
+    return [attempt for attempt in _attempts(record, available) if attempt["source"] in sources or attempt == progress.of_files]
 
 
 def wants_neutron(record: Record) -> bool:

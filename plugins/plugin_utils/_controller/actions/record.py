@@ -65,7 +65,7 @@ with contextlib.suppress(FileError):
 _FOR_EVER_S = 1e9
 _MAX_FLOWS = 200_000  # that a host is asked to print for a trace
 _SLOW_HOSTS = 200  # print a progress message above this size
-_MAX_NOTES = 5  # lines to print about a merge, or about causes found in round 1
+_MAX_NOTES = 5  # lines to print about a merge
 
 # Options that only some playbooks take.
 _TOOLS = ("probe", "capture", "mm_trace", "debug_minutes")
@@ -340,9 +340,7 @@ class ActionModule(FleetAction):
         record_ansible_errors(record, task_vars)
         self._refuse_test_of_a_slice(record, task_vars)
         servers = slices.fetched_plan()[0] if record.run.is_slice else None
-        plan = pipeline.plan(record, servers)
-        for title in plan.certain[:_MAX_NOTES]:
-            self.say(f"{t('progress.found'):<10} {plain.plain(one_line(title))}")
+        plan = pipeline.plan(record, servers, self.say)
         if plan.watch:
             self._plan_watch(record, plan.watch, task_vars)
         # A trace only watches, unless probes were asked for.
@@ -417,7 +415,7 @@ class ActionModule(FleetAction):
         record_ansible_errors(record, task_vars)
         available = set(common.play_hosts(task_vars)).intersection(record.hosts())
         try:
-            look = second_look.prepare(record, available, self.note)
+            look = second_look.prepare(record, available, self.note, self.say)
         except FileError as error:  # a full disk must not cost the diagnosis, which reports a wrong file itself
             self.note(f"there is no second look: {one_line(error)}")
             look = {}

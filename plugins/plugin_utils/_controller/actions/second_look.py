@@ -15,7 +15,7 @@ from ..record.names import safe_name
 from ..record.numbers import number_secrets
 from ..record.record import LOOKS, Record
 from ..report import plain
-from ..run import pipeline
+from ..run import pipeline, stages
 from ..texts import t
 from . import lookup, readers
 from .current_run import private_file
@@ -25,14 +25,15 @@ from .focus import Focus
 _LEAST_APART_S = 3
 
 
-def prepare(record: Record, available: Collection[str], note: Callable[[str], None]) -> dict[str, Any]:
+def prepare(record: Record, available: Collection[str], note: Callable[[str], None], say: Callable[[str], None]) -> dict[str, Any]:
     """The look's "number", "hosts", "rounds" and "readers"; {} if the run needs no further one. Raises FileError."""
-    if record.run.plan or readers.Progress.of(record).is_final:  # merge looks for all slices
+    if record.run.plan:  # merge looks for all slices
         return {}
+    progress = readers.Progress.of(record)
     earliest = time.monotonic() + _LEAST_APART_S
     looks = record.looks()
     number_secrets(looks[-1] if looks else record)  # it rewrites evidence, which would outdate the findings
-    questions = pipeline.plan_look(record, available, private_file("review"))
+    questions = stages.plan_look(record, None if progress.is_final else available, private_file("review"), say)
     if questions is None:
         return {}
     if questions.reads_topology:
@@ -46,7 +47,7 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
     hosts = {host: record.planned(host) for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
     number = len(looks) + 1
     look = Record.create(record.path / LOOKS / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
-    readers.Progress(wants_neutron=readers.wants_neutron(record)).save(look)
+    readers.Progress(wants_neutron=readers.wants_neutron(record), ensemble=progress.ensemble).save(look)
     Focus(questions.addresses, questions.watched).save(look)
     if record.run.slices:
         params = pipeline.plan(record).params

@@ -70,14 +70,15 @@ class FleetFacts(dict[str, Any]):
     pairs are sampled (pings.offsets).
 
     errors  if given, a fact whose builder crashes is unknown, and the crash is noted here
+    given   intermediate results that replace those of their builders
     """
 
-    def __init__(self, hosts: Iterable[Host], topology: Topology, errors: list[str] | None = None) -> None:
+    def __init__(self, hosts: Iterable[Host], topology: Topology, errors: list[str] | None = None, **given: Any) -> None:
         super().__init__(about={})
         self._hosts = list(hosts)
         self._topology = topology
         self._errors = errors
-        self._built: dict[str, Any] = {}
+        self._built = given
 
     def get(self, name: str, _default: Any = None) -> Any:
         return self[name]

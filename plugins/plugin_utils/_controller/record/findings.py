@@ -1,14 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The results of one role's checks, and their file in the record: findings/<role>.json. PRIVATE to the collection.
-
-The file hands them from one task of a run to the next. People and programs read diagnosis.json.
-"""
+"""The results of one role's checks, which derived.py keeps in the record. PRIVATE to the collection."""
 
 from __future__ import annotations
 
-import hashlib
-import json
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -17,8 +12,6 @@ from typing import Any
 import msgspec
 
 from ..model import Finding, QuietCount, Status, Subject
-from .names import safe_name
-from .record import JSON_CAP, Record
 
 
 class QuietSubject(msgspec.Struct, array_like=True):
@@ -83,28 +76,3 @@ class CheckResults:
         yield from self.not_quiet()
         for check in self.quiet_subjects:
             yield from self.quiet_of(check)
-
-
-def write(record: Record, results: CheckResults, stamp: str) -> None:
-    """Save results in the record. `stamp` identifies their inputs. Raises RecordError."""
-    # msgspec's own JSON refuses the surrogates that stand for bytes of evidence which are not UTF-8.
-    body = f'"results": {json.dumps(msgspec.to_builtins(results), separators=(",", ":"))}}}\n'
-    record.write_stream(f"findings/{safe_name(results.role)}.json", [_head(stamp, body), "\n", body])
-
-
-def read(record: Record, role: str, stamp: str) -> CheckResults | None:
-    """The results that write() kept with this stamp; None if there are none, or if the file was changed."""
-    try:
-        data, _truncated = record.files.read("findings", f"{safe_name(role)}.json", cap=JSON_CAP)
-        head, _newline, body = data.decode().partition("\n")
-        if head != _head(stamp, body):
-            return None
-        return msgspec.convert(json.loads(data).get("results"), CheckResults)
-    except (OSError, ValueError, msgspec.ValidationError):
-        return None
-
-
-def _head(stamp: str, body: str) -> str:
-    """The first line of a file: a hash of the stamp and of the rest."""
-    digest = hashlib.sha256(f"{stamp}{body}".encode()).hexdigest()
-    return f'{{"stamp": "{digest}",'

@@ -7,7 +7,7 @@
     hosts/<safe name>/host.json      how one host answered: see _HostFile
     hosts/<safe name>/<role>.evidence    its output: see text.py
     looks/<number>/                  what was asked again to confirm a suspicion: a record of its own
-    hosts.json findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    derived
+    findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    derived
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
 nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600. PRIVATE to the

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping
-from itertools import islice
+from itertools import islice, pairwise
 from typing import Any
 
 from ..check_files.definition import Proof
@@ -39,9 +39,10 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
     unmarked = []
     for host, command_id in sources[:_PLACES]:
         file, output = quote(host, command_id)
+        output = _sections(output, section_pattern)
         if command_id == _NSDB_COMMAND:
             output = _one_object_a_line(_sections(output, _PRESENT))
-        lines = _excerpt(_sections(output, section_pattern), line_pattern)
+        lines = _excerpt(output, line_pattern)
         if not lines:
             continue
         quotation = {"host": host, "item": command_id, "file": file, "lines": lines}
@@ -102,8 +103,9 @@ def _sections(output: str, heading: re.Pattern[str] | None) -> str:
     """The "### sections" with a matching heading; without a pattern, everything."""
     if heading is None:
         return output
-    sections = re.split(r"(?m)^(?=### )", output)
-    return "".join(section for section in sections if heading.search(section.partition("\n")[0]))
+    starts = [0, *(match.start() + 1 for match in re.finditer("\n### ", output)), len(output)]
+    wanted = ((start, end) for start, end in pairwise(starts) if heading.search(output[start : start + _SEARCHED].partition("\n")[0]))
+    return "".join(output[start:end] for start, end in wanted)
 
 
 def _excerpt(output: str, wanted: re.Pattern[str] | None) -> list[dict[str, Any]]:

@@ -24,6 +24,7 @@ from ..topology.model import Topology
 from ..topology.symbolic import NotComputed
 from ..topology.symbolic.wording import ALL, EVERY_ADDRESS
 from .facts import LoadedFacts
+from .host_facts import topology_of
 from .rules import Rules, roles_of
 
 # What a waiver names in place of a check. opened: newly open to the outside.
@@ -80,11 +81,12 @@ def _changes(earlier: _Reading, later: _Reading, context: _Context) -> Connectio
 
 
 def _reading_of(record: Record) -> _Reading:
-    fleet = LoadedFacts(record).indexed()
-    if fleet.topology.is_part or not fleet.topology.ports.was_read or not fleet.topology.rules.was_read:
+    topology = topology_of(record)
+    if topology.is_part or not topology.ports.was_read or not topology.rules.was_read:
+        fleet = LoadedFacts(record).indexed()
         has_midonet = bool(fleet.agents or fleet.in_group("api"))
         return _Reading(None, None, is_expected=has_midonet and "topology" in roles_of(record))
-    return _Reading(fleet.topology, _what_is_left_out(fleet.topology), is_expected=True)
+    return _Reading(topology, _what_is_left_out(topology), is_expected=True)
 
 
 def _what_is_left_out(topology: Topology) -> str | None:

@@ -4,9 +4,8 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from typing import Any, TypeVar
 
 import msgspec
@@ -15,11 +14,11 @@ from .. import fleet
 from ..fleet.agent.bindings import lists_all_links
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers, redundancy_groups
-from ..fleet.topology.problems import recent_changes
+from ..fleet.topology.problems import TopologyProblem, recent_changes, verify
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
-from ..record.record import Record, RecordError
-from ..record.untrusted import as_dict
+from ..record.derived import Derived
+from ..record.record import Record
 from ..report import timeline
 from ..report.account import Account
 from ..report.entries import change_entry
@@ -28,12 +27,11 @@ from ..report.types import RecentChange, TimelineRow
 from ..texts import t
 from ..topology.model import Topology
 from ..topology.model.history import as_datetime
+from . import stamps
 from .host_facts import facts_of_hosts, topology_of
 from .rules import Rules
 
 T = TypeVar("T")
-
-_OVERVIEW_FILE = "hosts.json"
 
 # The facts that become labels of a host, besides those from the inventory.
 _LABELS = ("kernel", "os_version", "generation")
@@ -58,15 +56,10 @@ class HostOverview(msgspec.Struct):
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
         """The overview that is kept in the record, or a new one if that is outdated or damaged."""
-        stored = as_dict(record.read_json(_OVERVIEW_FILE, derived=True))
-        if stored.get("stamp") == rules.stamp_of_facts:
-            with contextlib.suppress(msgspec.ValidationError, UnicodeError):
-                return msgspec.convert(stored, cls)
-        return LoadedFacts(record).overview(record)
+        return Derived(record, "hosts", cls, rules.stamp_of_facts).or_else(lambda: LoadedFacts(record).overview)
 
     def save(self, record: Record, rules: Rules) -> None:
-        with contextlib.suppress(RecordError):  # a read-only record can still be analysed
-            record.write_json(_OVERVIEW_FILE, {"stamp": rules.stamp_of_facts, **msgspec.structs.asdict(self)}, derived=True)
+        Derived(record, "hosts", HostOverview, rules.stamp_of_facts).write(self)
 
     def account(self, rules: Rules) -> Account:
         unknown_hosts = None if self.unknown_hosts is None else set(self.unknown_hosts)
@@ -87,18 +80,26 @@ class LoadedFacts:
     def __init__(self, record: Record, is_look: bool = False) -> None:
         self.errors: list[str] = []
         self.renewed: set[str] = set()  # after a look, the hosts that answered it
-        self.hosts = [fleet.Host(facts, is_look) for facts in facts_of_hosts(record, self.errors)]
-        self._topology_record = record
+        self.record = record
+        self._is_look = is_look
+        self._first_record = record
+
+    @cached_property
+    def hosts(self) -> list[fleet.Host]:
+        return [fleet.Host(facts, self._is_look) for facts in facts_of_hosts(self.record, self.errors)]
 
     @cached_property
     def topology(self) -> Topology:
-        return topology_of(self._topology_record)
+        topology = topology_of(self.record)
+        if self._is_look and topology.history is None:  # a client learns nothing of the past
+            topology.history = topology_of(self._first_record).history
+        return topology
 
     def after(self, look: Record) -> LoadedFacts:
         """The facts as of a second look. A host that did not list all its links in that look keeps its earlier facts."""
         later = LoadedFacts(look, is_look=True)
         renewed = {host.name: host for host in later.hosts if lists_all_links(host)}
-        later.topology.history = self.topology.history  # a look reads as a client, which learns nothing of the past
+        later._first_record = self._first_record
         later.renewed = set(renewed)
         later.hosts = [renewed.get(host.name, host) for host in self.hosts]
         return later
@@ -110,10 +111,13 @@ class LoadedFacts:
     def of_hosts(self) -> list[Any]:
         return [host.facts for host in self.hosts]
 
+    @cached_property
     def of_fleet(self) -> fleet.FleetFacts:
-        return fleet.FleetFacts(self.hosts, self.topology, self.errors)
+        return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=partial(_verified, self.record, self._first_record))
 
-    def overview(self, record: Record) -> HostOverview:
+    @cached_property
+    def overview(self) -> HostOverview:
+        record = self.record
         infos = {host.name: host.info for host in self.hosts}
         processes = {host.name: host.processes for host in self.hosts}
         hosts = {name: _describe_host(record, name, infos.get(name, {}), processes.get(name, ())) for name in record.hosts()}
@@ -166,6 +170,12 @@ class LoadedFacts:
         for name, about in self.topology.origin.readers.items():
             if about["crash"]:
                 yield f"facts of {name}, topology: {about['crash']}"
+
+
+def _verified(reading: Record, run: Record, topology: Topology) -> list[TopologyProblem]:
+    """A reading's promises are verified once. No threshold or waiver changes the result, but the run's names of servers do."""
+    inputs = [(stamps.stamp_of_facts(record, same_run=False), record.run.lookup) for record in dict.fromkeys((reading, run))]
+    return Derived(reading, "promises", list[TopologyProblem], stamps.stamp_of_findings(inputs)).or_else(lambda: verify(topology))
 
 
 def _about_log(key: str, topology: Topology | None) -> str:

@@ -48,6 +48,12 @@ def topology_of(record: Record) -> Topology:
     return topology
 
 
+def hosts_and_zones_of(record: Record) -> Topology:
+    """A topology that may lack all but hosts and tunnel zones, which are a thousandth of a large one."""
+    answers = [_read_answer(record, host) for host in record.hosts() if _may_have_read_topology(record, host)]
+    return loading.load((loading.only_hosts_and_zones(outputs), host) for outputs, host in answers)
+
+
 def _may_have_read_topology(record: Record, host: str) -> bool:
     return "api" in record.planned(host).groups or evidence_file_of("topology.nsdb") in record.evidence_files(record.directory(host))
 

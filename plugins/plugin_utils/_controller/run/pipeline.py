@@ -3,7 +3,6 @@
 """From a record to its reports: facts, findings, diagnosis. Used by live runs and for existing records.
 
     plan        the answers of round 1 → the parameters of round 2
-    plan_look   the findings so far → what to ask again
     evaluate    one role's checks → findings/<role>.json
     diagnose    all findings → diagnosis.json
     render      the diagnosis → report.html, report.md, affected.csv, junit.xml, screen.txt
@@ -19,10 +18,8 @@ from __future__ import annotations
 
 import contextlib
 import json
-import pickle
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import chain
-from pathlib import Path
 from typing import Any, NamedTuple
 
 from ....module_utils._host.connectivity.results import is_answered
@@ -42,50 +39,49 @@ from ..report.html import comparison_html
 from ..topology.access.past import Past
 from ..topology.model.history import as_datetime
 from .connections import connection_changes
+from .early import EarlyCauses
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
 from .history import diagnose_with_history
-from .host_facts import facts_of
+from .host_facts import facts_of, hosts_and_zones_of
 from .material import gather_material
 from .reports import write_reports
-from .results import begin_review, certain_causes, consider_looks, keep_results, results_by_role, results_for_trace
+from .results import results_by_role, results_for_trace
 from .rules import Rules, limits_of, roles_of
-from .second_look.review import Questions
 
 _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
 
 
 class Plan(NamedTuple):
-    """params: by host, what its commands of round 2 need; certain: titles of the causes that round 2 cannot change."""
+    """params: by host, what its commands of round 2 need."""
 
     params: Mapping[str, Mapping[str, Any]]
-    certain: Sequence[str] = ()
     watch: Mapping[str, Mapping[str, Any]] | None = None  # like params, if the run watches
 
 
 @without_garbage_collection()
-def plan(record: Record, servers: Record | None = None) -> Plan:
+def plan(record: Record, servers: Record | None = None, say: Callable[[str], None] | None = None) -> Plan:
     """Plan round 2 from the answers of round 1.
 
     servers   for a slice: the record of the servers, with the topology
+    say       gets a line for each cause that round 2 cannot change
     """
     if not record.run.playbook.diagnoses:
         return _plan_slice(record, servers)
 
-    rules = Rules.of(record)
-    checks = rules.checks_of(*roles_of(record)) if record.run.playbook.shows_early_causes else []
     facts = LoadedFacts(record)
     params = {}
-    certain = []
     to_watch = None
     with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
+        if not record.run.watch_s:
+            facts.topology = hosts_and_zones_of(record)
         params = fleet.plan_whole(facts.hosts, facts.topology, record.run.fleet_probes)
         if record.run.watch_s:
             to_watch = fleet.plan_watch(facts.hosts, facts.topology)
-        if checks:
-            certain = certain_causes(checks, facts, rules)
-    return Plan(params, certain, to_watch)
+        if say and record.run.playbook.shows_early_causes:
+            EarlyCauses(record, say).show_conclusive(facts, Rules.of(record))
+    return Plan(params, to_watch)
 
 
 def _plan_slice(record: Record, servers: Record | None) -> Plan:
@@ -105,24 +101,6 @@ def plan_connectivity(record: Record, external_address: str) -> tuple[connectivi
     """Plan a connectivity test from the answers of round 1, and say why hosts are left out. Raises CannotTest."""
     left_out = set(filter(Rules.of(record).is_out_of_service, record.hosts()))
     return connectivity.plan_test(LoadedFacts(record).indexed(), external_address, left_out)
-
-
-def plan_look(record: Record, available: Collection[str], state: Path) -> Questions | None:
-    """What the next look must ask. None if there is to be none; the final findings are then kept in the record.
-
-    available  the hosts that may be asked
-    state      a file for what is known between two looks. It must be private to this run, because it is pickled
-    Raises FileError as evaluate() does.
-    """
-    rules = Rules.of(record, same_run=True)
-    review = pickle.loads(state.read_bytes()) if record.looks() else begin_review(record, roles_of(record), rules)
-    consider_looks(review, record, rules)
-    questions = review.questions(record, available)
-    if questions is None:
-        keep_results(review, record, rules)
-    else:
-        state.write_bytes(pickle.dumps(review))
-    return questions
 
 
 def absent_agents(record: Record) -> list[str]:

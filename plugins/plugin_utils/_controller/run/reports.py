@@ -14,12 +14,13 @@ from typing import Any
 from ..checks.check import Check
 from ..checks.load import known_schemas
 from ..model import Finding, crash_text
+from ..record.derived import Derived
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.account import affected_csv
 from ..report.check_details import CheckDetails
 from ..report.html import html
-from ..report.hurt_projects import hurt_projects
+from ..report.hurt_projects import HurtProjects, hurt_projects
 from ..report.junit import junit
 from ..report.markdown import markdown
 from ..report.pictures import checks_drawn
@@ -29,6 +30,7 @@ from .facts import HostOverview
 from .host_facts import topology_of
 from .results import results_by_role
 from .rules import Rules, roles_of
+from .stamps import stamp_of_findings
 
 # A description goes on with special values after its first clause.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
@@ -44,10 +46,7 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     to_draw = _findings_to_draw(results, rules.details)
 
     def page() -> str:
-        # A large topology takes seconds to load, so a run that hurts nobody does without it.
-        hurting = [cause for cause in diagnosis["causes"] if cause["impact"]["vm_count"]]
-        projects = hurt_projects(topology_of(record), hurting) if hurting else None
-        return html(diagnosis, quote, hosts.labels, to_draw, meanings(rules.checks), projects)
+        return html(diagnosis, quote, hosts.labels, to_draw, meanings(rules.checks), drawings_for(diagnosis, record, rules))
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
@@ -65,6 +64,15 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
         except Exception as error:
             errors.append(f"{name}: {crash_text(error)}")
     return errors
+
+
+def drawings_for(diagnosis: Mapping[str, Any], record: Record, rules: Rules) -> HurtProjects | None:
+    """The projects that the causes hurt; None if they hurt nobody. They are kept, because a large topology takes seconds to load."""
+    hurting = [cause for cause in diagnosis["causes"] if cause["impact"]["vm_count"]]
+    if not hurting:
+        return None
+    stamp = stamp_of_findings([rules.stamp, [(cause["number"], cause["title"], cause["impact"]) for cause in hurting]])
+    return Derived(record, "drawings", HurtProjects, stamp).or_else(lambda: hurt_projects(topology_of(record), hurting))
 
 
 def _junit_report(diagnosis: Mapping[str, Any], results: Collection[CheckResults], hosts: HostOverview) -> str:

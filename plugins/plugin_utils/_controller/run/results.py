@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
@@ -14,10 +13,10 @@ from .. import causes
 from ..checks import Check, Evaluator, evaluate
 from ..checks.evaluate import Evaluation, crash_finding
 from ..checks.waivers import with_waivers
-from ..model import QUIET, Cause, Finding, QuietCount, Status
-from ..record import findings as findings_file
+from ..model import QUIET, Finding, QuietCount, Status
+from ..record.derived import Derived
 from ..record.findings import CheckResults, QuietSubject
-from ..record.record import Record, RecordError
+from ..record.record import Record
 from ..report.containers import remedy_for
 from ..report.pictures import checks_drawn
 from .facts import HostOverview, LoadedFacts
@@ -28,7 +27,6 @@ from .rules import Rules, checks_of_trace, roles_of
 from .second_look.review import Look, Review
 from .server_names import directory_of
 
-_FACTS_OF_EVERY_RULE = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
 _UNDECIDED = frozenset({"unknown", "error"})
 
 
@@ -41,48 +39,46 @@ def results_by_role(record: Record, roles: Sequence[str], rules: Rules, every: b
     if stored is not None:
         return stored
     all_roles = list(dict.fromkeys([*roles, *roles_of(record)]))
-    review = begin_review(record, all_roles, rules, every)
-    consider_looks(review, record, rules)
+    facts = LoadedFacts(record)
+    review = begin_review(facts, all_roles, rules, every)
+    consider_looks(review, facts, rules)
     results = keep_results(review, record, rules)
     return {role: results[role] for role in roles}
 
 
-def begin_review(record: Record, roles: Sequence[str], rules: Rules, every: bool = False) -> Review:
+def begin_review(facts: LoadedFacts, roles: Sequence[str], rules: Rules, every: bool = False) -> Review:
     """Evaluate these roles on the first answers, and find the suspicions."""
-    return Review.begin(record, rules, _evaluate_roles(record, roles, rules, every))
+    return Review.begin(facts.record, rules, _evaluate_roles(facts, roles, rules, every))
 
 
 @without_garbage_collection()
-def consider_looks(review: Review, record: Record, rules: Rules) -> None:
+def consider_looks(review: Review, facts: LoadedFacts, rules: Rules) -> None:
     """Repeat the suspected checks on each look of the record that the review has not seen yet."""
-    looks = record.looks()
+    looks = facts.record.looks()
     if not review.open or len(looks) == review.looks_taken:
         return
-    facts = LoadedFacts(record)
-    known_servers = directory_of(record)
+    known_servers = directory_of(facts.record)
     for number, look in enumerate(looks, start=1):
         facts = facts.after(look)
         if number <= review.looks_taken or not review.open:
             continue
         facts.topology.directory.add(known_servers.servers.values())
-        outcomes = _findings_of(review.checks_to_repeat(rules), facts, rules)
+        outcomes = findings_of(review.checks_to_repeat(rules), facts, rules)
         asked = {host for host in look.hosts() if look.failed_to_answer(host) or look.has_output(host, *SUBSYSTEMS["links"].commands)}
         review.consider(Look(facts.topology, outcomes, asked, facts.renewed))
-        for results in review.results.values():
-            results.tool_errors = [*results.tool_errors, *facts.errors]
+        review.tool_errors += facts.errors
 
 
-def _findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:
+def findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:
     """Evaluate the checks, and return the findings that neither passed nor were skipped."""
-    return evaluate(checks, facts.of_hosts, facts.of_fleet(), rules.limits, rules.waivers, today=rules.today, with_quiet=False)
+    return evaluate(checks, facts.of_hosts, facts.of_fleet, rules.limits, rules.waivers, today=rules.today, with_quiet=False)
 
 
 def keep_results(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
     """Conclude the review, and keep its results in the record if that can be written."""
     results = _concluded(review, record, rules)
-    with contextlib.suppress(RecordError):
-        for role_results in results.values():
-            findings_file.write(record, role_results, rules.stamp)
+    for role, role_results in results.items():
+        Derived(record, role, CheckResults, rules.stamp).write(role_results)
     return results
 
 
@@ -91,19 +87,17 @@ def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dic
     stored = _stored_results(record, roles, rules, every=False)
     if stored:
         return stored
-    checks = checks_of_trace(rules.checks)
     # The trace has decoded the rules that its packets depend on. Unless something is broken, the other hundred thousand add nothing.
-    if not topology_of(record).broken:
-        checks = [check for check in checks if ".".join(check.subjects) not in _FACTS_OF_EVERY_RULE]
-    rules = replace(rules, checks=checks)
-    review = begin_review(record, roles, rules)
-    consider_looks(review, record, rules)
+    rules = replace(rules, checks=checks_of_trace(rules.checks)) if topology_of(record).broken else rules.without_slow_checks()
+    facts = LoadedFacts(record)
+    review = begin_review(facts, roles, rules)
+    consider_looks(review, facts, rules)
     return _concluded(review, record, rules)
 
 
 def _concluded(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
     """The final results, with remedies that work on hosts whose services run in containers."""
-    by_role = with_excuses(review.conclude(record, rules), record, rules)
+    by_role = with_excuses(review.concluded(record, rules).results_so_far(), record, rules)
     hosts = {name: host for name, host in HostOverview.of(record, rules).hosts.items() if host.containers}
 
     def adapted(finding: Finding) -> Finding:
@@ -126,26 +120,11 @@ def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str
     return with_problems.union(rules.details.having("probes_peer"), probes, causes.checks_to_know(edges, undecided))
 
 
-def certain_causes(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[str]:
-    """Titles of the conclusive causes. Only the conclusive checks are evaluated, and those that could explain them."""
-    edges = rules.edges
-    conclusive = edges.traits.having("conclusive")
-    needed = {edge.cause for edge in edges if edge.effect in conclusive}.union(conclusive)
-    findings = _findings_of([check for check in checks if check.id in needed], facts, rules)
-
-    def is_certain(cause: Cause) -> bool:
-        if any(rules.is_out_of_service(root.subject.host) for root in cause.findings):
-            return False
-        return cause.fails and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
-
-    return [cause.title for cause in causes.find(findings, edges, {}).causes if is_certain(cause)]
-
-
 def _stored_results(record: Record, roles: Sequence[str], rules: Rules, every: bool) -> dict[str, CheckResults] | None:
     """The results that are kept in the record; None unless all of them are up to date."""
     stored = {}
     for role in roles:
-        results = findings_file.read(record, role, rules.stamp)
+        results = Derived(record, role, CheckResults, rules.stamp).read()
         if results is None or (every and not results.every):
             return None
         stored[role] = results
@@ -153,12 +132,10 @@ def _stored_results(record: Record, roles: Sequence[str], rules: Rules, every: b
 
 
 @without_garbage_collection()
-def _evaluate_roles(record: Record, roles: Sequence[str], rules: Rules, every: bool) -> dict[str, CheckResults]:
-    facts = LoadedFacts(record)
-    overview = facts.overview(record)
-    overview.save(record, rules)
-    host_roles = overview.roles
-    evaluator = Evaluator(facts.of_hosts, facts.of_fleet(), rules.limits)
+def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], rules: Rules, every: bool) -> dict[str, CheckResults]:
+    facts.overview.save(facts.record, rules)
+    host_roles = facts.overview.roles
+    evaluator = Evaluator(facts.of_hosts, facts.of_fleet, rules.limits)
     findings: list[Finding] = []
     by_role = {}
     for role in roles:

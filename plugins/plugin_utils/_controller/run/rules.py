@@ -29,6 +29,7 @@ from .garbage import without_garbage_collection
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"
 _HOST_ANSWERED = "meta.host.answered"
+_FACTS_OF_EVERY_RULE = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
 
 
 @dataclass(frozen=True)
@@ -105,6 +106,11 @@ class Rules:
         traits = self.edges.traits
         for_causes = causes.checks_to_know(self.edges, ()).union(*traits.having("ruled_out_by").values(), traits.having("shows_partition"))
         return for_causes.union(checks_drawn(self.details), self.details.having("probes_peer"), self.details.having("shows"))
+
+    def without_slow_checks(self) -> Rules:
+        """Without the checks that simulate the whole cloud, or decode every rule."""
+        quick = [check for check in checks_of_trace(self.checks) if ".".join(check.subjects) not in _FACTS_OF_EVERY_RULE]
+        return replace(self, checks=quick)
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
         """The checks that these roles evaluate, role by role."""

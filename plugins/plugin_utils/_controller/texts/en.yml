@@ -128,9 +128,16 @@ progress:
   answered: "{n} of {hosts} answered"
   waiting: ["waiting for {hosts} and {more} more", "waiting for {hosts}"]
   left: "{n} s left"
-  found: found
   planned: Nothing was run. Each host reads its script from standard input, with its own values filled in.
   interrupted: "interrupted: diagnosing what was collected; press Ctrl-C again to quit"
+
+early:
+  found: found
+  more: "… and {n} more"
+  revised: revised
+  part: "in part, {title}"
+  explained: "follows from cause {n}: {title}"
+  withdrawn: "withdrawn, because the full diagnosis does not confirm it: {title}"
 
 cause:
   in_container: '{fix}. The files are in a container: while it runs, {host} has them under {root}.'

@@ -222,7 +222,8 @@ def test_the_files_are_the_default_and_are_read_under_the_clients_root(run):
     run.files = lambda _host, request: Output(FILES) if (request["root"], request["generation"]) == ("/east", "v5") else refusal()
     run.read()
     assert (run.asked, run.holders(NSDB), run.holders(FILES)) == ([], ["z1"], [])
-    assert {attempt["source"] for attempt in readers.attempts_again(run.record, HOSTS)} == {"nsdb", "api"}
+    first, *others = readers.attempts_again(run.record, HOSTS)
+    assert (first, {attempt["source"] for attempt in others}) == ({"host": "z1", "source": "whole"}, {"nsdb", "api"})
 
 
 def test_the_client_takes_over_with_one_line(run, capsys):

@@ -88,7 +88,7 @@ def test_recheck_watches_an_own_rate(diagnosis: dict[str, Any]) -> None:
 
 
 def test_a_copy_of_the_record_gives_the_same_diagnosis(record: Record, diagnosis: dict[str, Any], tmp_path: Path) -> None:
-    derived = shutil.ignore_patterns("findings", "diagnosis.json", "hosts.json")
+    derived = shutil.ignore_patterns("findings", "diagnosis.json")
     copy = Record.open(shutil.copytree(record.path, tmp_path / "record", ignore=derived))
     assert pipeline.diagnose(copy) == diagnosis
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Annotated, Literal
 
 from msgspec import Struct
@@ -14,7 +14,7 @@ from ...topology.explain import changes, names
 from ...topology.explain.events import Event
 from ...topology.model import BrokenObject, Topology
 from ...topology.model.gaps import gaps
-from ..builders import fleet_fact
+from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, about
 from ..index import Fleet
 
@@ -58,17 +58,25 @@ class BrokenNode(Struct, kw_only=True):
     missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the node itself is malformed."] = None
 
 
+Verifier = Callable[[Topology], list[TopologyProblem]]
+
 _RULES = "topology.rules"
 _MOST_NAMED_VMS = 5
 _RECENT_S = 3600
 
 
+@intermediate("verifier")
+def build_verifier() -> Verifier:
+    """A run replaces it by one that keeps its result in the record."""
+    return verify
+
+
 @fleet_fact("topology_problems")
-def build_topology_problems(fleet: Fleet) -> Built[Iterable[TopologyProblem] | None]:
+def build_topology_problems(fleet: Fleet, verifier: Verifier) -> Built[Iterable[TopologyProblem] | None]:
     """One entry for each problem, and one for each kind that has none; null when the API returned no ports."""
     if not fleet.topology.ports.was_read or fleet.topology.is_part:
         return None, _about_missing_ports(fleet)
-    return _entries(fleet.topology), about(shared=_shared_evidence(fleet))
+    return verifier(fleet.topology), about(shared=_shared_evidence(fleet))
 
 
 @fleet_fact("topology_coverage")
@@ -115,7 +123,7 @@ def _about_missing_ports(fleet: Fleet) -> Entry:
     return about("unknown", fleet.topology.origin.reason or "the REST API did not list ports", shared=_shared_evidence(fleet))
 
 
-def _entries(topology: Topology) -> list[TopologyProblem]:
+def verify(topology: Topology) -> list[TopologyProblem]:
     """One entry per problem, and a placeholder for each checked kind without any, so that its check passes or is unknown."""
     problems = intent.problems(topology)
     entries = [_entry(topology, problem) for problem in problems]

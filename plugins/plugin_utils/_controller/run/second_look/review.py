@@ -92,6 +92,8 @@ class Review:
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
     silent: set[str] = field(default_factory=set)  # hosts that have not answered from the start
     looks_taken: int = 0
+    tool_errors: list[str] = field(default_factory=list)  # of the looks
+    is_preliminary: bool = False  # the slow checks are still to come
 
     @classmethod
     def begin(cls, record: Record, rules: Rules, results: dict[str, CheckResults]) -> Review:
@@ -225,24 +227,40 @@ class Review:
         self.settled[topic] = findings
         del self.open[topic]
 
-    def conclude(self, record: Record, rules: Rules) -> dict[str, CheckResults]:
-        """The final results. Open suspicions become unknown; if no look was taken, they stand unless a change may explain them."""
+    def concluded(self, record: Record, rules: Rules) -> Review:
+        """With nothing left open. Suspicions become unknown; if no look was taken, they stand unless a change may explain them."""
+        settled = dict(self.settled)
         earlier = Hindsight(record)
         for topic, suspicion in self.open.items():
             if self.looks_taken:
-                self.settled[topic] = [_unconfirmed(finding, suspicion.obstacle, rules) for finding in suspicion.findings]
+                settled[topic] = [_unconfirmed(finding, suspicion.obstacle, rules) for finding in suspicion.findings]
             elif earlier.is_overtaken(list(filter(is_problem, suspicion.findings))):
-                self.settled[topic] = [_gone(finding, "overtaken") for finding in suspicion.findings]
+                settled[topic] = [_gone(finding, "overtaken") for finding in suspicion.findings]
             elif earlier.was_being_written(suspicion.findings[0]) or suspicion.kind in ("pair", "flow"):
-                self.settled[topic] = [_unconfirmed(finding, "changing", rules) for finding in suspicion.findings]
-        if not self.settled:
-            return self.results
+                settled[topic] = [_unconfirmed(finding, "changing", rules) for finding in suspicion.findings]
+        return replace(self, open={}, settled=settled)
+
+    def results_so_far(self) -> dict[str, CheckResults]:
+        """The first results, with what the looks have settled."""
         untouched = [finding for finding in self._first_findings() if topic_of(finding) not in self.settled]
         by_check = group_by(chain(untouched, *self.settled.values()), lambda finding: finding.check)
-        for results in self.results.values():
-            for check in filter(self.rests_on.__contains__, results.asserts):
-                results.findings[check] = by_check.get(check, [])
-        return self.results
+
+        def updated(results: CheckResults) -> CheckResults:
+            compared = {check: by_check.get(check, []) for check in results.asserts if self.settled and check in self.rests_on}
+            return replace(results, findings=results.findings | compared, tool_errors=[*results.tool_errors, *self.tool_errors])
+
+        return {role: updated(results) for role, results in self.results.items()}
+
+    def is_suspected(self, finding: Finding) -> bool:
+        return finding.check in self.rests_on and topic_of(finding) in self.open
+
+    def completed_by(self, whole: Review) -> Review:
+        """Go on with a new review of all checks. If it suspects anything else than this one, it must consider the looks again."""
+        suspected = (finding for suspicion in whole.open.values() for finding in suspicion.findings)
+        has_same_topics = whole.open.keys() == {*self.open, *self.settled}
+        if not has_same_topics or any(finding.check not in self.rests_on for finding in suspected):
+            return whole
+        return replace(self, results=whole.results, rests_on=whole.rests_on, is_preliminary=False)
 
     def _first_findings(self) -> list[Finding]:
         return [finding for results in self.results.values() for check in self.rests_on for finding in results.not_quiet(check)]

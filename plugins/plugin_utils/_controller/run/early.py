@@ -1,0 +1,108 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The causes that a run shows before its diagnosis, and what became of them (docs/hosts.md)."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+import msgspec
+
+from .. import causes
+from ..model import Cause, Finding
+from ..record.record import Record, RecordError
+from ..report.entries import FindingKey, entry_key, finding_key, symptoms_of
+from ..report.plain import plain
+from ..texts import t
+from .facts import LoadedFacts
+from .material import gather_material
+from .out_of_service import with_excuses
+from .results import findings_of
+from .rules import Rules, roles_of
+from .second_look.review import Review
+
+_FILE = "plan/shown.json"  # in the record, because Ctrl-C ends Ansible's private directory
+_MOST_AT_ONCE = 5
+
+
+class _Shown(msgspec.Struct):
+    title: str
+    roots: list[FindingKey]
+
+
+class EarlyCauses:
+    """Shows each cause of a run once. say: prints a line."""
+
+    def __init__(self, record: Record, say: Callable[[str], None]) -> None:
+        self._record = record
+        self._say = say
+
+    def show_conclusive(self, facts: LoadedFacts, rules: Rules) -> None:
+        """Show what round 2 cannot change. Only the conclusive checks are evaluated, and those that could explain them."""
+        conclusive = rules.edges.traits.having("conclusive")
+        needed = {edge.cause for edge in rules.edges if edge.effect in conclusive}.union(conclusive)
+        findings = findings_of([check for check in rules.checks_of(*roles_of(self._record)) if check.id in needed], facts, rules)
+
+        def is_certain(cause: Cause) -> bool:
+            is_in_service = not any(rules.is_out_of_service(root.subject.host) for root in cause.findings)
+            return is_in_service and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
+
+        self._show(filter(is_certain, causes.find(findings, rules.edges, {}).causes))
+
+    def show_confirmed(self, review: Review, rules: Rules) -> None:
+        """Show the causes that are not merely suspected, and that no promise which is still to be verified can explain."""
+        to_verify = {check.id for check in rules.checks if check.definition.not_in_trace and review.is_preliminary}
+        may_be_symptoms = {edge.effect for edge in rules.edges if edge.cause in to_verify}
+
+        def is_confirmed(root: Finding) -> bool:
+            return not review.is_suspected(root) and root.check not in may_be_symptoms
+
+        with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
+            found = gather_material(self._record, rules, with_excuses(review.results_so_far(), self._record, rules)).causes
+            self._show(cause for cause in found if cause.certainty != "possible" and all(map(is_confirmed, cause.findings)))
+
+    def account_for(self, diagnosis: Mapping[str, Any]) -> None:
+        """Say of each early cause that the diagnosis does not name, or names only in part, what became of it."""
+        shown = self._shown()
+        if not shown:
+            return
+        roots = {entry_key(root) for cause in diagnosis["causes"] for root in cause["findings"]}
+        explained_by = {entry_key(symptom): cause["number"] for cause in diagnosis["causes"] for symptom in symptoms_of(cause)}
+        for early in shown:
+            numbers = [explained_by.get(root) for root in early.roots if root not in roots]
+            if numbers:
+                outcome = "explained" if all(numbers) else "withdrawn"
+                title = early.title if roots.isdisjoint(early.roots) else t("early.part", title=early.title)
+                self._line("revised", t(f"early.{outcome}", title=title, n=numbers[0]))
+        self._save([])
+
+    def _show(self, found: Iterable[Cause]) -> None:
+        shown = self._shown()
+        known = {root for early in shown for root in early.roots}
+        failing = (_Shown(cause.title, list(map(finding_key, cause.findings))) for cause in found if cause.fails)
+        new = [early for early in failing if not known.issuperset(early.roots)]
+        if not new or not self._save(shown + new[:_MOST_AT_ONCE]):
+            return
+        for early in new[:_MOST_AT_ONCE]:
+            self._line("found", early.title)
+        if len(new) > _MOST_AT_ONCE:
+            self._line("found", t("early.more", n=len(new) - _MOST_AT_ONCE))
+
+    def _line(self, label: str, text: str) -> None:
+        self._say(f"{t(f'early.{label}'):<10} {plain(' '.join(text.split()))}")
+
+    def _shown(self) -> list[_Shown]:
+        try:
+            return msgspec.convert(self._record.read_json(_FILE, derived=True), list[_Shown])
+        except ValueError:
+            return []
+
+    def _save(self, shown: list[_Shown]) -> bool:
+        """Returns whether that worked. What cannot be accounted for later is not shown."""
+        try:
+            self._record.write_json(_FILE, msgspec.to_builtins(shown))
+        except RecordError:
+            return False
+        return True
