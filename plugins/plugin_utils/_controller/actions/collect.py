@@ -16,7 +16,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, Literal
+from typing import Any, Literal, get_args
 
 from msgspec import structs
 
@@ -63,6 +63,9 @@ gc.freeze()  # or a collection in a worker would copy the pages that it shares w
 
 # With the second that our pings take, a VM's ping sends the three packets that test a tunnel.
 _SAMPLE_GAP_S = 2
+
+# Ansible's strings are of subclasses that msgspec cannot encode.
+_SOURCES = {source: source for source in get_args(readers.Source)}
 
 # The states of a command that ran to its end.
 _FINISHED = ("ok", "failed")
@@ -146,7 +149,7 @@ class ActionModule(HostAction):
             host = host.with_options(replay=_replayed_look(host.options.replay, int(arguments["look"])))
 
         if arguments.get("topology"):
-            return self._read_topology(host, arguments["topology"])
+            return self._read_topology(host, _SOURCES[arguments["topology"]])
         if arguments.get("guests"):
             return self._list_guests(host)
         is_watch = arguments.get("watch")

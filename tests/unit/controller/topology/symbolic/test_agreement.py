@@ -12,6 +12,7 @@ from collections import Counter
 from dataclasses import fields
 from functools import cache
 from random import Random
+from unittest import mock
 
 import cloud_cases
 import edge_cloud
@@ -39,6 +40,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Engine,
     header_space,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.engine import _Requests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.matcher import Matcher
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.round_trip import RequestLeg
 
 from ..reachability.support import NeutronCloud
 from .random_clouds import FAR_ADDRESSES, Saboteur, random_service
@@ -208,3 +212,32 @@ def test_hardly_any_packet_between_the_vms_of_a_real_cloud_is_unknown(name, tmp_
                 unknown += bool(reach.connections(Disposition.UNKNOWN, packet & space.snat_port.equal_to(random.randint(1024, 65535))))
     print(name, unknown, "of", 200 * len(guests))
     assert unknown / (200 * len(guests)) <= 0.02
+
+
+def by_location(reach, among):
+    known = among - reach.connections(Disposition.UNKNOWN)
+    return {disposition: reach.by_location(disposition, known) for disposition in (Disposition.ARRIVED, Disposition.ANSWERED)}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", CLOUDS)
+def test_what_senders_share_changes_no_result(name):
+    """One engine for all VMs, against a new one for each that uses no summary and remembers no match."""
+    original, answered = CLOUDS[name](), 0
+    for seed in range(SEEDS):
+        topology, _addresses, random = random_cloud(name, original, seed)
+        with header_space(topology) as space:
+            engine = Engine(topology, space)
+            shared = {guest: engine.reach(guest, space.valid if seed % 2 else None) for guest in Guests(topology).running}
+            for guest in random.sample(list(shared), min(2, len(shared))):
+                with (
+                    mock.patch.object(_Requests, "cross", RequestLeg.cross),
+                    mock.patch.object(Matcher, "matched", Matcher._evaluate),
+                ):
+                    alone = Engine(topology, space).reach(guest)
+                known = space.valid - alone.connections(Disposition.UNKNOWN)
+                assert by_location(shared[guest], known) == by_location(alone, known), f"seed {seed}"
+                passing = alone.connections(Disposition.ANSWERED)
+                assert shared[guest].lacking(Disposition.ANSWERED, known) == known - passing, f"seed {seed}"
+                answered += bool(passing)
+    assert answered

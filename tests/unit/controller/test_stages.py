@@ -1,0 +1,157 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a run shows early and what it computes only once, on edits of a real record that counts as a large cloud."""
+
+from __future__ import annotations
+
+import shutil
+from unittest import mock
+
+import nova_edits as edits
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early import EarlyCauses
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, loading
+from nova_edits import record_with
+from real_records import real_records
+from simulator import generate, write
+
+from .test_second_look import CASES, NOT_YET, TORN, WRONG_NAT, result_of
+
+VERIFYING = "verifying"
+
+
+@pytest.fixture(name="screen")
+def screen_with_verifications(monkeypatch) -> list[str]:
+    lines: list[str] = []
+    problems = intent.problems
+    monkeypatch.setattr(stages, "LARGE_CLOUD_PORTS", 0)
+    monkeypatch.setattr(intent, "problems", lambda topology: lines.append(VERIFYING) or problems(topology))
+    return lines
+
+
+def run_live(record: Record, screen: list[str]) -> Record:
+    """Hand the record its looks one by one, as far as the run asks for them. The last is repeated."""
+    prepared = [look.path.rename(record.path.with_name(f"look-{look.path.name}")) for look in record.looks()]
+    available = record.hosts() if prepared else None
+    for number in range(1, 5):
+        if not stages.plan_look(Record.open(record.path), available, record.path.with_name("state"), screen.append):
+            return Record.open(record.path)
+        screen.append("look")
+        shutil.copytree(prepared[:number][-1], record.path / "looks" / str(number))
+    raise AssertionError("the looks do not end")
+
+
+def generated(tmp_path, *faults: str) -> Record:
+    return write.write(generate.fleet(14, "v5", 1, faults, laid=())[0], tmp_path / "record")
+
+
+def first_words(screen: list[str]) -> str:
+    return " ".join(line.split()[0] for line in screen)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", [name for name, case in CASES.items() if len(case) > 2])
+def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, screen):
+    record = run_live(record_with(tmp_path, *CASES[name][:-1]), screen)
+    staged = pipeline.diagnose(record)
+    EarlyCauses(record, screen.append).account_for(staged)
+    assert "revised" not in first_words(screen)
+    shutil.rmtree(record.path / "findings")
+    assert pipeline.diagnose(Record.open(record.path)) == staged
+
+
+@pytest.mark.parametrize(
+    ("readings", "order", "result"),
+    [
+        ([[edits.OUT_OF_DATAPATH]] * 2, "look found verifying", "overlay.datapath.bound_ports"),
+        ([[edits.OUT_OF_DATAPATH]], "found verifying", "overlay.datapath.bound_ports"),
+        ([NOT_YET, []], "look verifying", "healthy"),
+        ([[*NOT_YET, WRONG_NAT], [WRONG_NAT]], "look verifying", "topology.translation"),
+        ([[*NOT_YET, TORN, WRONG_NAT], [WRONG_NAT]], "look verifying verifying", "topology.translation"),
+        ([[*NOT_YET, TORN, WRONG_NAT], []], "look verifying verifying", "healthy"),
+    ],
+)
+def test_a_vm_is_looked_at_before_the_promises_and_the_verdict_waits_for_them(readings, order, result, tmp_path, screen):
+    assert result_of(run_live(record_with(tmp_path, *readings), screen)) == result
+    assert first_words(screen) == order
+
+
+@pytest.mark.parametrize("fault", ["C14", "S25", "S34"], ids=["dead host", "stopped agent", "stopped ZooKeeper"])
+def test_a_cause_is_shown_once_and_before_the_promises(fault, tmp_path, screen):
+    record = generated(tmp_path, fault)
+    pipeline.plan(record, say=screen.append)
+    (cause,) = pipeline.diagnose(run_live(record, screen))["causes"]
+    assert screen == [f"found      {cause['title']}", VERIFYING]
+
+
+def test_a_waived_host_is_not_shown(tmp_path, screen):
+    record = generated(tmp_path, "C14")
+    (dead,) = filter(record.failed_to_answer, record.hosts())
+    record.update_manifest({"waivers": [{"host": dead, "check": "*", "reason": "in repair", "until": "2999-01-01"}]})
+    run_live(record, screen)
+    assert screen == [VERIFYING]
+
+
+@pytest.mark.parametrize("outcome", ["withdrawn", "follows from cause 1"])
+def test_what_was_shown_is_taken_back_aloud_and_once(outcome, tmp_path, screen):
+    record = run_live(generated(tmp_path, "S25"), screen)
+    (cause,) = pipeline.diagnose(record)["causes"]
+    later = [] if outcome == "withdrawn" else [{"number": 1, "findings": [], "symptoms": [cause]}]
+    for _analysis in range(2):
+        EarlyCauses(record, screen.append).account_for({"causes": later})
+    assert first_words(screen) == "found verifying revised"
+    assert outcome in screen[-1] and screen[-1].endswith(cause["title"])
+
+
+@pytest.mark.parametrize("kind", ["troubleshoot", "smoke", "recheck", "watch"])
+def test_a_run_that_is_interrupted_while_it_verifies_is_incomplete(kind, tmp_path, screen):
+    record = record_with(tmp_path, [])
+    record.update_manifest({"kind": kind, "finished": None})
+    with mock.patch.object(intent, "problems", side_effect=KeyboardInterrupt), pytest.raises(KeyboardInterrupt):
+        run_live(record, screen)
+    assert result_of(Record.open(record.path)) == "incomplete"
+    assert screen == [VERIFYING]
+
+
+def test_the_report_needs_no_topology_and_is_the_same(tmp_path, screen):
+    record = run_live(record_with(tmp_path, [edits.OUT_OF_DATAPATH]), screen)
+    with mock.patch.object(loading, "load", side_effect=AssertionError):
+        assert pipeline.render(record, pipeline.diagnose(record)) == []
+    page = record.read_text("report.html")
+    (record.path / "findings/drawings.json").unlink()
+    pipeline.render(record, pipeline.diagnose(record))
+    assert record.read_text("report.html") == page
+
+
+def test_compare_verifies_nothing_again(tmp_path, screen):
+    before, after = record_with(tmp_path / "before", []), record_with(tmp_path / "after", [WRONG_NAT])
+    assert [result_of(before), result_of(after)] == ["healthy", "topology.translation"]
+    assert pipeline.compare(Record.open(before.path), Record.open(after.path))["causes"]["new"]
+    assert screen == [VERIFYING] * 2
+
+
+@pytest.mark.parametrize("origin", ["its own past", "another record", "an editor"])
+def test_a_kept_verification_hides_no_fault(origin, tmp_path):
+    healthy = record_with(tmp_path / "healthy", [])
+    assert result_of(healthy) == "healthy"
+    record = healthy if origin == "its own past" else record_with(tmp_path / "other", [])
+    WRONG_NAT(record)
+    head, body = healthy.read_text("findings/promises.json").splitlines(keepends=True)
+    if origin == "an editor":
+        pipeline.diagnose(record)
+        head, _body = record.read_text("findings/promises.json").splitlines(keepends=True)
+        (record.path / "findings/topology.json").unlink()
+    record.write_text("findings/promises.json", head + body)
+    assert result_of(Record.open(record.path)) == "topology.translation"
+
+
+@pytest.mark.slow
+def test_round_2_needs_only_hosts_and_zones(tmp_path):
+    for name, real in real_records().items():
+        record = Record.open(real.unpack(tmp_path / name))
+        facts = LoadedFacts(record)
+        assert pipeline.plan(record).params == fleet.plan_whole(facts.hosts, facts.topology, record.run.fleet_probes), name
