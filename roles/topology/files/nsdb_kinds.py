@@ -17,10 +17,12 @@ import struct
 UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}")
 # One field of protobuf's text format. UUIDs and addresses are messages, but are taken in one piece.
 FIELD = re.compile(
-    r'(\w+)(?: \{\s+msb: (\d+)\s+lsb: (\d+)\s+\}| \{\s+version: \w+\s+address: "([^"\\]*)"(?:\s+prefix_length: (\d+))?\s+\}|: (.+)| \{)\n'
-    r"\s*|(\}\n\s*|.+\s*)"
+    r"(\w+)(?:: (.+)| \{\s+msb: (\d+)\s+lsb: (\d+)\s+\}"
+    r'| \{\s+version: \w+\s+address: "([^"\\]*)"(?:\s+prefix_length: (\d+))?\s+\}| \{)\n\s*|(\}\n\s*|.+\s*)'
 )
-IDLE_IN_RULE = re.compile(br"(?m)^(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)\n")
+# Whole lines, each with the newline before it: "^" would be tried at every character.
+IDLE_IN_RULE = re.compile(br"\n(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)(?=\n)")
+BOOLEANS = {"true": True, "false": False}
 REPEATED = frozenset(
     """addresses allowed_address_pairs dns_nameservers dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids
     insertion_ids interfaces ip_addr_ports nat_targets opt121_routes out_port_ids port_ids port_subnet route_ids routes rule_ids
@@ -48,7 +50,7 @@ def rule(data, kind):
     """Most objects are rules, and half of them differ only in their own ID and that of their chain, which lists them anyway."""
     if not data:
         raise ValueError("cut")
-    essence = IDLE_IN_RULE.sub(b"", data)
+    essence = IDLE_IN_RULE.sub(b"", b"\n" + data)[1:]
     if len(decoded_rules) > MOST_CACHED_RULES:
         decoded_rules.clear()
     if essence not in decoded_rules:
@@ -61,22 +63,23 @@ def protobuf(data, kind):
     text = data.decode("utf-8")
     message = {}
     parents = []
-    for name, high, low, address, length, value, other in FIELD.findall(text):
-        if other.strip() == "}":
+    for name, value, high, low, address, length, other in FIELD.findall(text):
+        if other:
+            if other.strip() != "}":
+                raise ValueError(other)
             message = parents.pop()
             continue
-        if other:
-            raise ValueError(other)
-        if high and name not in kind.fields and kind.name != "Rule":
+        is_wanted = name in kind.fields
+        if high and not is_wanted and kind.name != "Rule":
             continue
-        field = protobuf_value(high, low, address, length, value)
-        if name in REPEATED and name in kind.fields:
+        field = protobuf_value(value, high, low, address, length)
+        if is_wanted and name in REPEATED:
             message.setdefault(name, []).append(field)
-        elif name in kind.fields:
+        elif is_wanted:
             message[name] = field
         elif field != "" and is_noted(kind, name):
             message[name] = True
-        if field == {}:
+        if not (value or high or address):
             parents.append(message)
             message = field
     if parents or not text:
@@ -84,21 +87,23 @@ def protobuf(data, kind):
     return message
 
 
-def protobuf_value(high, low, address, length, value):
-    """One field's value, from the groups of FIELD: the halves of a UUID, an address with its prefix length, or any other text.
+def protobuf_value(value, high, low, address, length):
+    """One field's value, from the groups of FIELD: its text, the halves of a UUID, or an address with its prefix length.
 
     If all are empty, the field opens a nested message, and the result is the empty dict that the caller then fills.
     """
     if high:
         digits = "%016x%016x" % (int(high), int(low))
-        return "%s-%s-%s-%s-%s" % (digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:])
+        return "-".join((digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]))
     if address:
         return address + "/" + length if length else address
-    if value.startswith('"'):
+    if not value:
+        return {}
+    if value[0] == '"':
         return codecs.escape_decode(value[1:-1].encode("utf-8"))[0].decode("utf-8", "replace")
     if value.lstrip("-").isdigit():
         return int(value)
-    return {"": {}, "true": True, "false": False}.get(value, value)
+    return BOOLEANS.get(value, value)
 
 
 def versioned_json(data, kind):

@@ -56,7 +56,8 @@ class Replay(object):
         self.generation, root, kinds, landmark = layout
         self.root = root.encode("utf-8")
         self.kinds = kinds + [kind_of("", landmark[1:], decode=presence)]
-        patterns = "|".join("(%s)" % kind.pattern.replace("?", "").replace("*", "[^/]+") for kind in self.kinds)
+        # The empty group tells which kind has matched. One around the whole pattern would be entered for each kind that is tried.
+        patterns = "|".join("%s()" % kind.pattern.replace("?", "").replace("*", "[^/]+") for kind in self.kinds)
         self.match = re.compile(re.escape(self.root) + (r"/(?:%s)\Z" % patterns).encode("ascii")).match
         self.snapshot = snapshot
         self.provenance = Provenance(self.root)
@@ -151,7 +152,8 @@ class Replay(object):
             if path.startswith(self.provenance.folder):
                 self.provenance.add(path, data, is_newer=False)
                 continue
-            if created > self.snapshot.zxid or not self.match(path):
+            kind = self.kind_at(path)
+            if created > self.snapshot.zxid or not kind:
                 continue
             node = Version(data, zxid, mtime_ms, version, owner, False)
             if path in self.nodes:
@@ -159,7 +161,7 @@ class Replay(object):
             elif path in touched or owner in ending:
                 self.nodes[path] = node
             elif owner not in self.ended:
-                self.print_node(path, node)
+                self.print_node(kind, path, node)
 
     def complete(self, path, owner):
         node = self.nodes[path]
@@ -180,7 +182,7 @@ class Replay(object):
             self.print_step(step, owned.pop(step.session, ()) if step.ending else ())
         for path in self.nodes:
             if self.living(path):
-                self.print_node(path, self.nodes[path])
+                self.print_node(self.kind_at(path), path, self.nodes[path])
 
     def print_step(self, step, ephemerals):
         firsts = {operation.path: operation for operation in reversed(step.operations)}
@@ -194,29 +196,27 @@ class Replay(object):
             self.print_write(step, path, former, self.living(path))
 
     def print_write(self, step, path, former, node):
-        kind, key = self.identify(path)
+        kind = self.kind_at(path)
         if not kind.name or kind.name in STATUS_REPORTS:
             return
+        key = key_of(kind, path.decode("utf-8", "replace"))
         old, new = (version and fields_of(kind, key, version) for version in (former, node))
         if old != new:
             entry = undo_entry(kind, old, new)
             entry.update(type=kind.name, zxid=step.zxid, time=step.time_ms, owner=step.writer, state=step.ending, at=(old or new)["at"])
             self.journal.add_history(entry)
 
-    def print_node(self, path, node):
-        kind, key = self.identify(path)
+    def print_node(self, kind, path, node):
         if not kind.name:
             self.has_landmark = True
             return
         self.listed[kind.name] += 1
+        key = key_of(kind, path.decode("utf-8", "replace"))
         self.journal.add(kind, key, node, fields_of(kind, key, node))
 
     def kind_at(self, path):
-        return self.kinds[self.match(path).lastindex - 1]
-
-    def identify(self, path):
-        kind = self.kind_at(path)
-        return kind, key_of(kind, path.decode("utf-8", "replace"))
+        match = self.match(path)
+        return match and self.kinds[match.lastindex - 1]
 
     def writers(self, objects):
         """As Tree.writers()."""
