@@ -4,7 +4,6 @@
 
 import base64
 import collections
-import heapq
 import json
 import sys
 import time
@@ -16,6 +15,7 @@ INCOMPLETE = 75
 NEEDS_MORE_TIME = 76
 
 ENTRIES_PER_BLOCK = 2000
+ZLIB_LEVEL = 4  # 4 % more output than the default, in 70 % of the time
 # This many of the newest objects are printed with their time and writer. Each writer costs a request.
 MOST_DATED = 10000
 
@@ -31,13 +31,15 @@ class Journal(object):
         self.block = []
         self.history_size = 0
         self.written = {}  # by the name of the kind and the key
+        self.least_zxid = 0  # an older object is not among the newest
 
     def add(self, kind, key, node, fields):
         """Print a node, which replaces an earlier version. Returns its JSON."""
-        if is_object(kind):
+        if node.zxid >= self.least_zxid and is_object(kind):
             self.written[kind.name, key] = Written(node.zxid, kind.pattern, key, node.mtime_ms, node.version, kind)
         if len(self.written) > 2 * MOST_DATED:
             self.written = {(write.kind.name, write.key): write for write in self.newest()}
+            self.least_zxid = min(self.written.values()).zxid
         text = as_json(fields)
         self.append(kind.name, key, text)
         return text
@@ -48,7 +50,7 @@ class Journal(object):
         self.append(kind.name, key, "")
 
     def newest(self):
-        return heapq.nlargest(MOST_DATED, self.written.values())
+        return sorted(self.written.values(), reverse=True)[:MOST_DATED]
 
     def add_changes(self, tree):
         """Print the newest objects with their age, and in 5.x with their writer."""
@@ -79,7 +81,7 @@ class Journal(object):
         self.block.append("%s\t%s\t%s" % (section, key, text))
 
     def flush(self):
-        packed = zlib.compress("\n".join(self.block).encode("utf-8"))
+        packed = zlib.compress("\n".join(self.block).encode("utf-8"), ZLIB_LEVEL)
         sys.stdout.write(base64.b64encode(packed).decode("ascii") + "\n")
         sys.stdout.flush()
         self.block = []
