@@ -42,7 +42,7 @@ _MALFORMED_ID = re.compile(r"[0-9a-f]+-[0-9a-f-]+")
 _JSON = re.compile(r'[\s\[\]{},]*(?:"|(?:-?\d+|true|false|null)?,?$)')
 _FRAME = re.compile(rf"### .*|HTTP/\S+ \d+[A-Za-z \r]*|SSH-.*|(?i:content-(?:type|length)|transfer-encoding|server|date): .*|{_UUID}")
 _HEADER = re.compile(r"^([A-Za-z][\w-]*: )[^\r]+")
-_LONG_LIST = re.compile(r'^(\[\{".{2000,})', re.MULTILINE)
+_LONG_LIST = re.compile(r'(\[(?<![^\n]\[)\{".{2000,})')  # at the start of a line; "^" would be tried at every character
 # People keep notes in names.
 _NOTE = re.compile(r"(?i)((?<![a-z])(?:pass(?:word|wd|phrase)?|pwd?|psk|pin|login)[ :=]|\b(?:root|admin)[/:])(.*)")
 

@@ -222,7 +222,7 @@ def _regions(text: str) -> list[tuple[int, int]]:
 
 def _triggered_lines(lowered: str) -> Iterator[tuple[int, int]]:
     """The spans of the lines that contain a trigger, or a URL with credentials."""
-    for trigger in _TRIGGERS:
+    for trigger in [trigger for trigger in _TRIGGERS if trigger in lowered]:  # in a name, "in" is much quicker than find()
         place = lowered.find(trigger)
         while place >= 0:
             start, end = _line_around(lowered, place)

@@ -155,7 +155,7 @@ def _format_section(output: Output) -> str:
 
 
 def _escape_content(content: str) -> str:
-    escaped = _HEADER_LIKE.sub(r"\\\1", content)
+    escaped = _HEADER_LIKE.sub(r"\\\1", content) if "====" in content else content
     if escaped and not escaped.endswith("\n"):
         return escaped + "\n"
     return escaped
