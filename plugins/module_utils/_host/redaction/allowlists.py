@@ -25,6 +25,7 @@ _PASTED = re.compile(r"[A-Za-z]+[0-9][A-Za-z0-9/]+")
 _OBJECT = re.compile(r"""\s*["']?[\w.$/-]+["']?\s*(?:[=:]\s*)?[\[{]\s*""")
 # A command, or a Java property without "=": it does not continue the value above it.
 _STATEMENT = re.compile(r"\s*[A-Za-z/.$][\w./-]*\s+[^\s,\\]")
+_END_OF_NAME = re.compile(r"""[\s=:"']""")
 _NAME_BEFORE_BREAK = re.compile(r"\s*[A-Za-z][\w.-]*\s+\\\s*")
 _TRAILER = re.compile(
     r""""[^"]*"|'[^']*'|(?P<rest>#|\s;|(?<![:/])(?<![A-Za-z])//|&&|(?<=["']);(?=\s*[A-Za-z])|;(?=\s+[a-z]+\s)|(?<=[\w"'])(?<!export)\s(?=\w+=))"""
@@ -116,7 +117,7 @@ class _Lines:
         if not self.hidden:
             return False
         # The format is not known, so a stray quote or indent must not hide a setting that facts need.
-        first_word = re.split(r"""[\s=:"']""", line.lstrip(" \t\"'-"), maxsplit=1)[0]
+        first_word = _END_OF_NAME.split(line.lstrip(" \t\"'-"), maxsplit=1)[0]
         setting = _SETTING.fullmatch(line)
         if _is_allowed(setting.group(2) if setting else first_word, self.names):
             return False

@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Literal, get_args
 
-from msgspec import structs
+from msgspec import convert, structs
 
 from ....module_utils._host.agent.metrics_log import METRICS
 from ....module_utils._host.api.rest import RETIRED, RULES
@@ -32,7 +32,7 @@ from ..fleet.agent.processing import WATCH_LIMIT_S
 from ..record.commands import select
 from ..record.names import safe_name
 from ..record.playbooks import Playbook
-from ..record.record import ANSWERED, LOOKS, AnswerState, Record, RecordError
+from ..record.record import ANSWERED, LOOKS, AnswerState, HostFile, Record, RecordError
 from ..report.plain import plain
 from ..run import pipeline
 from ..run.host_facts import topology_of
@@ -58,6 +58,7 @@ with contextlib.suppress(UserError):
         for _pattern in (*(_command.settings or ()), *(_command.arguments or ())):
             fnmatch.fnmatchcase("", _pattern)  # compiled here once, not in every worker
 sources.sections()
+convert([{}, {}], tuple[Focus, HostFile])  # msgspec evaluates the annotations of a Struct at its first use
 
 gc.freeze()  # or a collection in a worker would copy the pages that it shares with its parent
 
@@ -438,7 +439,8 @@ def redact(answer: HostAnswer, commands: list[Command], options: HostOptions) ->
 def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Command]:
     """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
     kept = [command for command in commands if command.id not in playbook.skipped_commands]
-    adapted = [replace(command, **playbook.changed_commands.get(command.id, {})) for command in kept]
+    changes = playbook.changed_commands
+    adapted = [replace(command, **changes[command.id]) if command.id in changes else command for command in kept]
     if playbook.question:
         adapted.sort(key=lambda command: command.id != "overlay.path")
     return adapted

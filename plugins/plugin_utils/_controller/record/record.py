@@ -4,7 +4,7 @@
 
     manifest.json                    what run this is: see manifest.py
     plan/                            the scripts that were run on the hosts
-    hosts/<safe name>/host.json      how one host answered: see _HostFile
+    hosts/<safe name>/host.json      how one host answered: see HostFile
     hosts/<safe name>/<role>.evidence    its output: see text.py
     looks/<number>/                  what was asked again to confirm a suspicion: a record of its own
     findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    derived
@@ -94,7 +94,7 @@ class _Round(Struct):
     reason: str = ""
 
 
-class _HostFile(Struct):
+class HostFile(Struct):
     """The content of host.json. HostEntry explains the fields."""
 
     format: int = FORMAT
@@ -252,15 +252,15 @@ class Record:
         rounds = self._host_file(self.directory(name)).rounds
         return bool(rounds) and not any(entry.state in ANSWERED for entry in rounds)
 
-    def _host_file(self, directory: str) -> _HostFile:
+    def _host_file(self, directory: str) -> HostFile:
         """The parsed host.json. If it cannot be read, the host's state is guessed from its evidence."""
         path = f"hosts/{directory}/host.json"
         content = self.read_json(path)
         if isinstance(content, dict):
-            return salvage(content, _HostFile, lambda problem: self._add_problem(f"{path}: {problem}"))
+            return salvage(content, HostFile, lambda problem: self._add_problem(f"{path}: {problem}"))
         if self.evidence_files(directory):
-            return _HostFile(state="partial", reason="host.json is missing or cannot be read, so the host's status is unknown")
-        return _HostFile(state="not_reached", reason="the record has no answer from it: the run was interrupted, or the disk was full")
+            return HostFile(state="partial", reason="host.json is missing or cannot be read, so the host's status is unknown")
+        return HostFile(state="not_reached", reason="the record has no answer from it: the run was interrupted, or the disk was full")
 
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
         """A host's outputs by command and round. The last of any duplicates wins."""
