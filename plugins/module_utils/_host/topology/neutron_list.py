@@ -29,4 +29,4 @@ def parse(text: str) -> Parsed[list[Fields]]:
 
 
 def _with_empty_lists(record: Fields) -> Fields:
-    return {name: [] if value is None and name in _NULL_IF_EMPTY else value for name, value in record.items()}
+    return {**record, **{name: [] for name in _NULL_IF_EMPTY if name in record and record[name] is None}}

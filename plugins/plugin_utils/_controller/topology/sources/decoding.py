@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import is_dataclass
+from dataclasses import dataclass, is_dataclass
 from functools import cache, partial
 from types import UnionType
-from typing import Any, NamedTuple, TypeVar, Union, get_origin
+from typing import Any, TypeVar, Union, get_origin
 
 from .....module_utils._host.connectivity.own_objects import has_test_id
 from ..model.fields import Dialect, Keys, declared_fields, inner_type
@@ -21,7 +21,8 @@ class Malformed(ValueError):
     """An object lacks a required field, or has a value of the wrong form."""
 
 
-class FieldReader(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class FieldReader:
     """How to read one field of the model from the source's key `key`. inner_key and length_key are the b of "a.b" and "a/b" in Keys."""
 
     field: str
@@ -29,6 +30,7 @@ class FieldReader(NamedTuple):
     inner_key: str
     length_key: str
     normalise: Callable[[Any], Any] | None
+    value_type: Any
     validate: Callable[[Any], Any]
 
     def read(self, raw: Raw) -> Any:
@@ -40,7 +42,7 @@ class FieldReader(NamedTuple):
             value = f"{value}/{checked(int, raw.get(self.length_key))}"
         if value is not None and self.normalise:
             value = self.normalise(value)
-        return None if value is None else self.validate(value)
+        return value if value is None or type(value) is self.value_type else self.validate(value)
 
 
 def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **given: Any) -> T:
@@ -91,10 +93,11 @@ def readers_by_key(model_class: Any, dialect: Dialect) -> dict[str, list[FieldRe
 def _readers_of(field: str, hint: Any, keys: Keys, dialect: Dialect) -> Iterator[FieldReader]:
     """One for each alternative name that the field has in this source."""
     alternatives = getattr(keys, dialect).split("|")
+    value_type = inner_type(hint) if get_origin(hint) in (Union, UnionType) else hint
     for name in filter(None, alternatives):
         path, _slash, length_key = name.partition("/")
         key, _dot, inner_key = path.partition(".")
-        yield FieldReader(field, key, inner_key, length_key, keys.normalise, _validator(hint, dialect))
+        yield FieldReader(field, key, inner_key, length_key, keys.normalise, value_type, _validator(value_type, dialect))
 
 
 def _validator(hint: Any, dialect: Dialect) -> Callable[[Any], Any]:

@@ -75,12 +75,12 @@ class NodeSource:
         """Like decoded(), for MidoNet's copy of one of Neutron's objects."""
         return copied_object(model_class, self.dialect, {**node, "id": uuid_of(node)})
 
-    def try_decode(self, kind: str, node: Node, convert: Callable[[Node], T]) -> T | None:
-        """The result of `convert`; None for a malformed node, which is noted in `topology.broken`."""
+    def try_decode(self, kind: str, node: Node, convert: Callable[..., T], *arguments: object) -> T | None:
+        """The result of convert(node, *arguments); None for a malformed node, which is noted in `topology.broken`."""
         if "malformed" in node:  # nsdb.read() has noted it
             return None
         try:
-            return convert(node)
+            return convert(node, *arguments)
         except Malformed:
             self.topology.broken.append(BrokenObject(kind, uuid_of(node)))
             return None
@@ -148,9 +148,7 @@ class NodeSource:
         nodes = self.listed_nodes("Chain", chain.id, "Rule", rule_ids)
         if nodes is None:
             return
-        rules = [
-            self.try_decode("Rule", node, partial(self.rule, chain_id=chain.id, position=number)) for number, node in enumerate(nodes, 1)
-        ]
+        rules = [self.try_decode("Rule", node, self.rule, chain.id, position) for position, node in enumerate(nodes, 1)]
         fill_well_formed(chain.rules, rules)
 
     # The tables of bridges
