@@ -299,6 +299,10 @@ bench-reachability: .venv/.lint ## time the matrix, compare and analyse of up to
 bench-page: .venv/.lint ## size and opening time of the page of the matrix at 10,000 ports (Chromium and its driver; ARGS="--keep FOLDER")
 	.venv/bin/python benchmarks/page.py $(ARGS)
 
+.PHONY: bench-large
+bench-large: .venv/.lint ## whole commands on 300 hosts and 10,000 ports, against an earlier commit (Java and ZooKeeper; over an hour)
+	.venv/bin/python benchmarks/large.py 35c90b8f $(ARGS)
+
 .PHONY: bench-guests
 bench-guests: .venv/.lint ## compare collecting from a host with 200 guests with an earlier commit (root)
 	unshare --mount --net --pid --fork --mount-proc .venv/bin/python benchmarks/guests.py 20746eb2 $(ARGS)

@@ -37,4 +37,4 @@ def tenants_lists(fleet: Fleet) -> str:
 
 
 def _printed(parts: dict[str, Rows]) -> str:
-    return "".join(f"### {name}\n{json.dumps(rows)}\n" for name, rows in parts.items())
+    return "".join(f"### {name}\n{json.dumps(rows, separators=(',', ':'))}\n" for name, rows in parts.items())

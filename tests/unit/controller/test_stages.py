@@ -9,17 +9,16 @@ from unittest import mock
 
 import nova_edits as edits
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early import EarlyCauses
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, loading
 from nova_edits import record_with
 from real_records import real_records
 from simulator import generate, write
 
-from .test_second_look import CASES, NOT_YET, TORN, WRONG_NAT, result_of
+from .test_second_look import CASES, NOT_YET, RULE, TORN, WRONG_NAT, result_of
 
 VERIFYING = "verifying"
 
@@ -107,10 +106,10 @@ def test_what_was_shown_is_taken_back_aloud_and_once(outcome, tmp_path, screen):
     assert outcome in screen[-1] and screen[-1].endswith(cause["title"])
 
 
-@pytest.mark.parametrize("kind", ["troubleshoot", "smoke", "recheck", "watch"])
-def test_a_run_that_is_interrupted_while_it_verifies_is_incomplete(kind, tmp_path, screen):
+@pytest.mark.parametrize("run", [{"kind": "troubleshoot"}, {"kind": "smoke"}, {"kind": "role", "recheck": {"hosts": ["gw1"]}}])
+def test_a_run_that_is_interrupted_while_it_verifies_is_incomplete(run, tmp_path, screen):
     record = record_with(tmp_path, [])
-    record.update_manifest({"kind": kind, "finished": None})
+    record.update_manifest({**run, "finished": None})
     with mock.patch.object(intent, "problems", side_effect=KeyboardInterrupt), pytest.raises(KeyboardInterrupt):
         run_live(record, screen)
     assert result_of(Record.open(record.path)) == "incomplete"
@@ -150,8 +149,27 @@ def test_a_kept_verification_hides_no_fault(origin, tmp_path):
 
 
 @pytest.mark.slow
-def test_round_2_needs_only_hosts_and_zones(tmp_path):
+def test_round_2_and_the_first_causes_need_no_filters(tmp_path):
+    def planned(path) -> tuple[pipeline.Plan, list[str]]:
+        shutil.rmtree(path / "findings", ignore_errors=True)
+        record, lines = Record.open(path), []
+        record.assume({"watch_s": 60})
+        return pipeline.plan(record, say=lines.append), lines
+
     for name, real in real_records().items():
-        record = Record.open(real.unpack(tmp_path / name))
-        facts = LoadedFacts(record)
-        assert pipeline.plan(record).params == fleet.plan_whole(facts.hosts, facts.topology, record.run.fleet_probes), name
+        path = real.unpack(tmp_path / name)
+        with mock.patch.object(pipeline, "devices_of", topology_of):
+            expected = planned(path)
+        assert planned(path) == expected, name
+
+
+def test_a_vm_is_not_shown_if_a_broken_node_may_explain_it(tmp_path, screen):
+    broken = edits.nodes({"kind": "Rule", "id": RULE, "set": {"malformed": True}})
+    run_live(record_with(tmp_path, [edits.OUT_OF_DATAPATH, broken]), screen)
+    assert screen == [VERIFYING]
+
+
+def test_a_foreign_record_takes_nothing_back(tmp_path, screen):
+    copy = shutil.copytree(run_live(generated(tmp_path, "S25"), screen).path, tmp_path / "copy")
+    EarlyCauses(Record.open(copy), screen.append).account_for({"causes": []})
+    assert first_words(screen) == "found verifying"

@@ -76,13 +76,13 @@ def parse(text: str) -> Parsed[Tree]:
     return outcome(text, tree, True, unread)
 
 
-def excerpt(text: str, kinds: Container[str]) -> str:
-    """The text of a reading that had listed only these kinds of node. A text without a header is returned as it is."""
-    parts = {name: text[start:end] for name, _line, start, end in spans(text) if name in kinds or name == "reading"}
+def without(text: str, kinds: Container[str]) -> str:
+    """The text of a reading that had left out these kinds of node. A text without a header is returned as it is."""
+    parts = {name: text[start:end] for name, _line, start, end in spans(text) if name and name not in kinds}
     about = _decode(parts.get("reading", ""))
     if not isinstance(about, dict):
         return text
-    listed = {kind: count for kind, count in get_object(about, "listed").items() if kind in kinds}
+    listed = {kind: count for kind, count in get_object(about, "listed").items() if kind not in kinds}
     parts["reading"] = json.dumps({**about, "listed": listed, "history": None}) + "\n"
     return "".join(f"### {name}\n{part}" for name, part in parts.items())
 

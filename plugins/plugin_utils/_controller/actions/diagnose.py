@@ -7,9 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ..record.manifest import (
-    Criteria,
-)
+from ..record.manifest import Criteria
 from ..record.record import Record, RecordError
 from ..report.account import hosts_at_fault
 from ..report.recheck import Changes, changes

@@ -8,9 +8,7 @@ import contextlib
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ..record.manifest import (
-    PlannedHost,
-)
+from ..record.manifest import PlannedHost
 from ..record.untrusted import as_dict
 from ..schema import did_you_mean
 from . import common, layers

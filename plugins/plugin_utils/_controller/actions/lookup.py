@@ -20,11 +20,7 @@ from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
 from ..inventory.servers import Server
 from ..network.endpoint import free_name
-from ..record.manifest import (
-    Lookup,
-    NovaHosts,
-    SoughtName,
-)
+from ..record.manifest import Lookup, NovaHosts, SoughtName
 from ..record.record import Record
 from ..record.untrusted import as_dict
 from ..report import plain

@@ -31,13 +31,7 @@ from .. import COLLECTION
 from ..record import merge
 from ..record.commands import select
 from ..record.files import Directory
-from ..record.manifest import (
-    Criteria,
-    PlannedHost,
-    Recheck,
-    Tool,
-    Wait,
-)
+from ..record.manifest import Criteria, PlannedHost, Recheck, Tool, Wait
 from ..record.names import records_in, safe_name
 from ..record.playbooks import Playbook, playbook_named
 from ..record.record import Record, RecordError

@@ -47,7 +47,7 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
     hosts = {host: record.planned(host) for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
     number = len(looks) + 1
     look = Record.create(record.path / LOOKS / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
-    readers.Progress(wants_neutron=readers.wants_neutron(record), ensemble=progress.ensemble).save(look)
+    readers.Progress(wants_neutron=readers.wants_neutron(record), ensemble=structs.replace(progress.ensemble, failure="")).save(look)
     Focus(questions.addresses, questions.watched).save(look)
     if record.run.slices:
         params = pipeline.plan(record).params

@@ -16,10 +16,7 @@ from ansible import context
 from ansible.utils.vars import load_extra_vars
 
 from ..checks import load_limits, load_waivers, with_given
-from ..record.manifest import (
-    Criteria,
-    RecordedOptions,
-)
+from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, Playbook
 from ..record.record import Record
 from ..report.confirm import ANSIBLE_OPTIONS

@@ -21,10 +21,7 @@ from typing import Any
 
 from ..model import SERVERS
 from ..record import archive, merge
-from ..record.manifest import (
-    MergedSlices,
-    SlicePlan,
-)
+from ..record.manifest import MergedSlices, SlicePlan
 from ..record.playbooks import Playbook
 from ..record.record import Record, RecordError
 from .errors import UserError, one_line

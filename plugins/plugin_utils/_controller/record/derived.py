@@ -41,11 +41,14 @@ class Derived(Generic[T]):
         except (OSError, ValueError, msgspec.ValidationError):
             return None
 
-    def write(self, value: T) -> None:
+    def write(self, value: T) -> bool:
+        """Returns whether it was kept."""
         # msgspec's own JSON refuses the surrogates that stand for bytes of evidence which are not UTF-8.
         body = f'"results": {json.dumps(msgspec.to_builtins(value), separators=(",", ":"))}}}\n'
         with contextlib.suppress(RecordError):  # a read-only record can still be analysed
             self._record.write_stream(f"findings/{self._file}", [self._head(body), "\n", body])
+            return True
+        return False
 
     def or_else(self, compute: Callable[[], T]) -> T:
         """The kept result, or else a new one, which is then kept."""

@@ -151,8 +151,13 @@ class Run(Criteria):
         return playbook_named(self.kind)
 
     @property
+    def collects(self) -> bool:
+        """Whether its verdict is about the fleet's new answers. A recheck keeps the kind of the record that it copies."""
+        return self.playbook.collects or bool(self.recheck.hosts)
+
+    @property
     def is_interrupted(self) -> bool:
-        return self.playbook.collects and self.finished is None
+        return self.collects and self.finished is None
 
     @property
     def is_limited(self) -> bool:

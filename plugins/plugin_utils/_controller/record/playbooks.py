@@ -16,7 +16,7 @@ class Playbook:
     name: str
     options: tuple[str, ...] = ()  # the ones that it takes, of those that only some playbooks do
     question: tuple[str, ...] = ()  # the options that name the VMs which it is about
-    collects: bool = False  # it judges the whole fleet by new answers, so it is incomplete unless it finishes
+    collects: bool = False  # it asks the whole fleet, so it is incomplete unless it finishes
     diagnoses: bool = True  # otherwise that is left to a later run
     shows_progress: bool = False
     shows_early_causes: bool = False  # after round 1
@@ -51,7 +51,7 @@ PLAYBOOKS = (
     Playbook("troubleshoot", options=("connectivity",), collects=True, shows_progress=True, shows_early_causes=True),
     Playbook("smoke", options=("connectivity", "wait"), collects=True, shows_progress=True, is_brief=True),
     Playbook("watch", options=("connectivity", "minutes"), collects=True, shows_progress=True, watches=True),
-    Playbook("recheck", options=("connectivity", "minutes"), collects=True, shows_progress=True),
+    Playbook("recheck", options=("connectivity", "minutes"), shows_progress=True),
     Playbook("analyse"),
     Playbook("compare", options=("since",), reads_only_topology=True),
     Playbook("plan", is_dry_run=True),

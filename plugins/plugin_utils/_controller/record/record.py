@@ -381,13 +381,9 @@ class Record:
                 self._add_problem(f"{name}: {_describe_error(error)}")
             return None
 
-    def write_json(self, name: str, data: Any, *, derived: bool = False) -> None:
-        """Atomically write a JSON file, with sorted keys and a trailing newline.
-
-        derived: the file is only read by programs, so it is written on one line, which is several times faster.
-        """
-        indent = None if derived else 1
-        self.write_text(name, to_json(data, sort_keys=True, indent=indent, allow_nan=False) + "\n")
+    def write_json(self, name: str, data: Any) -> None:
+        """Atomically write a JSON file, with sorted keys and a trailing newline."""
+        self.write_text(name, to_json(data, sort_keys=True, indent=1, allow_nan=False) + "\n")
 
     def read_text(self, name: str) -> str:
         """The content of a text file; "" with an entry in problems when it cannot be read."""

@@ -12,7 +12,8 @@ import msgspec
 
 from .. import causes
 from ..model import Cause, Finding
-from ..record.record import Record, RecordError
+from ..record.derived import Derived
+from ..record.record import Record
 from ..report.entries import FindingKey, entry_key, finding_key, symptoms_of
 from ..report.plain import plain
 from ..texts import t
@@ -20,10 +21,10 @@ from .facts import LoadedFacts
 from .material import gather_material
 from .out_of_service import with_excuses
 from .results import findings_of
-from .rules import Rules, roles_of
+from .rules import Rules, checks_of_trace, roles_of
 from .second_look.review import Review
+from .stamps import stamp_of_findings
 
-_FILE = "plan/shown.json"  # in the record, because Ctrl-C ends Ansible's private directory
 _MOST_AT_ONCE = 5
 
 
@@ -38,6 +39,8 @@ class EarlyCauses:
     def __init__(self, record: Record, say: Callable[[str], None]) -> None:
         self._record = record
         self._say = say
+        # In the record, because Ctrl-C ends Ansible's private directory.
+        self._shown = Derived(record, "shown", list[_Shown], stamp_of_findings(record.path.resolve()))
 
     def show_conclusive(self, facts: LoadedFacts, rules: Rules) -> None:
         """Show what round 2 cannot change. Only the conclusive checks are evaluated, and those that could explain them."""
@@ -52,9 +55,10 @@ class EarlyCauses:
         self._show(filter(is_certain, causes.find(findings, rules.edges, {}).causes))
 
     def show_confirmed(self, review: Review, rules: Rules) -> None:
-        """Show the causes that are not merely suspected, and that no promise which is still to be verified can explain."""
-        to_verify = {check.id for check in rules.checks if check.definition.not_in_trace and review.is_preliminary}
-        may_be_symptoms = {edge.effect for edge in rules.edges if edge.cause in to_verify}
+        """Show the causes that are not merely suspected, and that no pending check is likely to explain."""
+        settled = rules.without_slow_checks().checks if review.has_broken_nodes else checks_of_trace(rules.checks)
+        pending = {check.id for check in rules.checks} - {check.id for check in settled}
+        may_be_symptoms = {edge.effect for edge in rules.edges if edge.cause in pending and review.is_preliminary}
 
         def is_confirmed(root: Finding) -> bool:
             return not review.is_suspected(root) and root.check not in may_be_symptoms
@@ -65,7 +69,7 @@ class EarlyCauses:
 
     def account_for(self, diagnosis: Mapping[str, Any]) -> None:
         """Say of each early cause that the diagnosis does not name, or names only in part, what became of it."""
-        shown = self._shown()
+        shown = self._shown.read()
         if not shown:
             return
         roots = {entry_key(root) for cause in diagnosis["causes"] for root in cause["findings"]}
@@ -76,14 +80,14 @@ class EarlyCauses:
                 outcome = "explained" if all(numbers) else "withdrawn"
                 title = early.title if roots.isdisjoint(early.roots) else t("early.part", title=early.title)
                 self._line("revised", t(f"early.{outcome}", title=title, n=numbers[0]))
-        self._save([])
+        self._shown.write([])
 
     def _show(self, found: Iterable[Cause]) -> None:
-        shown = self._shown()
+        shown = self._shown.read() or []
         known = {root for early in shown for root in early.roots}
         failing = (_Shown(cause.title, list(map(finding_key, cause.findings))) for cause in found if cause.fails)
         new = [early for early in failing if not known.issuperset(early.roots)]
-        if not new or not self._save(shown + new[:_MOST_AT_ONCE]):
+        if not new or not self._shown.write(shown + new[:_MOST_AT_ONCE]):  # what cannot be accounted for later is not shown
             return
         for early in new[:_MOST_AT_ONCE]:
             self._line("found", early.title)
@@ -92,17 +96,3 @@ class EarlyCauses:
 
     def _line(self, label: str, text: str) -> None:
         self._say(f"{t(f'early.{label}'):<10} {plain(' '.join(text.split()))}")
-
-    def _shown(self) -> list[_Shown]:
-        try:
-            return msgspec.convert(self._record.read_json(_FILE, derived=True), list[_Shown])
-        except ValueError:
-            return []
-
-    def _save(self, shown: list[_Shown]) -> bool:
-        """Returns whether that worked. What cannot be accounted for later is not shown."""
-        try:
-            self._record.write_json(_FILE, msgspec.to_builtins(shown))
-        except RecordError:
-            return False
-        return True

@@ -48,10 +48,10 @@ def topology_of(record: Record) -> Topology:
     return topology
 
 
-def hosts_and_zones_of(record: Record) -> Topology:
-    """A topology that may lack all but hosts and tunnel zones, which are a thousandth of a large one."""
+def devices_of(record: Record) -> Topology:
+    """The topology as far as round 2 depends on it: hosts, zones, devices and ports. That is a small part of a reading."""
     answers = [_read_answer(record, host) for host in record.hosts() if _may_have_read_topology(record, host)]
-    return loading.load((loading.only_hosts_and_zones(outputs), host) for outputs, host in answers)
+    return loading.load((loading.without_filters(outputs), host) for outputs, host in answers)
 
 
 def _may_have_read_topology(record: Record, host: str) -> bool:

@@ -11,6 +11,7 @@ import contextlib
 import gc
 import pickle
 from collections.abc import Callable, Collection
+from dataclasses import replace
 from pathlib import Path
 
 from ..record.record import Record
@@ -52,10 +53,11 @@ class _Stages:
         self._facts = LoadedFacts(record)
 
     def begin(self) -> Review:
-        is_staged = self._record.run.playbook.shows_progress and len(self._facts.topology.ports) >= LARGE_CLOUD_PORTS
-        review = begin_review(self._facts, roles_of(self._record), self._rules.without_slow_checks() if is_staged else self._rules)
-        review.is_preliminary = is_staged
-        return review
+        rules, roles, topology = self._rules, roles_of(self._record), self._facts.topology
+        if not self._record.run.collects or len(topology.ports) < LARGE_CLOUD_PORTS:
+            return begin_review(self._facts, roles, rules)
+        quick = rules.without_slow_checks()
+        return replace(begin_review(self._facts, roles, quick), is_preliminary=True, has_broken_nodes=bool(topology.broken))
 
     def advance(self, review: Review) -> tuple[Review, Questions | None]:
         """Evaluate until a look is needed, or to the end."""
@@ -83,7 +85,7 @@ class _Stages:
     def _show(self, review: Review) -> None:
         if self._available is None:  # nothing more can be learned about the suspicions
             review = review.concluded(self._record, self._rules)
-        if self._record.run.playbook.shows_progress:
+        if self._record.run.collects:
             self._early.show_confirmed(review, self._rules)
 
     def _with_promises(self, preliminary: Review) -> Review:

@@ -21,7 +21,7 @@ from .sources.nsdb import FILES_COMMAND, last_known
 
 _LONGEST_REASON = 240  # characters for each host: the reason is repeated in findings about every host
 _MOST_REASONS = 3
-_KINDS_OF_HOSTS = ("Host", "HostAlive", "HostState", "Interface", "Binding", "TunnelZone", "ZoneMember")
+_BULKY_KINDS = ("Chain", "Rule", "IPAddrGroup", "SecurityGroup", "Dhcp", "MacEntry", "ArpEntry", "changes", "history")
 
 
 class _Attempt(NamedTuple):
@@ -58,11 +58,11 @@ def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
     return topology
 
 
-def only_hosts_and_zones(outputs: Outputs) -> Outputs:
-    """A host's outputs, as if it had read nothing else from NSDB, and had not asked Neutron."""
+def without_filters(outputs: Outputs) -> Outputs:
+    """A host's outputs, as if it had read neither the filters, nor the tables of bridges, nor the past, and had not asked Neutron."""
     kept = {key: output for key, output in outputs.items() if output.item not in (neutron.COMMAND, FILES_COMMAND)}
     if reading := kept.get((NSDB_COMMAND, 1)):
-        kept[NSDB_COMMAND, 1] = replace(reading, stdout=nsdb_nodes.excerpt(reading.stdout, _KINDS_OF_HOSTS))
+        kept[NSDB_COMMAND, 1] = replace(reading, stdout=nsdb_nodes.without(reading.stdout, _BULKY_KINDS))
     return kept
 
 

@@ -30,7 +30,10 @@ class Field(NamedTuple):
 
     def text(self, of: NeutronObject) -> str:
         """The field's value in this object, as normalised text; empty if there is none."""
-        return _spelled(self.read(of) if self.read else getattr(of, self.name))
+        return _spelled(self.value(of))
+
+    def value(self, of: NeutronObject) -> object:
+        return self.read(of) if self.read else getattr(of, self.name)
 
 
 class Kind(NamedTuple):
@@ -99,7 +102,7 @@ KINDS = (NETWORKS, SUBNETS, ROUTERS, PORTS, FLOATING_IPS, SECURITY_GROUPS, RULES
 def differing_fields(kind: Kind, in_neutron: NeutronObject, in_midonet: NeutronObject) -> Iterator[Field]:
     for field in kind.fields:
         is_reported = field.may_be_unset or None not in (getattr(in_neutron, field.name), getattr(in_midonet, field.name))
-        if is_reported and field.text(in_neutron) != field.text(in_midonet):
+        if is_reported and field.value(in_neutron) != field.value(in_midonet) and field.text(in_neutron) != field.text(in_midonet):
             yield field
 
 

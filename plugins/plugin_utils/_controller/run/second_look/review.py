@@ -94,6 +94,7 @@ class Review:
     looks_taken: int = 0
     tool_errors: list[str] = field(default_factory=list)  # of the looks
     is_preliminary: bool = False  # the slow checks are still to come
+    has_broken_nodes: bool = False  # as far as that is known without them
 
     @classmethod
     def begin(cls, record: Record, rules: Rules, results: dict[str, CheckResults]) -> Review:
@@ -258,7 +259,7 @@ class Review:
         """Go on with a new review of all checks. If it suspects anything else than this one, it must consider the looks again."""
         suspected = (finding for suspicion in whole.open.values() for finding in suspicion.findings)
         has_same_topics = whole.open.keys() == {*self.open, *self.settled}
-        if not has_same_topics or any(finding.check not in self.rests_on for finding in suspected):
+        if self.of_slices or not has_same_topics or any(finding.check not in self.rests_on for finding in suspected):
             return whole
         return replace(self, results=whole.results, rests_on=whole.rests_on, is_preliminary=False)
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import cache, cached_property, partial
 
@@ -61,36 +61,40 @@ class Paths:
         found: list[Violation] = []
         for guest in tracked(self._guests.running, "checking the connections of VMs"):
             found += self._verify_guest(guest, sources)
-        return [*found, *self._guarded(self._verify_outside(sources), [])]
+        return [*found, *self._verify_outside(sources)]
 
     def _verify_guest(self, guest: Guest, sources: Iterable[Promises]) -> Iterator[Violation]:
         promises: list[Promise] = []
         for source in sources:
-            try:
-                promises += map(self._narrowed, source.of_guest(guest))
-            except (NotSimulated, MalformedAddress) as error:
-                yield not_simulated(error, [guest.port_id])
+            yield from self._gather(source.of_guest(guest), promises, [guest.port_id])
         reach = self._engine.reach(guest, self._space.union(promise.connections for promise in promises))
         for promise in promises:
             yield from self._guarded(self._verify(promise, reach), [guest.port_id])
 
     def _verify_outside(self, sources: Iterable[Promises]) -> Iterator[Violation]:
-        """Verify each promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
         space = self._space
         promises: list[Promise] = []
         for source in sources:
-            try:
-                promises += map(self._narrowed, source.of_outside())
-            except (NotSimulated, MalformedAddress) as error:
-                yield not_simulated(error, [])
+            yield from self._gather(source.of_outside(), promises, [])
         public = space.server.within(frozenset(address for promise in promises for address in promise.destinations))
         reach_from = cache(partial(self._engine.reach_from_outside, among=public - within_any(space, space.client, PRIVATE_NETWORKS)))
-        for promise in promises if self._topology.uplinks else ():
-            space.collect_garbage()
-            is_unlinked = promise.device in self._topology.bridges and promise.device not in self._behind_edges
-            if not is_unlinked:
-                edge = nearest_uplinks(self._topology, promise.device)[0].device_id
-                yield from self._guarded(self._verify(promise, reach_from(edge)), self._vms_of(promise))
+        for promise in promises:
+            yield from self._guarded(self._verify_from_outside(promise, reach_from), [])
+
+    def _verify_from_outside(self, promise: Promise, reach_from: Callable[[str], Reach]) -> Iterator[Violation]:
+        """Verify a promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
+        self._space.collect_garbage()
+        is_unlinked = promise.device in self._topology.bridges and promise.device not in self._behind_edges
+        if self._topology.uplinks and not is_unlinked:
+            edge = nearest_uplinks(self._topology, promise.device)[0].device_id
+            yield from self._guarded(self._verify(promise, reach_from(edge)), self._vms_of(promise))
+
+    def _gather(self, made: Iterator[Promise], promises: list[Promise], vms: list[str]) -> Iterator[Violation]:
+        """Add to `promises` until an error, which becomes a note."""
+        try:
+            promises += map(self._narrowed, made)
+        except (NotSimulated, MalformedAddress) as error:
+            yield not_simulated(error, vms)
 
     def _guarded(self, violations: Iterable[Violation], vms: list[str]) -> Iterator[Violation]:
         try:

@@ -344,8 +344,8 @@ class Topology:
     def missing_groups(self, device: str) -> list[str]:
         """Like missing_chains(), for the groups that any rule of those chains names, whether a packet gets as far as that rule or not."""
         if device not in self._missing_groups:
-            rules = (rule for chain in self._chains_to_load(device) for rule in self.rules_of(chain).known)
-            named = dict.fromkeys(group for rule in rules for group in rule.condition.groups)
+            conditions = dict.fromkeys(rule.condition for chain in self._chains_to_load(device) for rule in self.rules_of(chain).known)
+            named = dict.fromkeys(group for condition in conditions for group in condition.groups)
             self._missing_groups[device] = list(filter(self.is_missing_group, named))
         return self._missing_groups[device]
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping
-from functools import cached_property
+from functools import cache, cached_property
 from typing import Any
 
 from ..simulation.values import Values
@@ -28,6 +28,10 @@ class Piecewise(Expression):
         super().__init__()
         self._space = space
         self.pieces = pieces
+        self.where_equal = cache(self._where_equal)
+
+    def _where_equal(self, other: Expression) -> Connections:
+        return self._space.union(piece & other.equal_to(value) for value, piece in self.pieces.items())
 
     def equal_to(self, value: Any) -> Connections:
         return self.pieces.get(value, self._space.nothing)
@@ -120,5 +124,5 @@ def where_equal(space: Space, one: Address | PortNumber, other: Address | PortNu
     if not isinstance(other, Expression):
         return one.equal_to(other)
     if isinstance(one, Piecewise):
-        return space.union(piece & other.equal_to(value) for value, piece in one.pieces.items())
-    return where_equal(space, one=other, other=one) if isinstance(other, Piecewise) else space.nothing
+        return one.where_equal(other)
+    return other.where_equal(one) if isinstance(other, Piecewise) else space.nothing

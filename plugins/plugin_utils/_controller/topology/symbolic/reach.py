@@ -14,6 +14,7 @@ from operator import and_
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...network.ip import ipv4, prefix
 from .expressions import PickedPort
 from .sets import Connections
 from .space import Space
@@ -52,7 +53,10 @@ class ClientUnion:
         """What holds for one client address; all of it for None."""
         if client is None:
             return self._whole
-        space, block = self._space, int(client.partition(".")[0])
+        space, number = self._space, ipv4(client)
+        if number is None:  # a NAT rule may name an IPv6 address
+            return space.nothing
+        block = prefix(number, len(space.client_block.levels))
         if block not in self._by_block:
             self._by_block[block] = self._unite(lambda rest: space.client_block.given(rest, block))
         return space.client.given(self._by_block[block], client)

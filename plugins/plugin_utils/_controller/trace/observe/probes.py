@@ -87,8 +87,8 @@ def _build_echo_request() -> bytes:
 def _insert_checksum(data: bytes, offset: int, pseudo_header: bytes = b"") -> bytes:
     """The data with its Internet checksum (RFC 1071) at the offset."""
     # The one's complement sum of 16-bit words equals the whole number modulo 0xFFFF.
-    checksum = -int.from_bytes(pseudo_header + data) % 0xFFFF
-    return data[:offset] + checksum.to_bytes(2) + data[offset + 2 :]
+    checksum = -int.from_bytes(pseudo_header + data, "big") % 0xFFFF
+    return data[:offset] + checksum.to_bytes(2, "big") + data[offset + 2 :]
 
 
 class GuestProbe(NamedTuple):

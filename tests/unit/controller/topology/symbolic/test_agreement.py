@@ -26,7 +26,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
     Question,
     Reachability,
@@ -241,3 +241,11 @@ def test_what_senders_share_changes_no_result(name):
                 assert shared[guest].lacking(Disposition.ANSWERED, known) == known - passing, f"seed {seed}"
                 answered += bool(passing)
     assert answered
+
+
+def test_snat_to_an_ipv6_address_is_a_problem_and_no_error():
+    topology = CLOUDS["5.6.0"]()
+    for rule in topology.rules.known:
+        if rule.type == "snat":
+            rule.nat_targets = [NatTarget("2001:db8::1")]
+    assert len(intent.problems(topology)) > len(intent.problems(CLOUDS["5.6.0"]()))
