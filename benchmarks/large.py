@@ -53,13 +53,17 @@ if hasattr(readers, "Ensemble"):
         return preceded_by('zookeeper_config() { echo "$ZOO_CFG"; }', _requested(structs.replace(ensemble, size=1), *arguments))
     readers.Ensemble.requested = _requested_of_one
 """
-# Appended too: promises that have waited for a look are verified within its play, and must count.
+# Appended too: promises that have waited for a look are verified within its play, and must count. Loading the first
+# topology again for them counts for the look, without which it would not happen.
 AFTER_LOOK = """
 with contextlib.suppress(ImportError):
     import os
     from ..run.stages import _Stages
     def _timed(step):
         def timed(stages, *arguments, **keywords):
+            if step.__name__ == "_with_promises" and stages._record.looks():
+                gc.collect()
+                stages._facts.topology
             began = time.process_time()
             result = step(stages, *arguments, **keywords)
             if stages._record.looks() and "PLAY_TIMES" in os.environ:

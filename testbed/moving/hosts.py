@@ -22,6 +22,7 @@ from moving.calls import Call, Reply
 from moving.cloud import Cloud
 
 NSDB_COMMAND = "topology.nsdb"
+_BETWEEN_ROUNDS_S = 60
 _SLOW_COMMANDS = ("overlay.datapath", "vm.libvirt")
 _NO_CREDENTIALS = "the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)\n"
 
@@ -68,7 +69,7 @@ class Hosts:
         with self._cloud.lock:
             said = self._print(host, commands)
             printed = {command: edited(command, said[command], host.edits, call.round) for command in commands if command in said}
-            return [_output(command, call.round, text, self._now_s()) for command, text in printed.items()]
+            return [_output(command, call.round, text, self._now_s(call.round)) for command, text in printed.items()]
 
     def _print(self, host: Host, commands: list[str]) -> dict[str, Said]:
         self._times_asked.update((host.name, command) for command in commands)
@@ -82,7 +83,7 @@ class Hosts:
             return said
         return self._state(host.name) | said
 
-    def _now_s(self) -> int:
+    def _now_s(self, _round: int) -> int:
         return int(time.time())
 
     def _sample(self, host: str, number: int) -> dict[str, Said]:
@@ -90,7 +91,7 @@ class Hosts:
         return write.sample_of(self._cloud.world, self._at(self._cloud.fleet.hosts[host], self._cloud.began_s), number)
 
     def _state(self, host: str) -> dict[str, Said]:
-        world, now_s = self._cloud.world, self._now_s()
+        world, now_s = self._cloud.world, self._now_s(1)
         hosts = {name: self._at(other, now_s) for name, other in world.fleet.hosts.items()}
         return write.state_of(replace(world, fleet=replace(world.fleet, hosts=hosts)), hosts[host])
 
@@ -115,7 +116,7 @@ class ReplayedHosts(Hosts):
 
     def __init__(self, cloud: Cloud) -> None:
         super().__init__(cloud)
-        self._now_s = cache(self._now_s)
+        self._printed_s = int(time.time())
         self._sample, self._state = cache(self._sample), cache(self._state)
         self._brief_lists, self._neutron_lists = cache(self._brief_lists), cache(self._neutron_lists)
         self._brief_lists()
@@ -125,6 +126,9 @@ class ReplayedHosts(Hosts):
                 self._state(host.name)
                 self._sample(host.name, 1)
                 self._sample(host.name, 2)
+
+    def _now_s(self, round_number: int) -> int:
+        return self._printed_s + _BETWEEN_ROUNDS_S * (round_number - 1)
 
     def rewind(self) -> None:
         """Begin another run."""

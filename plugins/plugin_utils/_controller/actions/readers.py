@@ -135,7 +135,9 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
 def attempts_again(record: Record, available: Collection[str]) -> list[Attempt]:
     """The attempts for a second look. It skips files that could not be used before, and NSDB if the API had to stand in."""
     progress = Progress.of(record)
-    sources = ("api",) if progress.source == "api" else ("part", "nsdb", "api")
+    sources = ["api"] if progress.source == "api" else ["part", "nsdb", "api"]
+    if progress.of_files:
+        sources.append("root")  # it is known by now, but the first attempt asks Neutron, for which only an API host may have a login
     return [attempt for attempt in _attempts(record, available) if attempt["source"] in sources or attempt == progress.of_files]
 
 

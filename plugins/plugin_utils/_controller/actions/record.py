@@ -416,7 +416,7 @@ class ActionModule(FleetAction):
         result = {"record": str(record.path), "look": look}
         if self._task.run_once:  # it is registered for all hosts
             return result
-        return {**result, "ansible_facts": {"midonet_look": {**result, "hosts": sorted(available) if look else []}}}
+        return {**result, "ansible_facts": {"midonet_look": {**result, "hosts": look.get("play_hosts", [])}}}
 
     def _close(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Mark the run as finished in the manifest."""

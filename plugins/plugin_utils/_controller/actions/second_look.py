@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import time
 from collections.abc import Callable, Collection
 from typing import Any
@@ -16,6 +17,7 @@ from ..record.numbers import number_secrets
 from ..record.record import LOOKS, Record
 from ..report import plain
 from ..run import pipeline, stages
+from ..run.second_look.review import Questions
 from ..texts import t
 from . import lookup, readers
 from .current_run import private_file
@@ -26,20 +28,18 @@ _LEAST_APART_S = 3
 
 
 def prepare(record: Record, available: Collection[str], note: Callable[[str], None], say: Callable[[str], None]) -> dict[str, Any]:
-    """The look's "number", "hosts", "rounds" and "readers"; {} if the run needs no further one. Raises FileError."""
+    """The look's "number", "hosts", "play_hosts", "rounds" and "readers"; {} if the run needs no further one. Raises FileError."""
     if record.run.plan:  # merge looks for all slices
         return {}
     progress = readers.Progress.of(record)
+    available = _hosts_of_run(record, available)
     earliest = time.monotonic() + _LEAST_APART_S
     looks = record.looks()
     number_secrets(looks[-1] if looks else record)  # it rewrites evidence, which would outdate the findings
     questions = stages.plan_look(record, None if progress.is_final else available, private_file("review"), say)
     if questions is None:
         return {}
-    if questions.reads_topology:
-        note(t("progress.looking", n=questions.suspicions - len(questions.watched), hosts=plain.hosts(questions.hosts)))
-    if questions.watched:
-        note(t("progress.watching_agents", hosts=plain.hosts(questions.watched), seconds=WATCH_LIMIT_S))
+    _announce(questions, note)
     if questions.outwaits_flows:
         _outwait_flows(record, note)
 
@@ -56,7 +56,24 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
 
     time.sleep(max(0, earliest - time.monotonic()))
     lookup.ask_for_states(look, questions.servers, note)
-    return {"number": number, "hosts": questions.hosts, "rounds": questions.rounds, "readers": attempts}
+    # Ansible forks for each host of the play and each task, even to skip it. Any other host is asked by delegation.
+    play_hosts = sorted(set(questions.suspected_hosts).intersection(available)) or sorted(available)[:1]
+    return {"number": number, "hosts": questions.hosts, "play_hosts": play_hosts, "rounds": questions.rounds, "readers": attempts}
+
+
+def _announce(questions: Questions, note: Callable[[str], None]) -> None:
+    if questions.reads_topology:
+        note(t("progress.looking", n=questions.suspicions - len(questions.watched), hosts=plain.hosts(questions.hosts)))
+    if questions.watched:
+        note(t("progress.watching_agents", hosts=plain.hosts(questions.watched), seconds=WATCH_LIMIT_S))
+
+
+def _hosts_of_run(record: Record, play_hosts: Collection[str]) -> set[str]:
+    """The hosts of the play that prepares the first look. The play of the looks has only some of them."""
+    file = private_file("hosts.json")
+    if not record.looks():
+        file.write_text(json.dumps(list(play_hosts)), encoding="utf-8")
+    return set(json.loads(file.read_text(encoding="utf-8")))
 
 
 def _outwait_flows(record: Record, note: Callable[[str], None]) -> None:

@@ -18,13 +18,13 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import takewhile
 from pathlib import Path
-from typing import Any, Literal, get_args
+from typing import Any, Literal, TypeVar, cast, get_args
 
 from msgspec import Struct, structs
 
@@ -45,6 +45,8 @@ MOST_PROBLEMS = 200
 AnswerState = Literal["complete", "partial", "not_reached", "failed"]
 ANSWER_STATES: tuple[AnswerState, ...] = get_args(AnswerState)
 ANSWERED: tuple[AnswerState, ...] = ("complete", "partial")
+
+T = TypeVar("T")
 
 # Where crashes of our own code are logged while hosts are queried; see actions/errors.py.
 ERROR_LOG = "errors.log"
@@ -115,6 +117,13 @@ class Record:
         self.files = Directory(path)
         self._for_one_host = False
         self._problems: dict[str, None] = {}
+        self._memos: dict[str, tuple[object, Any]] = {}
+
+    def memo(self, name: str, stamp: object, build: Callable[[], T]) -> T:
+        """The result of `build`, which stays in memory with this object for as long as the stamp is the same."""
+        if name not in self._memos or self._memos[name][0] != stamp:
+            self._memos[name] = stamp, build()
+        return cast(T, self._memos[name][1])
 
     # ---- making one
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any
-from weakref import WeakKeyDictionary
 
 from ....module_utils._host import facts
 from ..model import crash_text
@@ -20,10 +19,6 @@ from .garbage import without_garbage_collection
 from .server_names import directory_of
 
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
-# By record: the stamps of its readers' evidence, and the topology that was built from it.
-_TOPOLOGIES: WeakKeyDictionary[Record, tuple[dict[str, str], Topology]] = WeakKeyDictionary()
-# By topology, the stamp of the run when its names were read. Any compute host's answer may add some.
-_NAMED_AT: WeakKeyDictionary[Topology, str] = WeakKeyDictionary()
 
 
 def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.HostFacts:
@@ -36,15 +31,11 @@ def topology_of(record: Record) -> Topology:
     """The cloud's virtual topology. Callers share it for as long as its evidence stays the same, and must not change it."""
     with record.files.holding("hosts"):
         stamps = {host: record.stamp(host) for host in record.hosts() if _may_have_read_topology(record, host)}
-    if record not in _TOPOLOGIES or _TOPOLOGIES[record][0] != stamps:
-        _TOPOLOGIES[record] = stamps, loading.load(_read_answer(record, host) for host in stamps)
-    _stamps, topology = _TOPOLOGIES[record]
-    run_stamp = record.stamp_of_run()
-    if _NAMED_AT.get(topology) != run_stamp:
-        topology.directory = directory_of(record)
-        if topology.last_known:
-            topology.last_known.directory = topology.directory
-        _NAMED_AT[topology] = run_stamp
+    topology = record.memo("topology", stamps, lambda: loading.load(_read_answer(record, host) for host in stamps))
+    # Any compute host's answer may add names.
+    topology.directory = record.memo("names", (stamps, record.stamp_of_run()), lambda: directory_of(record))
+    if topology.last_known:
+        topology.last_known.directory = topology.directory
     return topology
 
 

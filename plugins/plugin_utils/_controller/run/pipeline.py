@@ -17,6 +17,7 @@ PRIVATE to the collection: may change without notice.
 from __future__ import annotations
 
 import contextlib
+import gc
 import json
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import chain
@@ -242,4 +243,6 @@ def seconds_watched(record: Record, hosts: Iterable[str]) -> int:
 
 def _comparison_side(record: Record) -> Side:
     results = every_finding(record).values()
+    if record.looks():
+        gc.collect()  # their topologies
     return Side(str(record.path), _build_diagnosis(record), lambda: chain.from_iterable(results), record.hosts(), limits_of(record))

@@ -37,6 +37,7 @@ class Questions(NamedTuple):
 
     suspicions: int
     hosts: list[str]
+    suspected_hosts: list[str]  # including those that must wait for a later look
     servers: list[str | None]  # UUIDs, for Nova
     rounds: list[int]
     reads_topology: bool
@@ -135,6 +136,7 @@ class Review:
         return Questions(
             suspicions=len(chosen),
             hosts=hosts,
+            suspected_hosts=sorted(set(hosts).union(*(suspicion.hosts for suspicion in self.open.values()))),
             servers=servers,
             rounds=[1, 2] if needs_counters else [1],
             reads_topology=not watched or len(watched) < len(chosen),

@@ -62,6 +62,7 @@ def _verify(topology: Topology, guests: Guests, decider: Decider, deleted: Delet
     """The violations, and the UUIDs of the ports whose filters were verified. Raises NotComputed."""
     if not guests.running:
         return [], set()
+    topology.rules.load()  # frees the nodes of the reading, so that the engine can have their memory
     with header_space(topology) as space:
         engine = Engine(topology, space, routed_upstream=True)  # dead_ends.py checks the announcements
         grants = Grants(topology, space, guests)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import cache
 
 from .....module_utils._host.connectivity.own_objects import has_test_id
 from .....module_utils._host.facts import Evidence
@@ -46,20 +47,21 @@ def read(evidence: Evidence) -> Topology | None:
         evidence.note_gap("only the part that one question needs was read")
     if reading.unread or tree.part:
         evidence.truncated.add(COMMAND)
-    return _topology(tree)
+    return _topology(tree, evidence.stdout(COMMAND))
 
 
 def last_known(text: str) -> Topology | None:
     """The topology in the output of FILES_COMMAND, which a record has only if it is unconfirmed; None unless it is whole."""
     tree = nsdb_nodes.parse(text).data
-    topology = _topology(tree) if tree.generation in _SOURCES else None
+    topology = _topology(tree, text) if tree.generation in _SOURCES else None
     if topology is None or topology.history is None:
         return None
     topology.assign_owners()
     return topology
 
 
-def _topology(tree: nsdb_nodes.Tree) -> Topology:
+def _topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
+    """text: what the tree was parsed from, if it may have a history."""
     reading = _reading(tree)
     topology = Topology(Origin("nsdb", reading), changing=frozenset(tree.changing), is_part=bool(tree.part))
     topology.overlaps_writes = tree.overlaps_writes
@@ -72,22 +74,24 @@ def _topology(tree: nsdb_nodes.Tree) -> Topology:
     topology.searched_names = tree.part.names if tree.part else ()
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
-    source = _SOURCES[str(tree.generation)](tree, topology)
-    source.read_all()
-    topology.history = None if reading.unread else _history(source)
+    _SOURCES[str(tree.generation)](tree, topology).read_all()
+    topology.history = None if reading.unread else _history(tree, text, topology)
     return topology
 
 
-def _history(source: V5Source | LegacySource) -> History[Topology] | None:
-    found = undo_log.transactions(source.tree)
+def _history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> History[Topology] | None:
+    found = undo_log.transactions(tree)
     if found is None:
         return None
     span, transactions = found
+    # The parsed nodes take five times the memory of their text, and few runs go back in time.
+    present = cache(lambda: nsdb_nodes.parse(text).data)
+    source = _SOURCES[str(tree.generation)](tree._replace(nodes={}), topology)
 
     def before(zxid: int) -> Topology:
-        earlier = _topology(undo_log.rewound(source.tree, transactions, zxid))
+        earlier = _topology(undo_log.rewound(present(), transactions, zxid))
         earlier.assign_owners()
-        earlier.directory = source.topology.directory
+        earlier.directory = topology.directory
         return earlier
 
     def rule_of(node: nsdb_nodes.Node) -> Rule | None:

@@ -19,7 +19,7 @@ from .sets import Connections, Expression
 from .space import Space
 
 
-class Matched(Struct, frozen=True):
+class Matched(Struct, frozen=True, gc=False):
     """connections: those that one of the conditions matches. unknown: with its reason, each part that first meets an impossible test."""
 
     connections: Connections
