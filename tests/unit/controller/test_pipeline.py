@@ -225,7 +225,7 @@ def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> Non
         "manifest": ["manifest.json"],
         "host": ["hosts/zk1/host.json"],
         "evidence": ["hosts/compute1/underlay.evidence"],
-        "everything derived": [f"findings/{name}.json" for name in ("hosts", "promises", *roles())],
+        "everything derived": [f"findings/{name}.json" for name in ("hosts", *roles())],
     }
     for name in files.get(damage, []):
         path = record.path / name

@@ -9,6 +9,7 @@ from unittest import mock
 
 import nova_edits as edits
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import copied
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early import EarlyCauses
@@ -173,3 +174,15 @@ def test_a_foreign_record_takes_nothing_back(tmp_path, screen):
     copy = shutil.copytree(run_live(generated(tmp_path, "S25"), screen).path, tmp_path / "copy")
     EarlyCauses(Record.open(copy), screen.append).account_for({"causes": []})
     assert first_words(screen) == "found verifying"
+
+
+def test_an_interruption_blames_no_host_and_loses_no_earlier_cause(tmp_path):
+    before = generated(tmp_path, "C14")
+    after = copied(before, tmp_path / "after", without=before.hosts_in("compute", "gateway", "api"))
+    after.update_manifest({"finished": None})
+    diagnosis = pipeline.diagnose(after)
+    assert "restore access" not in str(diagnosis["verdict"]) and "does not answer" not in str(diagnosis["next"])
+    assert [cause["judged"] for cause in pipeline.compare(before, after)["causes"]["gone"]] == [False]
+
+    before.update_manifest({"finished": None})
+    assert "does not answer" in str(pipeline.diagnose(before)["next"])

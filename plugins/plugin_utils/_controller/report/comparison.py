@@ -266,9 +266,13 @@ def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Pair])
     earlier = [_cause_change(cause, pairs, is_later=False) for cause in before.diagnosis["causes"]]
     later = [_cause_change(cause, pairs, is_later=True) for cause in after.diagnosis["causes"]]
     still_named = cause_titles(after.diagnosis)
+    unconfirmed = set(map(entry_key, after.diagnosis.get("unconfirmed", ())))
     for change, cause in zip(earlier, before.diagnosis["causes"], strict=True):
-        if _has_become_warning(change) and still_named.keys().isdisjoint(map(entry_key, cause["findings"])):
+        roots = set(map(entry_key, cause["findings"]))
+        if _has_become_warning(change) and roots.isdisjoint(still_named):
             change["known"] = False  # it only warns now and belongs to no cause, so it counts as gone
+        elif roots & unconfirmed and roots.isdisjoint(still_named):
+            change.update(known=False, judged=False)  # such as a dead host whose neighbours have not answered either
     return {
         "new": [cause for cause in later if not cause["known"]],
         "still": [cause for cause in later if cause["known"]],

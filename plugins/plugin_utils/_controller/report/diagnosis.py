@@ -574,7 +574,11 @@ def _gaps(index: _FindingIndex, material: Material, functions: Sequence[Function
     if material.run.not_handed_over:
         gaps.insert(0, verdict.gap("no_slice", material.run.not_handed_over))
     if material.run.is_interrupted:
-        gaps.insert(0, verdict.gap("interrupted"))
+        interruption = verdict.gap("interrupted")
+        for gap in gaps:
+            if gap["hosts"] and material.cut_off.issuperset(gap["hosts"]):
+                gap["fix"] = interruption["fix"]
+        gaps.insert(0, interruption)
     for finding in _in_order(material.unconfirmed):
         if finding.status == "fail" and not finding.waiver and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
             gaps.append(verdict.unconfirmed(finding))
@@ -594,7 +598,7 @@ def _next_steps(
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
     if has_causes and not material.run.playbook.is_role:
         steps.append({"why": t("next.recheck"), "do": rerun(material.login, material.options, material.record)})
-    for name in natural_order(silent):
+    for name in natural_order(silent - material.cut_off):
         command = on_hosts("uptime", [name], material.login)
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})

@@ -87,6 +87,7 @@ class Material:
     changes: Sequence[RecentChange] = ()
     changes_source: str = ""
     last_known: str = ""
+    cut_off: frozenset[str] = frozenset()  # the silent hosts that an interrupted run did not wait for
 
     @property
     def silent(self) -> set[str]:

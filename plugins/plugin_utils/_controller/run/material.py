@@ -117,6 +117,7 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         changes=overview.changes,
         changes_source=overview.changes_source,
         last_known=overview.last_known,
+        cut_off=frozenset(host for host in silent if run.is_interrupted and not record.failed_to_answer(host)),
         providers=overview.providers,
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
         needed={check.id: check.role for check in rules.checks if check.definition.report.needed_for},

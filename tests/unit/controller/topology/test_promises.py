@@ -187,7 +187,7 @@ def test_out_of_memory_the_run_is_incomplete_and_the_audit_works(tmp_path, monke
 
 
 def test_a_loss_that_the_simulator_does_not_confirm_is_no_finding(monkeypatch):
-    monkeypatch.setattr(Engine, "reach_from_outside", lambda engine, _edge: Reach(engine.space, []))
+    monkeypatch.setattr(Engine, "reach_from_outside", lambda engine, _edge, among: Reach(engine.space, []))
     [(kind, text, _vms)] = found(recorded_cloud.listings())
     assert (kind, text.startswith("internal error")) == (Kind.NOT_COMPUTED, True)
 
