@@ -62,7 +62,6 @@ with contextlib.suppress(ImportError):
     def _timed(step):
         def timed(stages, *arguments, **keywords):
             if step.__name__ == "_with_promises" and stages._record.looks():
-                gc.collect()
                 stages._facts.topology
             began = time.process_time()
             result = step(stages, *arguments, **keywords)

@@ -65,6 +65,8 @@ class _Stages:
         verifies_now = review.is_preliminary and not self._looks_first(review)
         if verifies_now:
             self._show(review)
+            if review.looks_taken:
+                gc.collect()  # the look's topology, before the first is loaded
             review = self._with_promises(review)
         questions = self._questions(review)
         if questions:
@@ -89,8 +91,6 @@ class _Stages:
             self._early.show_confirmed(review, self._rules)
 
     def _with_promises(self, preliminary: Review) -> Review:
-        if preliminary.looks_taken:
-            gc.collect()  # the look's topology, before the first is loaded
         review = preliminary.completed_by(begin_review(self._facts, roles_of(self._record), self._rules))
         consider_looks(review, self._facts, self._rules)
         return review

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import zlib
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cache
@@ -84,8 +85,9 @@ def _history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> History[To
     if found is None:
         return None
     span, transactions = found
-    # The parsed nodes take five times the memory of their text, and few runs go back in time.
-    present = cache(lambda: nsdb_nodes.parse(text).data)
+    # The parsed nodes take hundreds of megabytes, and few runs go back in time.
+    packed = zlib.compress(text.encode("utf-8", "surrogatepass"), zlib.Z_BEST_SPEED)
+    present = cache(lambda: nsdb_nodes.parse(zlib.decompress(packed).decode("utf-8", "surrogatepass")).data)
     source = _SOURCES[str(tree.generation)](tree._replace(nodes={}), topology)
 
     def before(zxid: int) -> Topology:
