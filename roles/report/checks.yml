@@ -22,6 +22,7 @@ checks:
       label: incomplete answers
       proof: {run: uptime}
     causes:
+      conclusive: true
       ruled_out_by: [overlay.host.alive]
       # A host that does not answer may be unreachable only from the controller.
       needs_confirmation:

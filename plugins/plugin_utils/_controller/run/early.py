@@ -43,9 +43,11 @@ class EarlyCauses:
         self._shown = Derived(record, "shown", list[_Shown], stamp_of_findings(record.path.resolve()))
 
     def show_conclusive(self, facts: LoadedFacts, rules: Rules) -> None:
-        """Show what round 2 cannot change. Only the conclusive checks are evaluated, and those that could explain them."""
+        """Show what round 2 cannot change. Only the conclusive checks are evaluated, and those that could explain or confirm them."""
         conclusive = rules.edges.traits.having("conclusive")
         needed = {edge.cause for edge in rules.edges if edge.effect in conclusive}.union(conclusive)
+        for rule in rules.edges.traits.having("needs_confirmation").values():
+            needed.update([rule.confirmed_by, *rule.witnesses])
         findings = findings_of([check for check in rules.checks_of(*roles_of(self._record)) if check.id in needed], facts, rules)
 
         def is_certain(cause: Cause) -> bool:
