@@ -42,7 +42,7 @@ class FieldReader:
             value = f"{value}/{checked(int, raw.get(self.length_key))}"
         if value is not None and self.normalise:
             value = self.normalise(value)
-        return value if value is None or type(value) is self.value_type else self.validate(value)
+        return value if value is None or value.__class__ is self.value_type else self.validate(value)
 
 
 def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **given: Any) -> T:
