@@ -14,7 +14,7 @@ from .. import fleet
 from ..fleet.agent.bindings import lists_all_links
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers, redundancy_groups
-from ..fleet.topology.problems import TopologyProblem, recent_changes, verify
+from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
 from ..record.derived import Derived
@@ -27,8 +27,8 @@ from ..report.types import RecentChange, TimelineRow
 from ..texts import t
 from ..topology.model import Topology
 from ..topology.model.history import as_datetime
-from . import stamps
 from .host_facts import facts_of_hosts, topology_of
+from .promises import verified
 from .rules import Rules
 
 T = TypeVar("T")
@@ -113,7 +113,7 @@ class LoadedFacts:
 
     @cached_property
     def of_fleet(self) -> fleet.FleetFacts:
-        return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=partial(_verified, self.record, self._first_record))
+        return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=partial(verified, self.record, self._first_record))
 
     @cached_property
     def overview(self) -> HostOverview:
@@ -170,12 +170,6 @@ class LoadedFacts:
         for name, about in self.topology.origin.readers.items():
             if about["crash"]:
                 yield f"facts of {name}, topology: {about['crash']}"
-
-
-def _verified(reading: Record, run: Record, topology: Topology) -> list[TopologyProblem]:
-    """A reading's promises are verified once. No threshold or waiver changes the result, but the run's names of servers do."""
-    inputs = [(stamps.stamp_of_facts(record, same_run=False), record.run.lookup) for record in dict.fromkeys((reading, run))]
-    return Derived(reading, "promises", list[TopologyProblem], stamps.stamp_of_findings(inputs)).or_else(lambda: verify(topology))
 
 
 def _about_log(key: str, topology: Topology | None) -> str:

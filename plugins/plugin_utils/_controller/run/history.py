@@ -20,6 +20,7 @@ from ..report.entries import FindingKey, entry_key, excused_hosts, findings_of
 from ..report.material import Material
 from ..report.types import NumberedCause
 from ..texts import t
+from .promises import reuse_notes
 from .rules import roles, roles_of
 
 _RECORDS_SEARCHED = 20
@@ -69,6 +70,7 @@ def diagnose_with_history(material: Material, record: Record) -> dict[str, Any]:
         return dict(ageless)
     now = DiagnosedRun(record, ageless)
     before, notes = _run_before(now, records[: records.index(record.path)], material.scope)
+    notes += reuse_notes(record)
     if before is None:
         return {**ageless, "history": notes}
     gone = [title for title, roots in before.roots if all(now.rules_out(root, before) for root in roots)]

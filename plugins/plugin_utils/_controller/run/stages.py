@@ -20,12 +20,11 @@ from .facts import LoadedFacts
 from .garbage import without_garbage_collection
 from .history import diagnose_with_history
 from .material import gather_material
+from .promises import is_large_run
 from .reports import drawings_for
 from .results import begin_review, consider_looks, keep_results
 from .rules import Rules, roles_of
 from .second_look.review import Questions, Review
-
-LARGE_CLOUD_PORTS = 200  # the promises of a smaller one take under a second
 
 
 @without_garbage_collection()
@@ -54,7 +53,7 @@ class _Stages:
 
     def begin(self) -> Review:
         rules, roles, topology = self._rules, roles_of(self._record), self._facts.topology
-        if not self._record.run.collects or len(topology.ports) < LARGE_CLOUD_PORTS:
+        if not is_large_run(self._record, topology):
             return begin_review(self._facts, roles, rules)
         quick = rules.without_slow_checks()
         return replace(begin_review(self._facts, roles, quick), is_preliminary=True, has_broken_nodes=bool(topology.broken))

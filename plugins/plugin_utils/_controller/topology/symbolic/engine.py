@@ -35,6 +35,7 @@ class Engine:
     """Computes the connections of one topology, as the simulator would with World(agent_metadata=False).
 
     routed_upstream  the upstream routers are assumed to have a route to every address, whatever BGP announces
+    switched         the ports to which bridges have sent packets so far, each with the Leg.origin() of those
     No method raises for a broken topology: what cannot be computed has the disposition UNKNOWN.
     """
 
@@ -42,6 +43,7 @@ class Engine:
         self.topology = topology
         self.space = space
         self._context = Context(topology, space, routed_upstream)
+        self.switched = self._context.switched
         self._summary = cache(partial(summarise, self._context))
 
     def reach(self, guest: Guest, among: Connections | None = None) -> Reach:

@@ -15,7 +15,7 @@ from ..simulation.ports import MOST_DEVICES, listed_device, require_modelled, wh
 from .chains import Filter
 from .context import Context
 from .expressions import Address
-from .flow import Flow, merge
+from .flow import Flow, State, merge
 from .neighbours import UNKNOWN_ARP_ANSWER, NeighbourTable
 from .reach import Disposition
 from .sets import Connections
@@ -24,9 +24,13 @@ Target = TypeVar("Target")
 
 
 class Leg(ABC):
-    """Passes flows from port to port. Subclasses say what happens inside devices, and on delivery."""
+    """Passes flows from port to port. Subclasses say what happens inside devices, and on delivery.
 
-    def __init__(self, context: Context) -> None:
+    request  the state in which the requests begin
+    """
+
+    def __init__(self, context: Context, request: State) -> None:
+        self.request = request
         self.context = context
         self.space = context.space
         self.topology = context.topology
@@ -46,6 +50,10 @@ class Leg(ABC):
     @abstractmethod
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
         """Go on with a flow for one of a router's own addresses."""
+
+    def origin(self, state: State) -> str | None:
+        """What singles out the connections in this state: the sender's port, or the dialled address. None if they may be any."""
+        return self.request.first_port
 
     def attempt(self, step: Callable[[Target, Flow], None], target: Target, flow: Flow) -> None:
         """Take a step unless the flow is empty. If the step cannot be computed, the flow is recorded as UNKNOWN."""

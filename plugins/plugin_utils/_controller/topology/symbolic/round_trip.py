@@ -11,7 +11,6 @@ from msgspec.structs import replace
 
 from ..model import Bridge, Port, Router, Topology
 from . import bridge, hosts, router
-from .context import Context
 from .flow import Flow, State
 from .leg import Leg
 from .neighbours import ResolvedMac
@@ -20,11 +19,7 @@ from .sets import Connections
 
 
 class RequestLeg(Leg):
-    """The way from the sender to the receivers. request: the state in which the requests begin."""
-
-    def __init__(self, context: Context, request: State) -> None:
-        super().__init__(context)
-        self.request = request
+    """The way from the sender to the receivers."""
 
     @abstractmethod
     def replies_from(self, receiver: str, request: State) -> ReplyLeg:
@@ -55,9 +50,8 @@ class ReplyLeg(Leg):
     """The replies of a receiver to the requests of one RequestLeg."""
 
     def __init__(self, requests: RequestLeg, receiver: str) -> None:
-        super().__init__(requests.context)
+        super().__init__(requests.context, requests.request)
         self.receiver = receiver
-        self.request = requests.request
 
     def expected(self, flow: Flow) -> Connections:
         """The connections whose reply the client accepts: it must come from the address and port that the client sent to."""
