@@ -81,7 +81,7 @@ class Islands:
         # A VM without port security takes frames for any MAC address that no port has, on whichever network.
         for entry in topology.arp_entries.known:
             if entry.mac not in topology.neutron.port_macs:
-                yield self._member(["unowned", entry])
+                yield self._member(["unowned", entry], entry.mac)
 
     def _members_of(self, entry: Any) -> Iterable[_Member]:
         if _UUID.findall(f'"{entry.id}') != [entry.id] or entry.id in self._topology.hosts:
