@@ -77,7 +77,7 @@ INVENTORY ?= inventories/cloud.midonet.yml
 only_our_plugin = $(if $(filter %.midonet.yml,$(INVENTORY)),ANSIBLE_INVENTORY_ENABLED=midonet.diagnostics.midonet)
 
 .PHONY: diagnose
-diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hosts come from MidoNet's API: docs/inventory.md)
+diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hosts come from MidoNet's API: docs/start/inventory.md)
 	@$(only_our_plugin) .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i "$(INVENTORY)" --become $(ARGS)
 
 .PHONY: demo-real
@@ -193,7 +193,7 @@ same: .venv/.lint ## compare facts, diagnoses and traces with those of another c
 	@.venv/bin/python tools/same/compare.py "$(or $(BASE),$(error say which commit: make same BASE=main))" $(ARGS)
 
 .PHONY: accuracy-page
-accuracy-page: .venv/.lint ## update docs/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
+accuracy-page: .venv/.lint ## update docs/internals/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
 	.venv/bin/python tests/accuracy/accuracy_page.py
 
 bench-analyse: .venv/.lint ## compare time and memory of the analysis with an earlier commit (ARGS="--hosts 1000 --fault S35")
@@ -225,7 +225,7 @@ kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (need
 
 lab := .venv/bin/python testbed/lab/lab.py
 
-lab-up: .venv/.run ## build the lab: a real fleet in network namespaces of this machine (Linux, root; FLEET=fifty, GENERATION=legacy; docs/lab.md)
+lab-up: .venv/.run ## build the lab: a real fleet in network namespaces of this machine (Linux, root; FLEET=fifty, GENERATION=legacy; docs/internals/lab.md)
 	@$(lab) up $(if $(FLEET),--fleet $(FLEET)) $(if $(GENERATION),--generation $(GENERATION)) $(ARGS)
 
 lab-shell: .venv/.run ## open a shell on a lab host (HOST=gw1)
@@ -237,7 +237,7 @@ lab-down: .venv/.run ## remove the lab completely; safe to run at any time
 lab-list: .venv/.run ## list the running lab hosts
 	@$(lab) list
 
-faults: .venv/.run ## list the faults that can be injected into the lab (FAULTS_DIR=... adds yours; docs/faults.md)
+faults: .venv/.run ## list the faults that can be injected into the lab (FAULTS_DIR=... adds yours; docs/internals/faults.md)
 	@$(lab) faults
 
 fault: .venv/.run ## inject a fault into the running lab (FAULT=S05)

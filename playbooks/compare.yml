@@ -3,7 +3,7 @@
 #
 #   ansible-playbook midonet.diagnostics.compare -e midonet_before=records/2026-11-22T03-14-07 -e midonet_after=records/2026-11-23T03-14-09
 #
-# Or in the virtual topology since some time, from the files of a ZooKeeper server (docs/past.md):
+# Or in the virtual topology since some time, from the files of a ZooKeeper server (docs/tasks/what-changed.md):
 #
 #   ansible-playbook midonet.diagnostics.compare -i INVENTORY --become -e midonet_since=2h
 #

@@ -3,7 +3,7 @@
 #
 #   ansible-playbook midonet.diagnostics.connectivity -i INVENTORY --become [--check]
 #
-# It creates a small virtual network and two network namespaces on each agent's host, and removes them again (docs/connectivity.md).
+# It creates a small virtual network and two network namespaces on each agent's host, and removes them again (docs/tasks/test-tunnels.md).
 
 - name: Troubleshoot, with the connectivity test
   ansible.builtin.import_playbook: troubleshoot.yml

@@ -1,5 +1,5 @@
 ---
-# Collect a record without a diagnosis, either for someone else to analyse or as one slice of a large fleet (docs/slices.md).
+# Collect a record without a diagnosis, either for someone else to analyse or as one slice of a large fleet (docs/tasks/large-fleet.md).
 #
 #   ansible-playbook midonet.diagnostics.gather -i INVENTORY [-e midonet_handover=HOST:/DIRECTORY -e midonet_slice=2/7]
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Write docs/guide.md: the steps of MidoNet's Troubleshooting Guide, each with the checks whose `guide` names it."""
+"""Write docs/reference/guide.md: the steps of MidoNet's Troubleshooting Guide, each with the checks whose `guide` names it."""
 
 from __future__ import annotations
 
@@ -47,4 +47,4 @@ def page() -> str:
 
 
 if __name__ == "__main__":
-    raise SystemExit(update({ROOT / "docs/guide.md": page()}))
+    raise SystemExit(update({ROOT / "docs/reference/guide.md": page()}))

@@ -286,10 +286,10 @@ def files() -> dict[Path, str]:
     path = ROOT / "meta" / "runtime.yml"
     group = "".join(f"    - {name}\n" for name in sorted([*info.QUERIES, EVERYTHING, "reachability_info"]))
     found[path] = _between(path, "  info:\n", "  run:\n", group)
-    path = ROOT / "docs" / "ad-hoc.md"
+    path = ROOT / "docs/tasks/one-question.md"
     found[path] = _between(path, "<!-- modules, by tools/generate_info_modules.py -->\n", "<!-- end -->\n", _table())
-    found[ROOT / "docs" / "diagnosis.md"] = DIAGNOSIS + "".join(_fields(schema_of(Diagnosis), "", {}))
-    found[ROOT / "docs" / "fleet-facts.md"] = FLEET_FACTS + "".join(_fleet_facts())
+    found[ROOT / "docs/reference/diagnosis.md"] = DIAGNOSIS + "".join(_fields(schema_of(Diagnosis), "", {}))
+    found[ROOT / "docs/reference/fleet-facts.md"] = FLEET_FACTS + "".join(_fleet_facts())
     return found
 
 

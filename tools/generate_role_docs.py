@@ -150,7 +150,7 @@ def readme(role: Role) -> str:
             f"`{role.name}_findings` then holds the findings that neither passed nor were skipped: a list of `check`, `status`, `host`,\n"
             "`subject`, `message`, `remedy`, `reason`, `needed_for` and `waived`.\n"
             f"The role needs `strategy: linear` and {_effect(role)}.\n"
-            "[Roles in your own playbook](../../docs/roles.md) explains `serial`, `--limit` and which hosts fail.",
+            "[Roles in your own playbook](../../docs/tasks/rolling-restart.md) explains `serial`, `--limit` and which hosts fail.",
         ]
     if role.items:
         parts += [

@@ -1,6 +1,6 @@
 ---
 # Known messages of the agent, its minions and the cluster, in both generations. The first match wins.
-# docs/add-a-check.md describes the keys. Run `make generate` after a change.
+# docs/reference/check-keys.md describes the keys. Run `make generate` after a change.
 messages:
   # Known defects. The first was recorded; the texts of the others are from MidoNet's sources.
   - id: netlink_buffer_full

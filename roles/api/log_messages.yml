@@ -1,6 +1,6 @@
 ---
 # Known messages of the API, besides those in the agent role's file. The first match wins.
-# docs/add-a-check.md describes the keys. Run `make generate` after a change.
+# docs/reference/check-keys.md describes the keys. Run `make generate` after a change.
 messages:
   - id: application_not_started
     pattern:

@@ -1,6 +1,6 @@
 ---
 # Known messages of bgpd in Quagga and FRR. The first match wins.
-# docs/add-a-check.md describes the keys. Run `make generate` after a change.
+# docs/reference/check-keys.md describes the keys. Run `make generate` after a change.
 messages:
   # The state of each session has its own checks, which decide.
   - id: bgp_bad_peer_as

@@ -1,6 +1,6 @@
 ---
 # Known messages of Cassandra 2.x to 5.x. The first match wins.
-# docs/add-a-check.md describes the keys. Run `make generate` after a change.
+# docs/reference/check-keys.md describes the keys. Run `make generate` after a change.
 messages:
   - id: cassandra_disk_failed
     pattern:

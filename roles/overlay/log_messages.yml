@@ -1,6 +1,6 @@
 ---
 # Known messages of the kernel's datapath. Their patterns are in underlay/kernel_log.py, which also extracts the interface.
-# docs/add-a-check.md describes the keys. Run `make generate` after a change.
+# docs/reference/check-keys.md describes the keys. Run `make generate` after a change.
 messages:
   - id: datapath_over_mtu
     lost: the datapath drops large packets

@@ -1,5 +1,5 @@
 ---
-# Checks about the run itself. docs/add-a-check.md explains the keys.
+# Checks about the run itself. docs/reference/check-keys.md explains the keys.
 report:
   impact: server
 checks:

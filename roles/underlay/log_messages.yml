@@ -1,6 +1,6 @@
 ---
 # Errors of the operating system and the JVM, which any service can log. The first match wins.
-# docs/add-a-check.md describes the keys. Run `make generate` after a change.
+# docs/reference/check-keys.md describes the keys. Run `make generate` after a change.
 messages:
   - id: disk_full
     exception: '(?:IO|FileNotFound|FileSystem|Socket)Exception: .*No space left on device'

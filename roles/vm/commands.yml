@@ -1,5 +1,5 @@
 ---
-# All commands but the first are the opt-in tools of locate and trace (docs/trace.md):
+# All commands but the first are the opt-in tools of locate and trace (docs/tasks/a-cannot-reach-b.md):
 # each arms its own undo on the host before it changes anything.
 commands:
   - id: vm.libvirt

@@ -1,6 +1,6 @@
 ---
 # Known messages of ZooKeeper 3.3 to 3.9 and its clients. The first match wins.
-# docs/add-a-check.md describes the keys. Run `make generate` after a change.
+# docs/reference/check-keys.md describes the keys. Run `make generate` after a change.
 messages:
   - id: zookeeper_shutdown
     pattern:

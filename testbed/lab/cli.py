@@ -27,7 +27,7 @@ A small MidoNet cloud on one Linux machine: every host a set of namespaces with 
 Real: OpenSSH, ZooKeeper, Cassandra, Neutron, FRR, chrony, kernel or Open vSwitch VXLAN, iproute2, nftables, iptables.
 Stand-ins, because MidoNet's agent and its kernel module cannot be had: midolman, wdog, mm-dpctl, mm-ctl, mm-meter, mm-trace,
 mn-conf, midonet-cli and the REST API. They print the texts of the real tools about the interfaces, flows and bindings that the
-host really has. docs/lab.md tells more.
+host really has. docs/internals/lab.md tells more.
 """
 EPILOG = """\
 Several labs can be up side by side: MIDONET_LAB=NAME says which one is meant. All that a lab has lies under

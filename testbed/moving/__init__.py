@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A generated cloud that changes while a playbook reads it. See "A cloud that moves" in docs/lab.md.
+"""A generated cloud that changes while a playbook reads it. See "A cloud that moves" in docs/internals/lab.md.
 
 tree        NSDB's nodes, and the multis that change them on a real ZooKeeper
 cloud       the fleet's model, and NSDB kept in step with it

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Measure accuracy on generated fleets and update the rows of docs/accuracy.md that begin with "Now": `make accuracy-page`."""
+"""Measure accuracy on generated fleets and update the rows of docs/internals/accuracy.md that begin with "Now": `make accuracy-page`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from simulator import inject, peculiar
 from simulator.generate import fleet
 from simulator.model import Generation
 
-PAGE = ROOT / "docs/accuracy.md"
+PAGE = ROOT / "docs/internals/accuracy.md"
 # Each fleet has its own seed, from this one on. No test uses them.
 _SEED = 15000
 # Hosts → n: every nth fault is tried. A lost route and a rack that is cut off are added up to 300 hosts.

@@ -18,7 +18,7 @@ from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 from .shop import ROOT, Ended, Shop, variants
 
 MODULES = sorted(info.QUERIES)
-PAGE = (ROOT / "docs" / "ad-hoc.md").read_text()
+PAGE = (ROOT / "docs/tasks/one-question.md").read_text()
 DEMO = ROOT / "inventories" / "demo"
 HEALTHY = ROOT / "inventories" / "demo-healthy"
 RECORD = ROOT / "inventories" / "demo-record"

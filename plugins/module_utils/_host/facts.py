@@ -6,7 +6,7 @@
 (known, partial, unknown, not_applicable), the reason, the source commands and the number of unparsed lines. Nothing here raises: if a
 builder crashes, its subsystem is unknown and the crash is noted in `about`, so that it is reported as an internal error.
 
-How to add a parser and facts: docs/add-a-parser.md. A builder is declared with @subsystem, in the package of its role.
+How to add a parser and facts: docs/internals/extending.md. A builder is declared with @subsystem, in the package of its role.
 evidence.read(command_id, parse) gives the parsed data or raises Missing; evidence.read_optional(...) gives None and notes a gap;
 evidence.read_second_sample(command_id, parse) is the second sample, evidence.seconds_between(command_id) the time between the two, and
 counter_deltas() subtracts counters. The builder, its record type and a field of HostFacts below make a subsystem.

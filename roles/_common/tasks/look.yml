@@ -1,5 +1,5 @@
 ---
-# Take the look that _common_next describes, and each further one that the suspicions need (docs/living.md).
+# Take the look that _common_next describes, and each further one that the suspicions need (docs/internals/second-look.md).
 # The topology comes last, so that the hosts' answers lie between two readings of it.
 
 - name: Ask the host again

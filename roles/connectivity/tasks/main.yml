@@ -2,7 +2,7 @@
 # Real packets through the agents and their tunnels.
 #
 # Unlike the other roles, this one creates things, and removes them again. The play needs the agents' hosts, and an API host unless the
-# controller has credentials (docs/connectivity.md).
+# controller has credentials (docs/tasks/test-tunnels.md).
 
 - name: Find out what the hosts are
   ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: round_1}

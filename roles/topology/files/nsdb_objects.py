@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Print single objects of 5.x, each with the nodes that the controller expects beside it (docs/nsdb.md)."""
+"""Print single objects of 5.x, each with the nodes that the controller expects beside it (docs/internals/topology-code.md)."""
 
 import collections
 

@@ -99,7 +99,7 @@ def job(playbook: str, number: int = 0, **variables: str) -> Job:
 
 
 class Workflow:
-    """The jobs of docs/slices.md. All use one directory, as a nightly run does. Making one runs split."""
+    """The jobs of docs/tasks/large-fleet.md. All use one directory, as a nightly run does. Making one runs split."""
 
     place = f"{HANDOVER_HOST}:/root/nightly"
 

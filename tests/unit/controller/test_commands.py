@@ -160,7 +160,7 @@ def test_programs_live_in_files_of_their_own_language():
 
 @pytest.mark.parametrize("kind", get_args(Redaction))
 def test_every_kind_of_redaction_is_documented_and_applied(kind):
-    assert f"\n| `{kind}` |" in (ROOT / "docs/redaction.md").read_text()
+    assert f"\n| `{kind}` |" in (ROOT / "docs/internals/redaction.md").read_text()
     command = next(command for command in load_commands(ROOT.glob("roles/*/commands.yml")) if command.redact == kind)
     assert "Canary9x7Q" not in Pseudonymiser(b"k").scrub(Output(command.id, stdout="password=Canary9x7Q\n"), command).stdout
 

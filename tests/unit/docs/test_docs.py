@@ -49,7 +49,7 @@ def test_the_tarball_links_to_nothing_that_it_lacks() -> None:
 
 
 def test_the_table_of_options_is_complete() -> None:
-    table = (ROOT / "docs/options.md").read_text()
+    table = (ROOT / "docs/reference/options.md").read_text()
     first_cells = [row.split("|")[1] for row in table.splitlines() if row.startswith("| `")]
     assert {name for cell in first_cells for name in re.findall(r"`(midonet_\w+)`", cell)} == set(OPTIONS)
 

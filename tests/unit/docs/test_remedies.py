@@ -1,4 +1,4 @@
-"""The remedies and proofs of all checks keep the rules of docs/add-a-check.md, which the lab's runner relies on."""
+"""The remedies and proofs of all checks keep the rules of docs/reference/check-keys.md, which the lab's runner relies on."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ GROUPS: tuple[Group, ...] = get_args(Group)
 
 State = Literal["ok", "failed", "timeout", "killed", "abandoned", "not_run"]
 
-# The kinds of output. redaction/outputs.py has the filters of each, and docs/redaction.md describes them.
+# The kinds of output. redaction/outputs.py has the filters of each, and docs/internals/redaction.md describes them.
 Redaction = Literal[
     "api",
     "bgp_sessions",

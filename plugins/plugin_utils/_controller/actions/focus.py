@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which flows a host samples, and which agents a second look watches (docs/flows.md)."""
+"""Which flows a host samples, and which agents a second look watches (docs/internals/second-look.md)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A run in three kinds of job, which share no disk (docs/slices.md).
+"""A run in three kinds of job, which share no disk (docs/tasks/large-fleet.md).
 
     split   asks the servers and reads the topology. Its record is the plan, and lists the other hosts
     gather  asks some of those

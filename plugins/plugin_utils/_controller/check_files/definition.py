@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The keys of a check file: roles/<role>/checks.yml, or an operator's own. PRIVATE to the collection.
 
-docs/add-a-check.md and docs/add-an-edge.md explain them with examples.
+docs/reference/check-keys.md and docs/reference/cause-edges.md explain them with examples.
 """
 
 from __future__ import annotations

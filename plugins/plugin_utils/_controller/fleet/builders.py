@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Builders of fleet facts: how they are declared, and when they run.
 
-A builder's parameters name what it needs: ``fleet``, a fleet fact, or an intermediate result. docs/add-a-parser.md has an example.
+A builder's parameters name what it needs: ``fleet``, a fleet fact, or an intermediate result. docs/internals/extending.md has an example.
 """
 
 from __future__ import annotations

@@ -36,7 +36,7 @@ class Defect(Strict, frozen=True):
 
 
 class Sign(Strict, frozen=True):
-    """How hosts recognise a message (docs/add-a-check.md)."""
+    """How hosts recognise a message (docs/reference/check-keys.md)."""
 
     pattern: Text | OneOrMore[Text | OneOrMore[Text]] = ""
     exception: Text = ""

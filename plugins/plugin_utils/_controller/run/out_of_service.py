@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Hosts that are in maintenance or waived as a whole, and the findings that therefore do not count (docs/maintenance.md)."""
+"""Hosts that are in maintenance or waived as a whole, and the findings that therefore do not count (docs/tasks/maintenance.md)."""
 
 from __future__ import annotations
 

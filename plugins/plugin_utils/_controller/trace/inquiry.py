@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the part of the topology that was read for a question answers it as the whole would (docs/nsdb.md)."""
+"""Whether the part of the topology that was read for a question answers it as the whole would (docs/internals/topology-code.md)."""
 
 from __future__ import annotations
 

@@ -60,7 +60,7 @@ def test_mechanisms_are_valid_and_shared() -> None:
 
 
 def test_the_schema_and_the_guide_have_every_join_and_trait() -> None:
-    guide = (Path(__file__).parents[4] / "docs/add-an-edge.md").read_text()
+    guide = (Path(__file__).parents[4] / "docs/reference/cause-edges.md").read_text()
     traits = Traits.__struct_fields__
     assert get_args(Join) == tuple(JOINS)
     assert [word for word in (*JOINS, *traits) if not re.search(f"`{word}[`:]", guide)] == []

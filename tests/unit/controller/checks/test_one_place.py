@@ -43,7 +43,7 @@ def test_python_names_only_the_checks_of_the_run_itself() -> None:
 
 def test_the_guides_explain_every_key_of_a_check() -> None:
     keys = (*Definition.__struct_fields__, *Traits.__struct_fields__, *Reporting.__struct_fields__)
-    guides = (ROOT / "docs" / "add-a-check.md").read_text() + (ROOT / "docs" / "add-an-edge.md").read_text()
+    guides = (ROOT / "docs/reference/check-keys.md").read_text() + (ROOT / "docs/reference/cause-edges.md").read_text()
     assert [key for key in keys if not re.search(f"`{key}[`:]", guides)] == []
 
 

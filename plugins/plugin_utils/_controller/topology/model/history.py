@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What ZooKeeper's transaction log tells about the past of a topology (docs/past.md)."""
+"""What ZooKeeper's transaction log tells about the past of a topology (docs/tasks/what-changed.md)."""
 
 from __future__ import annotations
 

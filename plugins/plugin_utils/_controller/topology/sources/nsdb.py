@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The topology from a reading of ZooKeeper (docs/nsdb.md)."""
+"""The topology from a reading of ZooKeeper (docs/internals/topology-code.md)."""
 
 from __future__ import annotations
 
