@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: compare
-short_description: Show what changed between two records
+short_description: Show what changed between two records (internal)
 author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: connectivity
-short_description: Run one step of the connectivity test
+short_description: Run one step of the connectivity test (internal)
 author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0

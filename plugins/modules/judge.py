@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: judge
-short_description: Evaluate one role's checks for all hosts in a record
+short_description: Evaluate one role's checks for all hosts in a record (internal)
 author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0

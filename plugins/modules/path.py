@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: path
-short_description: Locate VMs and find where packets between them are lost
+short_description: Locate VMs and find where packets between them are lost (internal)
 author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: record
-short_description: Open, merge, plan or close the record of a run
+short_description: Open, merge, plan or close the record of a run (internal)
 author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0

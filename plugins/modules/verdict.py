@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: verdict
-short_description: Set the exit code of a run
+short_description: Set the exit code of a run (internal)
 author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
