@@ -451,6 +451,7 @@ wait:
 
 page:
   projects: Affected projects
+  manual: "Conditions, thresholds and fixes are in the manual (make docs):"
   vm: ["{name} on {host}, network {network}", "{name}, network {network}"]
   unexplained: Unexplained messages
   changes: Changed in the topology in the last hour

@@ -129,6 +129,13 @@ def test_evil_words_are_shown_as_they_are() -> None:
     assert "\\x1b[2J\\u202e\\xff\\x00" in page.text
 
 
+def test_a_check_s_id_leads_to_its_row_and_its_place_in_the_manual() -> None:
+    text = html(diagnosis(broken_fleet()))
+    row = text.partition('id="check-underlay.resource.disk"')[2].partition("</tr>")[0]
+    assert 'href="#check-underlay.resource.disk"' in text
+    assert "reference/checks.html#underlay.resource.disk" in row
+
+
 def test_it_quotes_what_proves_a_finding() -> None:
     text = html(diagnosis(broken_fleet()), quote)
     assert "<mark>/dev/sdb1 10G 10G 0 100% /var/lib/zookeeper</mark>" in text
