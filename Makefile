@@ -55,7 +55,7 @@ when_idle = $(if $(shell chrt --idle 0 echo yes 2>/dev/null),chrt --idle 0,nice 
 .PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
 
-first_targets := setup demo demo-real diagnose quick test generate release clean help-all
+first_targets := setup demo demo-real diagnose docs quick test generate release clean help-all
 describe = sed -n "s/^\($(1)\):.*\#\# /\1|/p" Makefile | awk -F'|' '{ printf "  make %-22s %s\n", $$1, $$2 }'
 
 help: ## list the targets that a newcomer needs
@@ -132,8 +132,8 @@ ansible-lint: .venv/.lint ## lint playbooks and roles with the production profil
 changelog: .venv/.lint ## lint the changelog fragments
 	.venv/bin/antsibull-changelog lint
 
-docs: .venv/.lint ## lint the documentation of modules, plugins and roles
-	PATH="$(CURDIR)/.venv/bin:$$PATH" .venv/bin/antsibull-docs lint-collection-docs --plugin-docs .build/ansible_collections/midonet/diagnostics
+docs: .venv/.lint ## build the offline manual in .cache/manual/html; a warning or a dead link fails it
+	PATH="$(CURDIR)/.venv/bin:$$PATH" PYTHONPATH=.build:tools .venv/bin/python -m manual.build .cache/manual
 
 importer: .venv/.lint ## check the tarball with Galaxy's importer
 	@tools/importer.sh
@@ -142,7 +142,6 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_commands.py --check
 	.venv/bin/python tools/generate_log_signatures.py --check
 	.venv/bin/python tools/generate_role_docs.py --check
-	.venv/bin/python tools/generate_guide.py --check
 	.venv/bin/python tools/generate_layer_plays.py --check
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
@@ -151,7 +150,6 @@ generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled co
 	.venv/bin/python tools/generate_commands.py
 	.venv/bin/python tools/generate_log_signatures.py
 	.venv/bin/python tools/generate_role_docs.py
-	.venv/bin/python tools/generate_guide.py
 	.venv/bin/python tools/generate_layer_plays.py
 	.venv/bin/python tools/generate_fault_table.py
 	.venv/bin/python tools/generate_info_modules.py

@@ -8,8 +8,8 @@
 #   ansible-playbook midonet.diagnostics.compare -i INVENTORY --become -e midonet_since=2h
 #
 # Exits with 2 if something new is broken, or a connection is lost or newly open to the outside.
-# See _open.yml for "localhost:all" and the ignored errors.
 
+# See _open.yml for "localhost:all" and the ignored errors.
 - name: Open a record
   ansible.builtin.import_playbook: _open.yml
   vars:

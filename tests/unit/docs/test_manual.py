@@ -1,0 +1,57 @@
+"""The manual's reference is complete, and its build refuses dead links. `make docs` builds the whole site."""
+
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+from generated import ROOT
+from manual import build, checks, guides, reference
+
+pytestmark = pytest.mark.filterwarnings("ignore::PendingDeprecationWarning:myst_parser")
+
+
+def render(folder: Path, index: str) -> int:
+    """Build a site of this index and one more page, and return the exit code."""
+    (folder / "index.md").write_text(f"# Index\n\n{index}\n")
+    (folder / "other.md").write_text("---\norphan: true\n---\n# Other\n\n## Limits\n")
+    return build.render(folder, folder / "html")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("target", "exit_code"), [("other.md#limits", 0), ("other.md#gone", 1), ("gone.md", 1), ("#gone", 1)])
+def test_a_dead_link_fails_the_build(tmp_path: Path, target: str, exit_code: int) -> None:
+    assert render(tmp_path, f"[link]({target})") == exit_code
+
+
+@pytest.mark.slow
+def test_each_check_has_its_id_as_an_anchor(tmp_path: Path) -> None:
+    assert render(tmp_path, "\n\n".join(checks.sections())) == 0
+    anchors = set(re.findall(r'<section id="(\w+\.[\w.]+)"', (tmp_path / "html/index.html").read_text()))
+    assert "underlay.link.admin_up" in anchors
+    assert anchors == {check["id"] for role in checks.roles() for check in role.checks}
+
+
+def test_a_check_shows_its_own_thresholds() -> None:
+    section = "\n".join(checks.sections()).partition("### zookeeper.disk\n")[2].partition("###")[0]
+    assert "| `zookeeper_disk_fail_ratio` | `0.95` |" in section
+    assert "nsdb_disconnects_warn" not in section
+
+
+def test_each_playbook_shows_its_command() -> None:
+    blocks = list(reference.playbooks())
+    assert "## troubleshoot" in blocks
+    for heading, text in zip(blocks[::2], blocks[1::2], strict=True):
+        assert f"ansible-playbook midonet.diagnostics.{heading.removeprefix('## ')}" in text
+
+
+def test_each_page_is_in_a_menu() -> None:
+    indexes = guides.DOCS.rglob("README.md")
+    listed = {index.parent / name for index in indexes for name in re.findall(r"\]\((\S+\.md)\)", index.read_text())}
+    assert set(guides.DOCS.rglob("*.md")) - listed == {guides.DOCS / "README.md"}
+
+
+def test_exactly_the_modules_of_our_playbooks_are_marked_internal() -> None:
+    modules = ROOT.glob("plugins/modules/*.py")
+    marked = {path.stem for path in modules if re.search(r"(?m)^short_description: .* \(internal\)$", path.read_text())}
+    assert marked == set(yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["action_groups"]["run"])

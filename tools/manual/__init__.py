@@ -1,0 +1,1 @@
+"""The offline manual. `make docs` runs build.py."""

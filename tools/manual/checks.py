@@ -1,0 +1,109 @@
+"""The reference of checks, and the steps of MidoNet's Troubleshooting Guide that they cover."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from generate_role_docs import Role, Threshold, load, read
+from generated import ROOT
+
+from .markup import table
+
+_CONDITIONS = {"where": "Applies if", "skip_when": "Skipped if", "fails_when": "Fails if", "warns_when": "Warns if", "info_when": "Info if"}
+
+
+@cache
+def roles() -> list[Role]:
+    """The roles that have checks."""
+    return [read(path.parent) for path in sorted(ROOT.glob("roles/*/checks.yml"))]
+
+
+def sections() -> Iterator[str]:
+    """A section for each check, headed by its ID."""
+    for role in roles():
+        yield f"## Role {role.name}"
+        for check in role.checks:
+            yield f"(check-{check['id']})=\n### {check['id']}"
+            yield check["asserts"]
+            yield "\n".join(_details(check))
+            if thresholds := _thresholds(check):
+                rows = [(f"`{one.name}`", f"`{one.default}`", one.describes) for one in thresholds]
+                yield table(("threshold", "default", "meaning"), rows)
+
+
+def _details(check: dict[str, Any]) -> Iterator[str]:
+    for key, label in _CONDITIONS.items():
+        if key in check:
+            yield f"- **{label}** `{_one_line(check[key])}`"
+    if "fails_when_all" in check:
+        yield f"- **Fails if** {_prose(check['fails_when_all']['means'])}"
+    effects = {effect for edge in check.get("explains", ()) for effect in edge.get("checks", ())}
+    if effects:
+        yield "- **Can explain** " + ", ".join(map(_link, sorted(effects)))
+    remedy = check.get("remedy")
+    if isinstance(remedy, list):
+        yield "- **Fix**, the first that applies:"
+        yield from (f"  - {_variant(variant)}" for variant in remedy)
+    elif remedy:
+        yield f"- **Fix:** {_prose(remedy)}"
+
+
+def _variant(variant: str | dict[str, str]) -> str:
+    if isinstance(variant, str):
+        return _prose(variant)
+    return f"If `{_one_line(variant['when'])}`: {_prose(variant['text'])}"
+
+
+def _prose(template: str) -> str:
+    """A check's text as Markdown, with its commands in backticks and no other markup."""
+    text = _one_line(template)
+    if re.fullmatch(r"\{[\w.]+\}\.?", text):
+        return "The report gives one for the case at hand."
+    pieces = text.split("`")
+    pieces[::2] = [re.sub(r"[*_<\[{]", r"\\\g<0>", piece) for piece in pieces[::2]]
+    return "`".join(pieces)
+
+
+def _thresholds(check: dict[str, Any]) -> list[Threshold]:
+    words = set(re.findall(r"\w+", str(check)))
+    return [threshold for role in roles() for threshold in role.thresholds if threshold.name in words]
+
+
+def _one_line(value: object) -> str:
+    return " ".join(str(value).split())
+
+
+def _link(check_id: str) -> str:
+    return f"{{ref}}`check-{check_id}`"
+
+
+def guide_steps() -> Iterator[str]:
+    """A table for each part of the guide. Exits if a step is not covered, or a check names a step that does not exist."""
+    links = _links_by_step()
+    for part, steps in load(Path(__file__).with_name("guide_steps.yml")).items():
+        rows = []
+        for number, step in steps.items():
+            covered_by = links.pop(number, [])
+            if "also" in step:
+                covered_by.append(step["also"])
+            if not covered_by:
+                raise SystemExit(f"nothing covers step {number} of the guide")
+            rows.append((number, step["step"], ", ".join(covered_by)))
+        yield f"## {part}"
+        yield table(("number", "step", "covered by"), rows)
+    if links:
+        raise SystemExit(f"checks name steps that the guide lacks: {dict(links)}")
+
+
+def _links_by_step() -> dict[str, list[str]]:
+    links = defaultdict(list)
+    for role in roles():
+        for check in role.checks:
+            for number in check.get("guide", ()):
+                links[number].append(_link(check["id"]))
+    return links

@@ -1,0 +1,64 @@
+"""The reference of playbooks, fleet facts and diagnosis.json, as blocks of Markdown."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import takewhile
+from typing import Any
+
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import schema as fleet_schema
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from generated import ROOT
+
+from .markup import table
+
+_COLUMNS = ("field", "type", "meaning")
+
+
+def playbooks() -> Iterator[str]:
+    """A section for each public playbook, from its first comment. Indented lines are commands."""
+    for path in sorted(ROOT.glob("playbooks/[a-z]*.yml")):
+        lines = path.read_text("utf-8").removeprefix("---\n").splitlines()
+        text = "".join(f"{line[2:]}\n" for line in takewhile(lambda line: line.startswith("#"), lines))
+        if not text:
+            raise SystemExit(f"{path.name} must begin with a comment that describes it")
+        text = re.sub(r"(?m)(^  .*\n)+", r"  ```text\n\g<0>  ```\n", text)
+        yield f"## {path.stem}"
+        yield re.sub(r"docs/(\S+\.md)", r"[](../\1)", text)
+
+
+def fleet_facts() -> Iterator[str]:
+    """A section for each fleet fact, with its fields."""
+    for name, fact in sorted(fleet_schema()["properties"].items()):
+        if name in ("about", "round_two"):  # bookkeeping, which no check reads
+            continue
+        yield f"## fleet.{name}"
+        yield fact["description"]
+        entry = fact.get("items", fact)
+        if "properties" in entry:
+            yield table(_COLUMNS, _fields(entry, "", {}))
+
+
+def diagnosis() -> Iterator[str]:
+    """The fields of diagnosis.json."""
+    yield table(_COLUMNS, _fields(schema_of(Diagnosis), "", {}))
+
+
+def _fields(schema: dict[str, Any], prefix: str, seen: dict[tuple[str, ...], str]) -> Iterator[tuple[str, str, str]]:
+    """A row for each field. A structure that occurs again refers to its first place."""
+    for name, field in schema["properties"].items():
+        inner = field.get("items", field)
+        place = f"{prefix}{name}{'[]' if 'items' in field else ''}"
+        first = seen.setdefault(tuple(inner["properties"]), place) if "properties" in inner else place
+        kind = _type(inner) if first == place else f"like `{first}`"
+        yield f"`{place}`", kind, field["description"]
+        if "properties" in inner and first == place:
+            yield from _fields(inner, f"{place}.", seen)
+
+
+def _type(schema: dict[str, Any]) -> str:
+    if "enum" in schema:
+        return ", ".join(f"`{word}`" for word in schema["enum"])
+    return schema["type"] if isinstance(schema["type"], str) else ", ".join(schema["type"])
