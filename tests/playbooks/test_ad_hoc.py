@@ -95,7 +95,7 @@ def shown(shop: Shop, playbook: str, *arguments: str, **more) -> Ended:
 
 def test_every_playbook_of_the_page_is_tried() -> None:
     assert PLAYBOOKS == ["bgp_not_established.yml", "facts.yml", "small_mtu.yml", "zookeeper_leader.yml"]
-    assert all(f"<!-- from docs/examples/{name} -->" in PAGE for name in PLAYBOOKS)
+    assert all(f"(../examples/{name})" in PAGE for name in PLAYBOOKS)
 
 
 def copy(shop: Shop, host: str, file: str, old: str, new: str) -> Path:
