@@ -1,5 +1,5 @@
 ---
-# Evaluate the checks. If two readings disagree, ask again before that counts (docs/internals/second-look.md); otherwise the second play has no hosts.
+# Evaluate the checks. If two readings disagree, ask again (docs/internals/second-look.md); otherwise the second play has no hosts.
 #
 # midonet_run_offline  true if no host may be asked
 

@@ -1,5 +1,5 @@
 ---
-# These commands run only in a connectivity test (docs/tasks/test-tunnels.md), in this order. Whatever creates something arms its own undo on the
+# These run only in a connectivity test (docs/tasks/test-tunnels.md), in this order. Whatever creates something arms its own undo on the
 # host first. The test sets their timeouts, from midonet_host_deadline and the number of hosts.
 commands:
   - id: connectivity.create

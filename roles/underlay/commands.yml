@@ -1,5 +1,5 @@
 ---
-# What the underlay layer asks a host. docs/internals/architecture.md describes the fields.
+# What the underlay layer asks a host. docs/internals/extending.md describes the fields.
 commands:
   - id: underlay.system
     label: the system information

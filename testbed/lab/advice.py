@@ -1,6 +1,6 @@
 """Run the proofs and fixes that a diagnosis prints, as printed, while the fault is in the lab.
 
-One rule tells a fix from prose (docs/reference/check-keys.md): a fix is a command in backticks right after the word "run". It belongs on the host
+By docs/reference/check-keys.md, a fix is a command in backticks right after the word "run". It belongs on the host
 that follows it ("on HOST"), or else on the host of the finding. Each fix is complete, and a later one is the fallback for an earlier one.
 """
 

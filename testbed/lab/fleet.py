@@ -1,6 +1,6 @@
 """A fleet file read: every host with its numbers and addresses, which follow from the file alone.
 
-The file (fleets/*.yml; fleet_schema.py is its form, docs/internals/lab.md tells it to people) says how large the fleet is and what is in it:
+The file (fleets/*.yml; fleet_schema.py is its form, docs/internals/lab.md explains it) says how large the fleet is and what is in it:
 
     name: default
     generation: v5              # legacy: MidoNet up to 2015.06; v5: 5.x

@@ -1,5 +1,5 @@
 ---
-# What every lab shows when all is well: the entries of a fault's evidence (docs/internals/faults.md), with the roles of hosts in the place of one host.
+# A healthy lab: the entries of a fault's evidence (docs/internals/faults.md), with the roles of hosts in the place of one host.
 - each: zookeeper
   item: zookeeper.srvr
   healthy: '^Mode: (leader|follower|standalone)$'

@@ -37,7 +37,7 @@ def healthy_tree() -> nsdb.Tree:
 
 
 def limit_of_a_part(whole: Topology) -> set[str]:
-    """The chains and groups whose loss stops a whole large bridge. A part shows that only to those who use them (docs/internals/topology-code.md)."""
+    """The chains and groups whose loss stops a whole large bridge. In a part, only their users see it (docs/internals/topology-code.md)."""
     ports = [port for port in whole.ports.values() if len(port.device.ports.known) > LARGE_BRIDGE]
     chains = whole.reachable_chains(chain for port in ports for chain in port.filters)
     return {*chains, *(group for rule in whole.rules_reached(chains) for group in rule.condition.groups)}

@@ -3,7 +3,7 @@
 """Print the virtual topology and its past from the files of this host's ZooKeeper. The host may only have Python 2.7.
 
 The output counts only with exit code 0. Otherwise its header tells what these files hold, so that the controller can choose another
-member (docs/tasks/what-changed.md). The argument is "SECONDS ADDRESS PORT ZOO_CFG", and NSDB_REQUEST in the environment has a JSON object with:
+member (docs/internals/topology-code.md). The argument is "SECONDS ADDRESS PORT ZOO_CFG", and $NSDB_REQUEST has a JSON object with:
 
 generation, root  of MidoNet, as one of its clients has them
 ago_s, since_s    where the history should begin: that long ago, or at that time

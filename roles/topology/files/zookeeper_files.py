@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""ZooKeeper's snapshots and transaction logs, as releases 3.4 to 3.9 write them. docs/tasks/what-changed.md describes both formats."""
+"""ZooKeeper's snapshots and transaction logs, as releases 3.4 to 3.9 write them. See docs/internals/topology-code.md."""
 
 import collections
 import gzip

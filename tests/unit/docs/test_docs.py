@@ -2,6 +2,7 @@
 
 import configparser
 import re
+import subprocess
 from fnmatch import fnmatch
 from pathlib import Path
 
@@ -33,6 +34,15 @@ def test_quotations_are_found_at_all() -> None:
 def test_links_lead_somewhere(page: Path) -> None:
     missing = [target for target, _anchor in LINK.findall(FENCE.sub("", page.read_text())) if not (page.parent / target).exists()]
     assert not missing
+
+
+def test_the_pages_that_code_and_messages_name_exist() -> None:
+    search = ["git", "grep", "-I", "--untracked", "--only-matching", "--extended-regexp", r"docs/[a-zA-Z0-9/_-]+\.md"]
+    mentions = subprocess.run(search, cwd=ROOT, capture_output=True, text=True, check=False)
+    if "not a git repository" in mentions.stderr:
+        pytest.skip("this tree is not a git checkout")
+    assert "plugins/" in mentions.stdout
+    assert [line for line in mentions.stdout.splitlines() if not (ROOT / line.partition(":")[2]).exists()] == []
 
 
 def is_in_the_tarball(path: Path) -> bool:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What to ask of the reader of ZooKeeper's files, and what the members that could not use theirs have told (docs/tasks/what-changed.md)."""
+"""What to ask of the reader of ZooKeeper's files, and the answers of members that cannot use theirs (docs/internals/topology-code.md)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The causes that a run shows before its diagnosis, and what became of them (docs/start/hosts.md)."""
+"""The causes that a run shows before its diagnosis, and what became of them (docs/tasks/large-fleet.md)."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 ---
-# Values that are harmful in themselves. One of them is a cause only if every failing part has it and no working twin does (docs/internals/twins.md).
+# Harmful values. One of them is a cause only if every failing part has it and no working twin does (docs/internals/twins.md).
 # What may differ by design does not belong here: drivers, keys, offloads, heaps, VLANs, addresses and roles.
 #
 #   causes     the failure modes that it can produce; a check names its own under `failure`

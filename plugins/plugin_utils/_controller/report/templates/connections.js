@@ -1,4 +1,4 @@
-// Reads the matrix (docs/tasks/who-can-reach-whom.md): the connections of one port, and a trace command for each. It does not touch the page.
+// Reads the matrix (docs/tasks/who-can-reach-whom.md): the connections of one port, and a trace command for each. No DOM access.
 
 // A set of numbers is a list of disjoint spans, each [first, last].
 

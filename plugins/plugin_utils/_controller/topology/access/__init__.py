@@ -5,7 +5,7 @@
     matrix(topology)            # by destination, as plain data
     changes(earlier, later)     # the connections that were lost or gained, each with the edit that did it
 
-Both raise NotComputed. docs/tasks/who-can-reach-whom.md says what they cover, and explains "The words of the code".
+Both raise NotComputed. docs/internals/topology-code.md says what they cover, and explains "The words of the code".
 
 snapshot         one topology's senders with their reach; receivers: their kinds, names and addresses
 listing          the matrix; description: its shape

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What the cloud promises, compared with what it does. PRIVATE to the collection: may change without notice.
 
-Promises detect, and the audit's differences explain. docs/tasks/who-can-reach-whom.md lists the promises, and explains "The words of the code".
+Promises detect, and the audit's differences explain. See docs/reference/topology.md, and docs/internals/topology-code.md for the terms.
 
 grants       what security groups allow, as sets of connections
 promises     the connections that Neutron's objects promise; implied: those that MidoNet's own objects do

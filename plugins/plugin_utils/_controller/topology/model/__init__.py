@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology as typed, linked objects. Sources fill it; all other code only reads it. docs/internals/topology-code.md is the guide.
+"""The virtual topology as typed, linked objects. Sources fill it; all other code only reads it. See docs/internals/topology-code.md.
 
 listing   lists that know how much of them was read
 fields    how a field is declared, with its name in each source, and how it becomes plain data

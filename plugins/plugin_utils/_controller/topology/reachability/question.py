@@ -66,7 +66,7 @@ def _external(topology: Topology, router_id: str | None) -> str | None:
 def trace_command(question: Question, snat_port: int | None = None) -> str:
     """One line for a shell, to which the operator adds an inventory or a record. snat_port: the source port that SNAT must pick.
 
-    Tenants share names and private addresses, so each end is written as ADDRESS@PLACE (docs/tasks/a-cannot-reach-b.md).
+    Tenants share names and private addresses, so each end is written as ADDRESS@PLACE (docs/reference/names.md).
     """
     source, destination, service = question
     options = {"from": _spelled(source, source.address), "to": _spelled(destination, destination.dialled)}

@@ -5,7 +5,7 @@
     outcomes = simulate(topology_of(record), port_id, packet)
 
 A pure function: it needs no traffic and no host. Where the result is not determined, there are several outcomes, each with its conditions.
-What is not modelled, or was not read, ends as Disposition.NOT_SIMULATED. docs/reference/topology.md describes the behaviour; the tests compare it
+What is not modelled, or was not read, ends as Disposition.NOT_SIMULATED. docs/reference/topology.md has the behaviour; the tests compare it
 with a real agent. For questions in the operator's terms ("can web reach db?"), see the package reachability.
 
 Sources in these files: a name such as RouterBase is a class of MidoNet 5.6.0, and "case healthy/43" is a packet that a real agent handled,

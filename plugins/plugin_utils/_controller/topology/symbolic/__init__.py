@@ -7,7 +7,7 @@
         passing = reach.connections(Disposition.ANSWERED)
 
 This is symbolic execution, with sets of connections as binary decision diagrams. It is a second reading of what the package simulation
-does with one packet, and the tests compare the two. Read "The words of the code" in docs/tasks/who-can-reach-whom.md first.
+does with one packet, and the tests compare the two. Read "The words of the code" in docs/internals/topology-code.md first.
 
 sets, space           the diagrams and their variables; wording: a set in words
 expressions, flow     a set with the headers that NAT has given it

@@ -79,7 +79,7 @@ def resolve_server(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
 
     asked  a server's UUID, NAME or PROJECT/NAME; a port's address, floating address, MAC address, UUID, tap or name;
            "external" for any address outside; "dhcp" and "metadata" for these services;
-           ADDRESS@VM, ADDRESS@external or ADDRESS@any (docs/tasks/a-cannot-reach-b.md)
+           ADDRESS@VM, ADDRESS@external or ADDRESS@any (docs/reference/names.md)
 
     Raises EndpointNotFound.
     """
