@@ -62,7 +62,7 @@ def _variant(variant: str | dict[str, str]) -> str:
 def _prose(template: str) -> str:
     """A check's text as Markdown, with its commands in backticks and no other markup."""
     text = _one_line(template)
-    if re.fullmatch(r"\{[\w.]+\}\.?", text):
+    if re.fullmatch(r"\{[\w.:]+\}\.?", text):
         return "The report gives one for the case at hand."
     pieces = text.split("`")
     pieces[::2] = [re.sub(r"[*_<\[{]", r"\\\g<0>", piece) for piece in pieces[::2]]

@@ -55,3 +55,7 @@ def test_exactly_the_modules_of_our_playbooks_are_marked_internal() -> None:
     modules = ROOT.glob("plugins/modules/*.py")
     marked = {path.stem for path in modules if re.search(r"(?m)^short_description: .* \(internal\)$", path.read_text())}
     assert marked == set(yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["action_groups"]["run"])
+
+
+def test_a_computed_fix_is_not_shown_as_a_bare_placeholder() -> None:
+    assert re.findall(r"(?m)\*\*Fix:\*\* \S+\}\.?$", "\n".join(checks.sections())) == []
