@@ -55,7 +55,7 @@ when_idle = $(if $(shell chrt --idle 0 echo yes 2>/dev/null),chrt --idle 0,nice 
 .PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
 	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
 
-first_targets := setup demo demo-real diagnose quick test generate release clean help-all
+first_targets := setup demo demo-real diagnose docs quick test generate release clean help-all
 describe = sed -n "s/^\($(1)\):.*\#\# /\1|/p" Makefile | awk -F'|' '{ printf "  make %-22s %s\n", $$1, $$2 }'
 
 help: ## list the targets that a newcomer needs
@@ -77,7 +77,7 @@ INVENTORY ?= inventories/cloud.midonet.yml
 only_our_plugin = $(if $(filter %.midonet.yml,$(INVENTORY)),ANSIBLE_INVENTORY_ENABLED=midonet.diagnostics.midonet)
 
 .PHONY: diagnose
-diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hosts come from MidoNet's API: docs/inventory.md)
+diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hosts come from MidoNet's API: docs/start/inventory.md)
 	@$(only_our_plugin) .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i "$(INVENTORY)" --become $(ARGS)
 
 .PHONY: demo-real
@@ -132,8 +132,8 @@ ansible-lint: .venv/.lint ## lint playbooks and roles with the production profil
 changelog: .venv/.lint ## lint the changelog fragments
 	.venv/bin/antsibull-changelog lint
 
-docs: .venv/.lint ## lint the documentation of modules, plugins and roles
-	PATH="$(CURDIR)/.venv/bin:$$PATH" .venv/bin/antsibull-docs lint-collection-docs --plugin-docs .build/ansible_collections/midonet/diagnostics
+docs: .venv/.lint ## build the offline manual in .cache/manual/html; a warning or a dead link fails it
+	PATH="$(CURDIR)/.venv/bin:$$PATH" PYTHONPATH=.build:tools .venv/bin/python -m manual.build .cache/manual
 
 importer: .venv/.lint ## check the tarball with Galaxy's importer
 	@tools/importer.sh
@@ -142,7 +142,6 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_commands.py --check
 	.venv/bin/python tools/generate_log_signatures.py --check
 	.venv/bin/python tools/generate_role_docs.py --check
-	.venv/bin/python tools/generate_guide.py --check
 	.venv/bin/python tools/generate_layer_plays.py --check
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
@@ -151,7 +150,6 @@ generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled co
 	.venv/bin/python tools/generate_commands.py
 	.venv/bin/python tools/generate_log_signatures.py
 	.venv/bin/python tools/generate_role_docs.py
-	.venv/bin/python tools/generate_guide.py
 	.venv/bin/python tools/generate_layer_plays.py
 	.venv/bin/python tools/generate_fault_table.py
 	.venv/bin/python tools/generate_info_modules.py
@@ -193,7 +191,7 @@ same: .venv/.lint ## compare facts, diagnoses and traces with those of another c
 	@.venv/bin/python tools/same/compare.py "$(or $(BASE),$(error say which commit: make same BASE=main))" $(ARGS)
 
 .PHONY: accuracy-page
-accuracy-page: .venv/.lint ## update docs/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
+accuracy-page: .venv/.lint ## update docs/internals/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
 	.venv/bin/python tests/accuracy/accuracy_page.py
 
 bench-analyse: .venv/.lint ## compare time and memory of the analysis with an earlier commit (ARGS="--hosts 1000 --fault S35")
@@ -225,7 +223,7 @@ kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (need
 
 lab := .venv/bin/python testbed/lab/lab.py
 
-lab-up: .venv/.run ## build the lab: a real fleet in network namespaces of this machine (Linux, root; FLEET=fifty, GENERATION=legacy; docs/lab.md)
+lab-up: .venv/.run ## build the lab: a real fleet in network namespaces of this machine (Linux, root; FLEET=fifty, GENERATION=legacy; docs/internals/lab.md)
 	@$(lab) up $(if $(FLEET),--fleet $(FLEET)) $(if $(GENERATION),--generation $(GENERATION)) $(ARGS)
 
 lab-shell: .venv/.run ## open a shell on a lab host (HOST=gw1)
@@ -237,7 +235,7 @@ lab-down: .venv/.run ## remove the lab completely; safe to run at any time
 lab-list: .venv/.run ## list the running lab hosts
 	@$(lab) list
 
-faults: .venv/.run ## list the faults that can be injected into the lab (FAULTS_DIR=... adds yours; docs/faults.md)
+faults: .venv/.run ## list the faults that can be injected into the lab (FAULTS_DIR=... adds yours; docs/internals/faults.md)
 	@$(lab) faults
 
 fault: .venv/.run ## inject a fault into the running lab (FAULT=S05)

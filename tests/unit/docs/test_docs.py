@@ -2,6 +2,7 @@
 
 import configparser
 import re
+import subprocess
 from fnmatch import fnmatch
 from pathlib import Path
 
@@ -35,6 +36,15 @@ def test_links_lead_somewhere(page: Path) -> None:
     assert not missing
 
 
+def test_the_pages_that_code_and_messages_name_exist() -> None:
+    search = ["git", "grep", "-I", "--untracked", "--only-matching", "--extended-regexp", r"docs/[a-zA-Z0-9/_-]+\.md"]
+    mentions = subprocess.run(search, cwd=ROOT, capture_output=True, text=True, check=False)
+    if "not a git repository" in mentions.stderr:
+        pytest.skip("this tree is not a git checkout")
+    assert "plugins/" in mentions.stdout
+    assert [line for line in mentions.stdout.splitlines() if not (ROOT / line.partition(":")[2]).exists()] == []
+
+
 def is_in_the_tarball(path: Path) -> bool:
     ignored = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
     relative = path.resolve().relative_to(ROOT)
@@ -49,7 +59,7 @@ def test_the_tarball_links_to_nothing_that_it_lacks() -> None:
 
 
 def test_the_table_of_options_is_complete() -> None:
-    table = (ROOT / "docs/options.md").read_text()
+    table = (ROOT / "docs/reference/options.md").read_text()
     first_cells = [row.split("|")[1] for row in table.splitlines() if row.startswith("| `")]
     assert {name for cell in first_cells for name in re.findall(r"`(midonet_\w+)`", cell)} == set(OPTIONS)
 
