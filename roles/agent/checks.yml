@@ -473,10 +473,13 @@ checks:
           text: "the agent cannot finish starting: it waits for ZooKeeper at {nsdb.zookeeper_servers}, but most agents use {nsdb.common_zookeeper_servers}"
         - when: not nsdb.same_zookeeper_servers or not nsdb.same_root_key
           text: >-
-            the agent uses ZooKeeper at {nsdb.zookeeper_servers} (root {nsdb.root_key}), but most agents use {nsdb.common_zookeeper_servers} (root
+            the agent has other ZooKeeper settings than the rest:
+            it uses ZooKeeper at {nsdb.zookeeper_servers} (root {nsdb.root_key}), but most agents use {nsdb.common_zookeeper_servers} (root
             {nsdb.common_root_key})
         - when: not nsdb.same_zookeeper_servers
-          text: the agent uses ZooKeeper at {nsdb.zookeeper_servers}, but most agents use {nsdb.common_zookeeper_servers}
+          text: >-
+            the agent has other ZooKeeper settings than the rest: it uses ZooKeeper at {nsdb.zookeeper_servers}, but most agents use
+            {nsdb.common_zookeeper_servers}
         - the agent uses ZooKeeper at {nsdb.zookeeper_servers}, but the ensemble does not include {nsdb.foreign_servers}
       warn: the agent uses only one of the {nsdb.ensemble_size} ZooKeeper servers ({nsdb.zookeeper_servers}), and will stop if it fails
     remedy:

@@ -155,8 +155,8 @@ checks:
     fails_when: not bound_here
     message:
       - when: bound
-        text: a VM is attached to {interface} on {host}, but its virtual port {key} is bound to {bound_host}{changed:aside}
-      - a VM is attached to {interface} on {host}, but its virtual port {key} is not bound{changed:aside}
+        text: the VM of port {key} runs on {host}, but its port is bound to {bound_host}{changed:aside}
+      - the VM of port {key} runs on {host}, but its port is not bound{changed:aside}
     remedy: >-
       Check first that the VM is not starting, stopping or migrating (openstack server show). If Nova then has it on {host}, run
       `mm-ctl --bind-port {key} {interface}` there; a guest that booted without a network may have given up DHCP. If Nova has it elsewhere, stop
@@ -195,7 +195,7 @@ checks:
     info_when: problem != ''
     message: &with_vms
       - when: len(vm_ports) > 0
-        text: "{problem} (VMs: {vms}){changed:aside}"
+        text: "{problem}; VMs: {vms}{changed:aside}"
       - "{problem}{changed:aside}"
     remedy: "{fix:remedy}"
     report:
@@ -385,7 +385,7 @@ checks:
     warns_when: difference != ''
     message:
       - when: len(vm_ports) > 0
-        text: "{name} {difference} (VMs: {vms})"
+        text: "{name} {difference}; VMs: {vms}"
       - "{name} {difference}"
     remedy: "{fix:remedy}"
     report:

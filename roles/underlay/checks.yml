@@ -1409,7 +1409,7 @@ checks:
     # Built into the kernel counts as a match.
     fails_when: not ovs_matches_running
     message:
-      - the openvswitch module {ovs_file} was not built for the running kernel {facts.host.kernel}
+      - the openvswitch module was not built for the running kernel {facts.host.kernel}; it is {ovs_file}
       - there is no openvswitch module for the running kernel {facts.host.kernel}
     remedy: Install the module for the running kernel on {host} (the kernel's modules package, or DKMS with headers), or boot the kernel it was built for.
     report:

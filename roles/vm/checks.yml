@@ -141,7 +141,7 @@ checks:
     message:
       fail:
         - when: not admin_up
-          text: "{interface} on {host} is administratively down"
+          text: "{interface} of virtual port {key} on {host} is administratively down"
         - "{interface} on {host} has no carrier: the other end, in its container, is down"
       warn: "{interface} on {host} has no carrier: no VM is attached to it"
     remedy:

@@ -243,7 +243,7 @@ class Cause:
                possible: it may itself follow from what could not be checked (suspects)
     """
 
-    title: str
+    description: str  # report/title.py makes the title of it
     findings: tuple[Finding, ...]
     symptoms: tuple[Symptom, ...] = ()
     certainty: Certainty = "direct evidence"

@@ -123,7 +123,7 @@ def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult, stored_report: str) -> dict[str, Any]:
-    causes = [{name: cause[name] for name in ("title", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
+    causes = [{name: cause[name] for name in ("title", "details", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
     own_report = "" if is_in_worker() else str(record.path / "report.html")
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
     return {

@@ -10,6 +10,7 @@ from dataclasses import replace
 from itertools import chain
 from typing import Any
 
+from ansible.utils.display import Display
 from msgspec import structs
 
 from ....module_utils._host.collector.command import is_word
@@ -20,6 +21,7 @@ from ..network.service import Service
 from ..record.playbooks import playbook_named
 from ..record.record import ANSWERED, Record, RecordError, evidence_file_of
 from ..report.html import path_html
+from ..report.page import Page
 from ..report.path_screen import path_screen, server_screen
 from ..report.plain import plain
 from ..report.server_page import server_page
@@ -164,7 +166,7 @@ class ActionModule(FleetAction):
         tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
         of_past = _dated(past, earlier.of_server(past, [port.vm for port in evidence], options.service)) if past else []
         notes = _notes(tool_results, diagnosis) + of_past
-        self.say("\n" + server_screen(ports, verdict, notes, display.width(), display.coloured(options.color)))
+        self.say("\n" + server_screen(_page(options), ports, verdict, notes))
         self._write_report(record, "locate.html", server_page(topology, ports, verdict, str(record.run.started), of_past))
 
         outcome = "faults" if ticket.has_warning and options.fail_on == "warn" else ticket.verdict.outcome
@@ -212,10 +214,14 @@ class ActionModule(FleetAction):
         of_past = _dated(past, earlier.of_trace(past, endpoints, traffic)) if past else []
         notes = _notes(tool_results, diagnosis) + of_past
 
-        self.say("\n" + path_screen(endpoints, path, causes, notes, display.width(), display.coloured(options.color)))
+        self.say("\n" + path_screen(_page(options), endpoints, path, causes, notes))
         self._write_report(record, "trace.html", path_html(endpoints, path, causes, notes))
         summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
         return _result(record, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary, options, path=path)
+
+
+def _page(options: Options) -> Page:
+    return Page(display.width(), display.coloured(options.color), is_verbose=Display().verbosity > 0)
 
 
 def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
@@ -382,6 +388,7 @@ def _result(record: Record, diagnosis: Mapping[str, Any], outcome: str, summary:
         "outcome": outcome,
         "exceeded": exceeded(outcome, options.fail_on, options.accept_incomplete, has_unexplained=False),
         "summary": summary,
+        "last_line": t("trace.last_line", outcome=t(f"trace.{outcome}")),
         "tool_errors": diagnosis["tool_errors"],
         **more,
     }

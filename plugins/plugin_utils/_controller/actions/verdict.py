@@ -61,7 +61,7 @@ def _run_verdict(diagnosed: Mapping[str, Any], crashes: list[str], log: Path) ->
         return {
             "failed": diagnosed["exceeded"],
             "verdict": diagnosed["outcome"],
-            "summary": diagnosed["summary"],
+            "summary": diagnosed.get("last_line") or diagnosed["summary"],
             "msg": _in_full(diagnosed),
         }
     reason = failures[0] if failures else "the diagnosis is missing"

@@ -309,11 +309,11 @@ class _Analysis:
     def _cause(self, group: FindingGroup) -> Cause:
         symptoms = self._symptoms_of(group)
         possible_causes = self._suspects_of(group)
-        title = titles.title(group, self.traits, self.observers)
+        description = titles.description(group, self.traits, self.observers)
         if self.clue_ids.issuperset(map(id, group.findings)):
-            title = t("title.clue", title=title)
+            description = t("title.clue", title=description)
         return Cause(
-            title=title,
+            description=description,
             findings=group.findings,
             symptoms=symptoms,
             certainty="possible" if possible_causes else self._certainty(group, symptoms),
@@ -350,6 +350,6 @@ class _Analysis:
             -impact,
             min(LAYERS.index(root.layer) for root in cause.findings),
             cause.certainty != "direct evidence",
-            cause.title,
+            cause.description,
             order(cause.findings[0]),
         )

@@ -11,19 +11,30 @@ from ..check_files import ByCheck
 from ..check_files.definition import Outage, Traits
 from ..model import Finding
 from ..texts import catalogue, t
+from ..texts.clauses import split_details
 from .groups import FindingGroup, hosts_of, pairs_of
 
 # The number of names in a title before the rest are counted.
 _MAX_NAMES = 4
 
+_Observers = Mapping[str, Mapping[str, Iterable[str]]]  # check that needs confirmation → host → the hosts that cannot reach it
 
-def title(group: FindingGroup, traits: ByCheck[Traits], observers: Mapping[str, Mapping[str, Iterable[str]]]) -> str:
-    """The cause's title, worded for the rule that grouped it (grouping.py). "" is a single root, "set" a failed group of servers.
 
-    observers  check that needs confirmation → host → the hosts that cannot reach it
-    """
+def description(group: FindingGroup, traits: ByCheck[Traits], observers: _Observers) -> str:
+    """A statement about the whole group. If that quotes the first finding, that finding's details follow."""
+    statement = _statement(group, traits, observers)
+    quoted, *details = split_details(group.findings[0].message.rstrip("."))
+    return "; ".join([statement, *details]) if quoted in statement else statement
+
+
+def _statement_of(finding: Finding) -> str:
+    return split_details(finding.message.rstrip("."))[0]
+
+
+def _statement(group: FindingGroup, traits: ByCheck[Traits], observers: _Observers) -> str:
+    """Worded for the rule that made the group (grouping.py). "" is a single root, "set" a failed group of servers."""
     first = group.findings[0]
-    message = first.message.rstrip(".")
+    message = _statement_of(first)
     other_messages = len({finding.message for finding in group.findings}) - 1
     match group.rule:
         case "" if rule := traits[first.check].needs_confirmation:
@@ -179,7 +190,7 @@ def _whole_word(word: str) -> str:
 def _with_host(finding: Finding, host: str = "") -> str:
     """A finding's message, prefixed with its host unless it already names it."""
     subject = finding.subject
-    message = finding.message.rstrip(".")
+    message = _statement_of(finding)
     where = host or subject.host
     if not where or _mentions(message, where):
         return message

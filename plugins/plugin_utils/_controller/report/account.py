@@ -47,7 +47,7 @@ class Account:
         return group_by((vm for vm in self._running if vm.host), lambda vm: vm.host)
 
     @cached_property
-    def _by_port(self) -> dict[str, Vm]:
+    def by_port(self) -> dict[str, Vm]:
         return {vm.port: vm for vm in self.vms}
 
     @cached_property
@@ -158,7 +158,7 @@ class Account:
         if subject.kind == "fleet":
             return self._running
         ports = finding.values.get(HURT_PORTS) or [subject.key]
-        if named := [self._by_port[port] for port in ports if port in self._by_port]:
+        if named := [self.by_port[port] for port in ports if port in self.by_port]:
             return named
         if vm := self._by_tap.get((subject.host, subject.name)):
             return [vm]

@@ -293,6 +293,7 @@ def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _Pair], i
     all_checked = len(roots) == len(cause["findings"]) and all(map(_was_checked, counterparts))
     return {
         "title": cause["title"],
+        "details": cause["details"],
         "certainty": cause["certainty"],
         "remedy": cause["remedy"],
         "explains": cause["explains"]["findings"],

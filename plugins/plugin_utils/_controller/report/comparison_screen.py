@@ -71,7 +71,7 @@ class _Comparison(Page):
     def _connection(self, lead: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
         """Add one changed connection. Trace commands are long, so at most the first change gets one; the HTML page has them all."""
         excuse = _excuse(change)
-        self.put(lead, plain(change["text"]), "dim" if excuse else style, most=5)
+        self.put(lead, plain(change["text"]), "dim" if excuse else style, most=6)
         for event in change["events"]:
             self.put("      ", plain(event["text"]), most=4)
         if excuse:
@@ -120,6 +120,8 @@ class _Comparison(Page):
         self.more(lead, causes[_CAUSES:], style)
 
     def _details(self, cause: Mapping[str, Any]) -> None:
+        for detail in cause["details"]:
+            self.put("      ", plain(detail), most=4)
         for finding in cause["findings"][:_FACTS]:
             self._previous_state(finding)
         self.more("      ", cause["findings"][_FACTS:])

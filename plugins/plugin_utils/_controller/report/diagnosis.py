@@ -25,6 +25,7 @@ from .functions import Functions
 from .material import HostSummary, Material
 from .plain import hosts as host_list
 from .plain import natural, natural_order
+from .title import title_and_details
 from .types import (
     CauseEntry,
     CheckCoverage,
@@ -97,7 +98,7 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
         "warnings": _warnings(index, warned_causes, material.causes),
         "unexplained": [{**_message(message), "waiver": waiver_for(message[0], material.today)} for message in material.unexplained],
         "waived": list(map(finding_dict, index.waived)),
-        "waived_causes": [_cause(cause) for cause in material.waived],
+        "waived_causes": [_cause(cause, material) for cause in material.waived],
         "unknown": _unknown(index.of("unknown"), silent),
         "notes": [*_note_on_last_known(material), *_notes(index.of("info"), material.details)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
@@ -344,11 +345,10 @@ def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCaus
     """Causes that failed, and those that only warn; a failure that no cause covers becomes a cause of its own."""
     shown = _not_waived(material.causes)
     failed = [cause for cause in shown if cause.fails]
-    warned = [_cause(cause) for cause in shown if not cause.fails]
+    warned = [_cause(cause, material) for cause in shown if not cause.fails]
     covered = chain(material.unconfirmed, _symptoms_of(shown), _roots_of(shown))
     for finding in _without(index.of("fail"), covered):
-        title = f"{finding.subject}: {finding.message}"
-        failed.append(Cause(title, (finding,), remedy=finding.remedy))
+        failed.append(Cause(f"{finding.subject}: {finding.message}", (finding,), remedy=finding.remedy))
     return _numbered(failed, material), warned
 
 
@@ -361,7 +361,7 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
         return cause.unproven, impact["only_capacity"], cause.certainty == "possible", -impact["vm_count"]
 
     with_impact = sorted(((cause, material.account.impact(cause)) for cause in causes), key=rank)
-    entries = [(_cause(cause), impact) for cause, impact in with_impact]
+    entries = [(_cause(cause, material), impact) for cause, impact in with_impact]
     recheck = rerun(material.login, material.options, material.record)
     members = _first_host_by_group(material.hosts)
     summaries = {host.name: host for host in material.hosts}
@@ -400,11 +400,14 @@ def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
     return first
 
 
-def _cause(cause: Cause) -> CauseEntry:
+def _cause(cause: Cause, material: Material) -> CauseEntry:
+    title, *details = title_and_details(cause, material.account.by_port)
     symptoms = _symptoms(cause.symptoms)
     hosts = _host_names(_symptoms_of([cause]))
     return {
-        "title": cause.title,
+        "title": title,
+        "details": details,
+        "description": cause.description,
         "certainty": cause.certainty,
         "may_follow_from": _suspects(cause),
         "layer": min((root.layer for root in cause.findings), key=LAYERS.index),
@@ -483,7 +486,7 @@ def _warnings(index: _FindingIndex, warned: Sequence[CauseEntry], causes: Sequen
     explained = chain(_symptoms_of(shown), _roots_of(cause for cause in shown if cause.fails))
     titles: dict[str, list[str]] = defaultdict(list)
     for cause in warned:
-        titles[cause["findings"][0]["check"]].append(cause["title"])
+        titles[cause["findings"][0]["check"]].append("; ".join([cause["title"], *cause["details"]]))
     remedies = {cause["findings"][0]["check"]: cause["remedy"] for cause in warned if cause["differences"]}
     by_check = group_by(_without(index.of("warn"), explained), lambda warning: warning.check)
     groups: list[WarningGroup] = [

@@ -79,6 +79,7 @@ def _subtitle(diagnosis: Mapping[str, Any]) -> str:
 
 
 def _cause(cause: Mapping[str, Any], quote: Quote | None, details: CheckDetails) -> Iterator[str]:
+    yield from map(_text, cause["details"])
     yield from (t("ticket.prove", command=_code(command)) for command in cause["prove"])
     if cause["prove"] and cause["look_for"]:
         yield t("ticket.look_for", what=_text(cause["look_for"]))

@@ -10,7 +10,7 @@ from rich.cells import cell_len
 from rich.style import Style
 
 from ..texts import t
-from .plain import plain, wrap, wrap_around_commands
+from .plain import plain, with_short_ids, wrap, wrap_around_commands
 
 _NARROWEST = 40
 _NARROWEST_TEXT = 30  # a note at the right edge is dropped if it leaves fewer columns
@@ -20,7 +20,8 @@ _BOLD_COLOURS = ("red", "green")
 class Page:
     """Builds terminal output of at most `width` columns. A style is one of rich's, such as "dim" or "red"."""
 
-    def __init__(self, width: int, colour: bool) -> None:
+    def __init__(self, width: int, colour: bool, is_verbose: bool = False) -> None:
+        self.is_verbose = is_verbose  # it shows whole IDs
         self.width = max(width, _NARROWEST)
         self.colour = colour
         self.lines: list[str] = []
@@ -57,7 +58,7 @@ class Page:
             room = room_beside_right
         else:
             right = ""
-        lines = wrap(text, room, most)
+        lines = wrap(text if self.is_verbose else with_short_ids(text), room, most)
         self.line(lead, lines[0], style, right)
         for line in lines[1:]:
             self.line(" " * cell_len(lead), line, style)

@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
+from operator import itemgetter
 from typing import Any
 
 from ..texts import catalogue, count, t
 from .page import Page
-from .plain import plain
+from .plain import hosts, plain
 
 _SEEN = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
 _OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}
@@ -27,20 +29,21 @@ _STAGE_MARKS = {
 _VERDICT_STYLES = {"healthy": "green", "faults": "red", "incomplete": "yellow"}
 _ARROWS = {"there": "→", "back": "←"}
 _CAUSES = 2
+_MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
 
 Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
-def server_screen(ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes, width: int, colour: bool) -> str:
-    """Each port of a server with its stages, and then who must act (the verdict's "move"), for a terminal of `width` columns."""
-    page = Page(width, colour)
+def server_screen(page: Page, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
+    """Each port of a server with its stages, and then who must act (the verdict's "move") and why."""
+    reasons = {stage["text"] for stage in verdict["deciding"]}
     for port in ports:
         _machine(page, port)
         page.blank()
         for stage in port["stages"]:
             mark, style = _STAGE_MARKS[stage["status"]]
             name = t(f"stage_name.{stage['name']}")
-            page.put(f"{mark}{name:<12}", plain(stage["text"]), style)
+            page.put(f"{mark}{name:<12}", t("move.see_below") if stage["text"] in reasons else plain(stage["text"]), style)
         page.blank()
     _notes(page, notes)
     page.put("", plain(verdict["move"]), _VERDICT_STYLES[verdict["outcome"]])
@@ -58,23 +61,15 @@ def reason(stage: Mapping[str, Any], is_first: bool) -> str:
 
 
 def path_screen(
-    ends: Iterable[Mapping[str, Any]],
-    path: Mapping[str, Any],
-    causes: Sequence[Mapping[str, Any]],
-    notes: Notes = (),
-    width: int = 100,
-    colour: bool = False,
+    page: Page, ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Sequence[Mapping[str, Any]], notes: Notes = ()
 ) -> str:
-    """The simulated steps, the hops there and back, the answer and the causes that explain it, for a terminal of `width` columns."""
-    page = Page(width, colour)
+    """The path, the answer and the causes that explain it. A verbose page has each simulated step, and each hop there and back."""
     for end in filter(described, ends):
         _machine(page, end)
     page.blank()
     if path["simulation"]:
-        _simulation(page, path["simulation"])
-    for hop in path["hops"]:
-        lead, style = _SEEN[hop["seen"]]
-        page.put(lead, _hop_text(hop), style, most=2, right=catalogue()["source"].get(hop["evidence"], hop["evidence"]))
+        _simulation(page, path["simulation"], path["answer"])
+    _hops(page, path["hops"])
     page.blank()
     _notes(page, notes)
     lead, style = _OUTCOME[path["outcome"]]
@@ -86,16 +81,36 @@ def path_screen(
     return page.text()
 
 
-def _simulation(page: Page, simulation: Mapping[str, Any]) -> None:
-    """Add the steps through the virtual devices."""
-    for step in simulation["steps"]:
+def _hops(page: Page, hops: Sequence[Mapping[str, Any]]) -> None:
+    """Add the hops at which packets are missing, and count the others."""
+    for seen, key in () if page.is_verbose else ((True, "trace.hops_seen"), (None, "trace.hops_unknown")):
+        if names := [hop["host"] for hop in hops if hop["seen"] is seen]:
+            lead, style = _SEEN[seen]
+            page.put(lead, t(key, n=len(names), hosts=hosts(set(names))), style)
+    for hop in hops:
+        if page.is_verbose or hop["seen"] is False:
+            lead, style = _SEEN[hop["seen"]]
+            page.put(lead, _hop_text(hop), style, most=2, right=catalogue()["source"].get(hop["evidence"], hop["evidence"]))
+
+
+def _simulation(page: Page, simulation: Mapping[str, Any], answer: str) -> None:
+    """Add the way through the virtual devices."""
+    for step in simulation["steps"] if page.is_verbose else _one_step_each_way(simulation["steps"], answer):
         lead, style = _SEEN[step_state(simulation, step)]
         page.put(lead, plain(f"{_ARROWS[step['way']]} {step['device']}: {step['text']}"), style, right=t("trace.simulated"))
         if step["headers"]:
             page.put("        ", plain(step["headers"]), "dim")
     if simulation["conditions"]:
         page.put("    ", plain(t("trace.provided", conditions=" and ".join(simulation["conditions"]))))
-    page.blank()
+
+
+def _one_step_each_way(steps: Sequence[Mapping[str, Any]], answer: str) -> Iterator[Mapping[str, Any]]:
+    for _way, grouped in groupby(steps, itemgetter("way")):
+        of_way = list(grouped)
+        devices = ", ".join(device for device, _steps in groupby(of_way, itemgetter("device")))
+        last = next((step for step in of_way if step["stops"]), {**of_way[-1], "text": t("trace.passes")})
+        is_in_answer = last["stops"] and last["text"] in answer
+        yield {**last, "device": devices, "headers": "", "text": t("move.see_below") if is_in_answer else last["text"]}
 
 
 def step_state(simulation: Mapping[str, Any], step: Mapping[str, Any]) -> bool | None:
@@ -122,9 +137,14 @@ def _notes(page: Page, notes: Notes) -> None:
 
 
 def _machine(page: Page, end: Mapping[str, Any]) -> None:
-    """Add a VM's details, one line per attribute."""
+    """Add where a VM is. A verbose page has a line for each attribute."""
     page.line("", plain(end["asked"] or end["port"]), "bold")
-    for name, text in described(end).items():
+    attributes = described(end)
+    if not page.is_verbose:
+        shown = (f"{name} {text}" for name, text in attributes.items() if name in _MAIN_ATTRIBUTES)
+        page.put("    ", plain(" · ".join(shown)))
+        return
+    for name, text in attributes.items():
         page.put(f"    {name:<8} ", plain(text))
 
 

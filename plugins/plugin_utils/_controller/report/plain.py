@@ -28,6 +28,8 @@ _PLAIN_NAMES = ("Cassandra", "Neutron", "Nova")  # the names whose only capital 
 _LONGEST_NAME = 60  # columns of one name in a list
 _MOST_MARKS = 3  # combining marks that may follow each other
 _WORD = re.compile(r"\(?`[^`\n]+`\S*|\S+")
+# A `command`, or a UUID or a project's ID that is no part of an option or a path.
+_COMMAND_OR_ID = re.compile(r"`[^`]*`|(?<![0-9a-z/=@])([0-9a-f]{8})(?:(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24})(?![0-9a-z])")
 _GLUE = "\ue000"  # stands for a space at which no line may end; plain() escapes it, so no text has one
 _WIDEST_CHARACTER = 2  # columns
 _CONSOLE = Console(file=io.StringIO())  # rich wants one to wrap, but Ansible does the printing
@@ -62,6 +64,11 @@ def _escape(code: int) -> str:
     if 0xDC80 <= code <= 0xDCFF:  # a byte that is not UTF-8
         return f"\\x{code - 0xDC00:02x}"
     return chr(code).encode("unicode_escape").decode()
+
+
+def with_short_ids(text: str) -> str:
+    """`text` with eight characters of each ID, except in its commands."""
+    return _COMMAND_OR_ID.sub(lambda match: match[1] or match[0], text)
 
 
 def shorten(text: str, width: int) -> str:

@@ -15,18 +15,19 @@ from rich.cells import cell_len
 
 from ..record.playbooks import playbook_named
 from ..texts import t
+from ..texts.clauses import split_details
 from .check_details import CheckDetails
 from .entries import age_of, changes_touching, context_lines, impact_of, silent_hosts
 from .page import Page
-from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, wrap
+from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, with_short_ids, wrap
 from .verdict import coverage, headline, witnesses
 
 _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all
 _FACTS = {1: 6, 2: 4}  # direct facts per cause, by the number of causes
 _FEWEST_FACTS = 2
-_TITLE_LINES = 2
-_ONLY_TITLE_LINES = 4  # a quoted message ends with its exception, which says the most
+_TITLE_LINES = 4  # on a narrow screen
+_DETAIL_LINES = 4  # a quoted message ends with its exception, which says the most
 # Addresses are masked so that hosts with the same error are grouped.
 _ADDRESS = re.compile(r"\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
 _KINDS = 4  # kinds of symptoms per cause
@@ -75,12 +76,11 @@ class _Screen(Page):
         has_new = any(cause["is_new"] for cause in causes)
         # New causes come first. If there are any, those known from earlier runs are shown only briefly.
         detailed_count = sum(not (has_new and cause["since"]) for cause in causes)
-        title_lines = _ONLY_TITLE_LINES if detailed_count == 1 else _TITLE_LINES
         for number, cause in enumerate(causes[:_SHORT_CAUSES], start=1):
             if number > detailed_count:
                 self._old_cause(cause)
             elif number <= _FULL_CAUSES:
-                self._full_cause(cause, _FACTS.get(detailed_count, _FEWEST_FACTS), title_lines)
+                self._full_cause(cause, _FACTS.get(detailed_count, _FEWEST_FACTS))
             else:
                 self._short_cause(cause)
         if len(causes) > _SHORT_CAUSES:
@@ -111,8 +111,10 @@ class _Screen(Page):
             self.fix(gap["fix"])
         self._unexplained(diagnosis["unexplained"])
 
-    def _full_cause(self, cause: Mapping[str, Any], most_facts: int, title_lines: int) -> None:
-        self._title(cause, title_lines, keep_certainty=True)
+    def _full_cause(self, cause: Mapping[str, Any], most_facts: int) -> None:
+        self._title(cause, keep_certainty=True)
+        for detail in cause["details"]:
+            self.put("      ", plain(detail), most=_DETAIL_LINES)
         facts = self._facts(cause)
         for fact in facts[:most_facts]:
             self._fact(fact)
@@ -138,7 +140,7 @@ class _Screen(Page):
                 self.put("      ", t("cause.remark", **words), "dim", most=2)
 
     def _short_cause(self, cause: Mapping[str, Any]) -> None:
-        self._title(cause, _TITLE_LINES, keep_certainty=False)
+        self._title(cause, keep_certainty=False)
         if cause["may_follow_from"]:
             self.put("    ?   ", perhaps_from(cause["may_follow_from"][0], self._details), "yellow", most=1)
         self._impact(cause)
@@ -200,32 +202,30 @@ class _Screen(Page):
                 self.put("          ", t("cause.look_for", what=plain(cause["look_for"])), "dim")
         self.fix(cause["remedy"])
 
-    def _title(self, cause: Mapping[str, Any], most_lines: int, keep_certainty: bool) -> None:
+    def _title(self, cause: Mapping[str, Any], keep_certainty: bool) -> None:
         """Add a cause's number, title and certainty. The certainty is dropped if it does not fit, unless keep_certainty is set."""
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
         room = self.width - 4
         room_beside_certainty = room - cell_len(certainty) - 2
-        title, changed = _title_and_change(cause)
-        lines = wrap(title, room, most=most_lines)
+        title = plain(cause["title"])
+        lines = wrap(title, room, most=_TITLE_LINES)
         if keep_certainty and cell_len(lines[0]) > room_beside_certainty:
-            lines = wrap(title, room_beside_certainty, most=most_lines)
+            lines = wrap(title, room_beside_certainty, most=_TITLE_LINES)
         style = "yellow" if cause["certainty"] == "possible" else "red"
         self.line(f" {cause['number']:<2} ", lines[0], style, right=certainty)
         for line in lines[1:]:
             self.line("    ", line, style)
-        if changed:
-            self.put("      ", changed, most=4)
 
     def _facts(self, cause: Mapping[str, Any]) -> list[_Fact]:
         """The cause's findings. Identical messages share a line."""
-        title = plain(cause["title"])
+        description = plain(cause["description"])
         by_message: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
         for finding in cause["findings"]:
             by_message.setdefault((plain(finding["message"]), finding["check"]), []).append(finding["subject"])
         facts = []
         for (message, check), subjects in by_message.items():
-            is_in_title = message in title
+            is_in_title = all(clause in description for clause in split_details(message))
             fact = _Fact(self._subjects_text(subjects, is_in_title), "" if is_in_title else message, check)
             if fact.where or fact.message:  # a fact about the whole fleet may be all in the title
                 facts.append(fact)
@@ -257,13 +257,13 @@ class _Screen(Page):
     def _fact(self, fact: _Fact) -> None:
         lead = "      "
         if fact.where:
-            lead += f"{shorten(fact.where, self.width // 2)}  "
+            lead += f"{shorten(with_short_ids(fact.where), self.width // 2)}  "
         room = self.width - cell_len(lead)
         room_beside_check = room - len(fact.check) - 2
         # The check's ID is shown if the message still fits on one line, or keeps a quarter of the width.
         shows_check = room_beside_check >= min(max(cell_len(fact.message), 1), self.width // 4)
         check = fact.check if shows_check else ""
-        lines = wrap(fact.message, room_beside_check if check else room, most=2)
+        lines = wrap(with_short_ids(fact.message), room_beside_check if check else room, most=2)
         self.line(lead, lines[0], right=check)
         for line in lines[1:]:
             self.line(" " * cell_len(lead), line)
@@ -352,21 +352,12 @@ class _Screen(Page):
 
 def _worth_a_line(changes: Sequence[Mapping[str, Any]], shown_causes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Of the log's many events, only those that took something away or concern an agent, unless a cause has just told them."""
-    told = {_title_and_change(cause)[1] for cause in shown_causes}
+    told = {plain(root["values"].get("changed")) for cause in shown_causes for root in cause["findings"][:1]}
 
     def is_news(change: Mapping[str, Any]) -> bool:
         return bool(change["former"] or change["kind"] == "host") and plain(change["text"]) not in told
 
     return [change for change in changes if not change.get("time") or is_news(change)]
-
-
-def _title_and_change(cause: Mapping[str, Any]) -> tuple[str, str]:
-    """(title, the object's last change or ""). The change is removed from the end of the title, where it could be cut off."""
-    title = plain(cause["title"])
-    changed = plain(cause["findings"][0]["values"].get("changed") or "") if cause["findings"] else ""
-    if changed:
-        title = title.replace(f"; {changed}", "")
-    return title, changed
 
 
 def _symptom_count(cause: Mapping[str, Any]) -> str:

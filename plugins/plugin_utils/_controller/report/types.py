@@ -201,7 +201,9 @@ class UnexplainedMessage(MessageEntry):
 class CauseEntry(TypedDict):
     """A root cause and its symptoms."""
 
-    title: Annotated[str, "A one-line description of the fault."]
+    title: Annotated[str, "What is wrong and where, with names or short IDs."]
+    details: Annotated[list[str], "What the title leaves out: a reason, a log's message, the last change, the VMs."]
+    description: Annotated[str, "Title and details as one sentence, with whole IDs."]
     certainty: Annotated[
         Literal["direct evidence", "inferred", "possible"],
         "direct evidence: observed directly; inferred: deduced from other findings; possible: seen, but it may itself follow "

@@ -6,18 +6,21 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from itertools import product
+from pathlib import Path
 from typing import NamedTuple
 
 from ..fleet.topology.problems import coverage_of
 from ..model import Finding, Subject, Waiver
 from ..record.record import Record
 from ..report.comparison import not_compared, without_topology
+from ..report.confirm import with_record
 from ..report.entries import change_entry
 from ..report.plain import natural
 from ..report.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..texts import t
 from ..topology import access
 from ..topology.access import Cause, Edit, NamedEndpoint
+from ..topology.access.change import Block
 from ..topology.access.past import Past
 from ..topology.explain import names
 from ..topology.model import Topology
@@ -30,6 +33,7 @@ from .rules import Rules, roles_of
 # What a waiver names in place of a check. opened: newly open to the outside.
 WAIVABLE = {"lost": "compare.connection.lost", "opened": "compare.connection.opened", "unknown": "compare.connection.unknown"}
 _MOST_NAMED = 4
+_MOST_BLOCKS = 2
 
 
 class _Reading(NamedTuple):
@@ -46,14 +50,15 @@ class _Context(NamedTuple):
     rules: Rules
     accepts_neutron_changes: bool
     past: Past | None
+    record: Path  # the later one, in which the examples can be traced
 
 
 def connection_changes(before: Record | Past, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
     """Compare who can reach whom, with the later record's waivers. accepts_neutron_changes: accept changes that Neutron explains."""
     if not isinstance(before, Past):
-        return _changes(_reading_of(before), _reading_of(after), _Context(Rules.of(after), accepts_neutron_changes, None))
+        return _changes(_reading_of(before), _reading_of(after), _Context(Rules.of(after), accepts_neutron_changes, None, after.path))
     earlier, later = (_Reading(topology, _what_is_left_out(topology), is_expected=True) for topology in (before.then, before.now))
-    changes = _changes(earlier, later, _Context(Rules.of(after), accepts_neutron_changes, before))
+    changes = _changes(earlier, later, _Context(Rules.of(after), accepts_neutron_changes, before, after.path))
     return {**changes, "from_log": t("past.compared", reach=before.reach)}
 
 
@@ -128,10 +133,9 @@ def _describe_change(change: access.Change, context: _Context, topology: Topolog
     may_count = change.kind in WAIVABLE
     waiver = _waiver(WAIVABLE[change.kind], change, context.rules, topology) if may_count else None
     events = context.past.events_behind(edit, change.cause.question) if context.past else []
-    ends = {"sources": _listed(end.label for end in sources), "destinations": _listed(end.label for end in destinations)}
     return ConnectionChange(
         kind=change.kind,
-        text=t(f"connections.{_text_key(change)}", **ends, services=_listed(change.services), reason=edit.text),
+        text=f"{'; '.join(_statements(change))}: {edit.text}",
         sources=list(map(_end, sources)),
         destinations=[{**_end(end), "services": list(end.services)} for end in destinations],
         services=list(change.services),
@@ -141,11 +145,20 @@ def _describe_change(change: access.Change, context: _Context, topology: Topolog
         object=edit.object_id,
         by_neutron=edit.by_neutron,
         example=change.cause.example,
-        command=change.cause.command,
+        command=with_record(change.cause.command, context.record),
         waiver={"reason": waiver.reason, "until": waiver.until} if waiver else None,
         accepted=may_count and context.accepts_neutron_changes and edit.by_neutron,
         events=list(map(change_entry, events)),
     )
+
+
+def _statements(change: access.Change) -> Iterator[str]:
+    """Each holds for all that it names, unless it says "some"."""
+    for block in change.blocks[:_MOST_BLOCKS] or [Block(change.sources, change.destinations, change.services)]:
+        sources, destinations = (_listed(end.label for end in _sorted(ends)) for ends in (block.sources, block.destinations))
+        yield t(f"connections.{_text_key(change)}", sources=sources, destinations=destinations, services=_listed(block.services))
+    if len(change.blocks) > _MOST_BLOCKS:
+        yield t("connections.others")
 
 
 def _text_key(change: access.Change) -> str:
@@ -155,7 +168,7 @@ def _text_key(change: access.Change) -> str:
     verb = "lost" if change.kind == "lost" else "gained"
     if change.on_some_paths:
         return f"{verb}_paths"
-    return verb if change.is_uniform else f"{verb}_some"
+    return verb if change.is_uniform or change.blocks else f"{verb}_some"
 
 
 def _sorted(ends: Iterable[NamedEndpoint]) -> list[NamedEndpoint]:

@@ -11,11 +11,12 @@ from typing import Any
 import msgspec
 
 from .. import causes
-from ..model import Cause, Finding
+from ..model import Cause, Finding, Vm
 from ..record.derived import Derived
 from ..record.record import Record
 from ..report.entries import FindingKey, entry_key, finding_key, symptoms_of
 from ..report.plain import plain
+from ..report.title import title_and_details
 from ..texts import t
 from .facts import LoadedFacts
 from .material import gather_material
@@ -54,7 +55,7 @@ class EarlyCauses:
             is_in_service = not any(rules.is_out_of_service(root.subject.host) for root in cause.findings)
             return is_in_service and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
 
-        self._show(filter(is_certain, causes.find(findings, rules.edges, {}).causes))
+        self._show(filter(is_certain, causes.find(findings, rules.edges, {}).causes), {})
 
     def show_confirmed(self, review: Review, rules: Rules) -> None:
         """Show the causes that are not merely suspected, and that no pending check is likely to explain."""
@@ -66,8 +67,9 @@ class EarlyCauses:
             return not review.is_suspected(root) and root.check not in may_be_symptoms
 
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
-            found = gather_material(self._record, rules, with_excuses(review.results_so_far(), self._record, rules)).causes
-            self._show(cause for cause in found if cause.certainty != "possible" and all(map(is_confirmed, cause.findings)))
+            material = gather_material(self._record, rules, with_excuses(review.results_so_far(), self._record, rules))
+            certain = (cause for cause in material.causes if cause.certainty != "possible")
+            self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), material.account.by_port)
 
     def account_for(self, diagnosis: Mapping[str, Any]) -> None:
         """Say of each early cause that the diagnosis does not name, or names only in part, what became of it."""
@@ -84,10 +86,10 @@ class EarlyCauses:
                 self._line("revised", t(f"early.{outcome}", title=title, n=numbers[0]))
         self._shown.write([])
 
-    def _show(self, found: Iterable[Cause]) -> None:
+    def _show(self, found: Iterable[Cause], vms: Mapping[str, Vm]) -> None:
         shown = self._shown.read() or []
         known = {root for early in shown for root in early.roots}
-        failing = (_Shown(cause.title, list(map(finding_key, cause.findings))) for cause in found if cause.fails)
+        failing = (_Shown(title_and_details(cause, vms)[0], list(map(finding_key, cause.findings))) for cause in found if cause.fails)
         new = [early for early in failing if not known.issuperset(early.roots)]
         if not new or not self._shown.write(shown + new[:_MOST_AT_ONCE]):  # what cannot be accounted for later is not shown
             return

@@ -219,17 +219,17 @@ title:
   rest: the rest
   share: "{n} of {total:host}"
   no_server: no client reaches any server
-  clue: "{title} (not conclusive by itself, but nothing else explains the symptoms)"
+  clue: "{title}; this is not conclusive by itself, but nothing else explains the symptoms"
   partition: nothing passes {shared}
-  server: "{server} is unreachable from {clients}: {message}"
-  fleet: "{share}, {hosts}: {message}; suspect something they share, or the check itself"
+  server: "{server} is unreachable from {clients}; {message}"
+  fleet: "{share}: {message}; they are {hosts}, so suspect something they share, or the check itself"
   fix_partition: Check the switches, links, routes and firewalls {shared}.
-  all: ["{shared}: {example} (and {n} more)", "{shared}: {example}"]
-  datum: "{shared} fails on all {hosts} hosts that tried it, so suspect it rather than them ({example})"
+  all: ["{shared}; {example} (and {n} more)", "{shared}; {example}"]
+  datum: "{shared} fails on all {hosts} hosts that tried it, so suspect it rather than them; {example}"
   fix_datum: "Check first that {datum} is right in {place}. If it is: {fix}"
-  isolated: "{shared} is cut off: it reaches no other host, and none reaches it ({example})"
+  isolated: "{shared} is cut off: it reaches no other host, and none reaches it; {example}"
   fix_isolated: Check the switch port of {shared} (VLAN, port security, port channel), then its cable, addresses and firewall.
-  multipath: "one of several paths {shared} is bad: {pairs:host pair} affected, while other traffic passes ({example})"
+  multipath: "one of several paths {shared} is bad: {pairs:host pair} affected, while other traffic passes; {example}"
   fix_multipath: >-
     Look for one bad member of a bond, port channel or ECMP group {shared}: it has a link, but loses the flows that are hashed to it. Take the
     members out of service one at a time, and run again.
@@ -534,6 +534,13 @@ trace:
   topology: Virtual topology
   hosts: Hosts
   simulated: simulated
+  passes: passes
+  hops_seen: "{n:hop} on {hosts}"
+  hops_unknown: "{n:hop} on {hosts} could not be checked"
+  last_line: "{outcome} (-v and the report have the details)"
+  healthy: no fault found
+  faults: problem found
+  incomplete: not everything could be checked
   provided: 'provided that {conditions}'
   disabled: administratively down
   inactive: inactive
@@ -933,6 +940,7 @@ move:
   nobody: 'Whose move: nobody''s, as far as the cloud can tell'
   no_server: ['It is no VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
+  see_below: see below
   also: ['Also ({party}): {text}', 'Also: {text}']
   summary: ['{move} (stage: {stage})', '{move}']
 
@@ -1190,13 +1198,14 @@ past:
 
 connections:
   title: Connections
-  lost: "{sources} can no longer reach {destinations} on {services}: {reason}"
-  gained: "{sources} can now reach {destinations} on {services}: {reason}"
-  lost_some: "{sources} lost connections to {destinations} on {services}: {reason}"
-  gained_some: "{sources} gained connections to {destinations} on {services}: {reason}"
-  lost_paths: "connections from {sources} to {destinations} on {services} now fail on some paths: {reason}"
-  gained_paths: "connections from {sources} to {destinations} on {services} now pass on all paths: {reason}"
-  unknown: "whether {sources} can reach {destinations} on {services} can no longer be simulated: {reason}"
+  lost: "{sources} can no longer reach {destinations} on {services}"
+  gained: "{sources} can now reach {destinations} on {services}"
+  lost_paths: "connections from {sources} to {destinations} on {services} now fail on some paths"
+  gained_paths: "connections from {sources} to {destinations} on {services} now pass on all paths"
+  lost_some: "some of the connections from {sources} to {destinations} on {services} are lost"
+  gained_some: "some connections from {sources} to {destinations} on {services} are new"
+  others: likewise for other connections
+  unknown: "whether {sources} can reach {destinations} on {services} can no longer be simulated"
   and_more: ["{some} and {n} more", "{some}"]
   waived: "waived until {until}: {reason}"
   same: No VM has lost or gained a connection.

@@ -95,7 +95,7 @@ def _named_after(cause: Cause, difference: Sequence[Contrast]) -> Cause:
     remedy = t("title.fix_likewise", fix=remedy, hosts=listed(first.hosts[1:]), names=listed(further_settings), n=0)
     return replace(
         cause,
-        title=t("twin.title", hosts=hosts, difference=text),
+        description=t("twin.title", hosts=hosts, difference=text),
         certainty="possible" if cause.suspects else "inferred",
         remedy=t("twin.otherwise", fix=remedy, of_effect=cause.remedy),
         differences=(Difference(hosts, text, "cause"),),

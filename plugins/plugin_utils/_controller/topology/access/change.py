@@ -20,6 +20,7 @@ from .snapshot import Snapshot
 from .witness import Cause
 
 Kind = Literal["lost", "opened", "gained", "unknown"]
+_MOST_CLASSES = 20  # of senders, that are searched for blocks
 
 
 class NamedEndpoint(NamedTuple):
@@ -46,12 +47,21 @@ class NamedEndpoint(NamedTuple):
         return cls(name, "", addresses, f"{name} but {names.listing(addresses.excepted)}" if addresses.excepted else name, services)
 
 
+class Block(NamedTuple):
+    """A part of a change that holds for each source, each destination but the source itself, and each service."""
+
+    sources: Sequence[NamedEndpoint]
+    destinations: Sequence[NamedEndpoint]
+    services: tuple[str, ...]
+
+
 class Change(NamedTuple):
     """Connections that changed in one way for one reason.
 
     kind           opened: gained from the outside. unknown: they can no longer be computed
     is_uniform     it holds for each source, each destination but the source itself, and each service. Otherwise for some of each
     on_some_paths  they pass in both versions, but in one only by some uplinks, routes or pool members
+    blocks         if it is not uniform, parts of it that are, the largest first. A large change has more than these
     """
 
     kind: Kind
@@ -61,6 +71,7 @@ class Change(NamedTuple):
     cause: Cause
     is_uniform: bool = True
     on_some_paths: bool = False
+    blocks: Sequence[Block] = ()
 
 
 def plain_services(space: Space, wording: Wording, services: Connections) -> tuple[str, ...]:
@@ -137,7 +148,29 @@ class Describer:
         services = self._words(space.receiver.forget(space.server.forget(any_client)))
         sources, have_all = self._outside_sources(united) if None in by_sender else self._guest_sources(by_sender, united)
         is_uniform = have_all and all(endpoint.services == services for endpoint in destinations)
-        return Change(kind, sources, destinations, services, parts[0].cause, is_uniform)
+        blocks = [] if is_uniform else self._blocks(self._equivalence_classes(by_sender))
+        return Change(kind, sources, destinations, services, parts[0].cause, is_uniform, blocks=blocks)
+
+    def _equivalence_classes(self, by_sender: dict[Guest | None, Connections]) -> dict[Connections, list[NamedEndpoint]]:
+        """The sources by what has changed for them."""
+        client = self._space.client
+        classes = defaultdict(list)
+        for guest, connections in by_sender.items():
+            if guest:
+                classes[connections].append(NamedEndpoint.of_guest(guest))
+                continue
+            for of_clients, ranges in client.partition((connections & self._outside_clients) or connections).items():
+                classes[of_clients].append(NamedEndpoint.of_addresses(self._wording.addresses(client, ranges, self._outside_clients)))
+        return classes
+
+    def _blocks(self, classes: dict[Connections, list[NamedEndpoint]]) -> list[Block]:
+        sources_of: dict[NamedEndpoint, list[NamedEndpoint]] = defaultdict(list)
+        for connections in sorted(classes, key=lambda connections: -len(classes[connections]))[:_MOST_CLASSES]:
+            for destination in self._destinations(connections):
+                sources_of[destination] += classes[connections]
+        grouped = group_by(sources_of, lambda destination: (tuple(sources_of[destination]), destination.services))
+        blocks = [Block(sources, destinations, services) for (sources, services), destinations in grouped.items()]
+        return sorted(blocks, key=lambda block: -len(block.sources) * len(block.destinations))
 
     def _outside_sources(self, connections: Connections) -> tuple[list[NamedEndpoint], bool]:
         """The outside clients as one source, and whether the same connections changed for all of them."""

@@ -48,7 +48,7 @@ class Faults:
         """A broken stage `name` for each cause that hurts this port and breaks `function`, such as "dhcp", on the hosts that provide it."""
         status = self._functions.get(function)
         causes = [cause for cause in self._causes_on_providers(function) if status and cause["number"] in status["causes"]]
-        return [Stage(name, Status.BROKEN, cause["title"], "operator", cause["remedy"]) for cause in filter(self._hurts_port, causes)]
+        return [Stage(name, Status.BROKEN, cause["description"], "operator", cause["remedy"]) for cause in filter(self._hurts_port, causes)]
 
     def _hurts_port(self, cause: Entry) -> bool:
         """Whether a cause lists this port as affected. One that lists no ports is assumed to hurt it, unless it only reduces capacity."""
@@ -94,7 +94,7 @@ class Faults:
     def of_host(self) -> list[Stage]:
         """All causes on the port's host, also those that are not known to break anything that it needs."""
         causes = self._causes_on_providers("connections")
-        return [Stage("host", Status.WARNING, cause["title"], "operator", cause["remedy"]) for cause in causes]
+        return [Stage("host", Status.WARNING, cause["description"], "operator", cause["remedy"]) for cause in causes]
 
     def of_port(self, name: str) -> list[Stage]:
         """The causes and warnings about the port and its objects that belong to the stage "tap", "binding" or "topology"."""

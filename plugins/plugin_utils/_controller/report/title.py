@@ -1,0 +1,39 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A cause's description as a short title in the user's names, and its details. PRIVATE to the collection: may change without notice."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from ..model import LAST_ERROR, UUID, Cause, Vm
+from ..texts.clauses import main_clauses, split_details
+from .plain import with_short_ids
+
+LONGEST_TITLE = 120  # characters
+
+_PORT = re.compile(rf"(?<![\w/=@])(?:the VM of port )?({UUID.pattern})")
+_QUOTING_VALUES = (LAST_ERROR, "message", "changed")
+
+
+def title_and_details(cause: Cause, vms: Mapping[str, Vm]) -> list[str]:
+    """The title, and then the details. Nothing is cut off: a title that has no clause to spare stays long. vms: by port."""
+
+    def vm_name(port: re.Match[str]) -> str:
+        vm = vms.get(port[1])
+        return vm.name if vm and vm.name not in (vm.port, vm.interface) else port[0]
+
+    def in_names(text: str) -> str:
+        return with_short_ids(_PORT.sub(vm_name, text))
+
+    quotations = [str(root.values.get(name) or "") for root in cause.findings[:1] for name in _QUOTING_VALUES]
+    statement, *details = map(in_names, split_details(cause.description, quotations))
+    if len(statement) <= LONGEST_TITLE:
+        return [statement, *details]
+    messages = tuple(in_names(split_details(root.message)[0]) for root in cause.findings[:1])
+    for title, rest in main_clauses(statement):
+        says_only_where = rest.startswith(messages)
+        if len(title) <= LONGEST_TITLE and not says_only_where:
+            return [title, rest, *details]
+    return [statement, *details]
