@@ -18,6 +18,15 @@ description:
   - Each object has its project where MidoNet stores one, and the port of a VM has its server. Malformed objects are only named.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
+options:
+  id:
+    description:
+      - The UUID of one object of MidoNet or Neutron. In place of RV(topology), the task then returns C(neutron), C(midonets_copy) of
+        that, and the objects that C(midonet) made of it. A side that lacks it is empty, and one that could not be read is null.
+    type: str
+  port:
+    description: Like O(id) for a port, but faster. It does not ask Neutron, and reads only the port's part of NSDB on MidoNet 5.
+    type: str
 notes:
   - Runs the commands C(api.http), C(topology.host_bindings), C(topology.machines), C(topology.neutron), C(topology.neutron_copy),
     C(topology.nsdb), C(topology.rest), C(topology.rest_details), C(topology.rules), C(topology.subnets), C(topology.way).

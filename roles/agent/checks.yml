@@ -261,7 +261,7 @@ checks:
       note: true
       volatile: [activity, needs_watch]
       proof:
-        run: grep -e notifications -e packetsProcessed /var/log/midolman/midolman.metrics.log | cut -d, -f1-3 | tail -n 20
+        run: grep -e notifications -e packetsProcessed /var/log/midolman/*.metrics.log | cut -d, -f1-3 | tail
         run_legacy: mm-dpctl --show-dp midonet
         look_for: notifications or Misses that grow, while packetsProcessed or Flows stand still
         output: overlay.datapath
@@ -495,7 +495,7 @@ checks:
     report:
       label: wrong ZooKeeper lists
       proof:
-        run: grep -E 'zookeeper_hosts|root_key' /etc/midolman/midolman.conf
+        run: grep -e zookeeper_hosts -e root_key /etc/midolman/midolman.conf
         look_for: other servers or another key than on a healthy agent
         output: agent.config
         line: ^\s*(zookeeper_hosts|root_key)
@@ -611,8 +611,7 @@ checks:
     report:
       label: ports bound twice
       proof:
-        # `port ID show` prints no binding.
-        run: &bindings midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
+        module: topology_info -a port={key}
         look_for: more than one binding
         group: api
         output: topology.nsdb
@@ -655,7 +654,7 @@ checks:
     report:
       label: bindings missing from hosts
       proof:
-        run: *bindings
+        module: topology_info -a port={key}
         look_for: the hosts that list it
         group: api
         output: topology.nsdb
@@ -686,8 +685,8 @@ checks:
     report:
       label: inactive ports
       proof:
-        run: midonet-cli -e port {key} show
-        look_for: plugged no
+        module: topology_info -a port={key}
+        look_for: active is false
         group: api
         output: topology.nsdb
         section: Port$
@@ -904,7 +903,7 @@ checks:
         changes: {signature: [zookeeper_refuses]}
       merges_healthy: true
       proof:
-        run: for log in midolman minions; do grep -s -E 'WARN|ERROR' /var/log/midolman/$log.log | tail -n 20; done
+        run: grep -sh -e WARN -e ERROR /var/log/midolman/minions.log /var/log/midolman/midolman.log | tail
         look_for: the same message, again and again
         output: agent.log
         line: '{message}'

@@ -96,7 +96,7 @@ checks:
       needed_for: [changes]
       redundant: true
       proof:
-        run: curl -sS -i -m 10 http://localhost:8181/midonet-api/ || curl -sS -i -m 10 http://localhost:8080/midonet-api/
+        run: curl -sSi -m 10 localhost:8181/midonet-api/ || curl -sSi -m 10 localhost:8080/midonet-api/
         look_for: no answer, or a status of 500 or more
         output: api.http
         line: '^HTTP/\S+ [45]|^curl:'
@@ -212,14 +212,7 @@ checks:
       label: API login problems
       breaks: {changes: {login.blamed: [identity_service, silence, own_credentials, token]}}
       proof:
-        # Without credentials, a made-up token shows whether the API reaches Keystone.
-        run: >-
-          if [ -r ~/.midonetrc ]; then midonet-cli -e list host;
-          else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8181/midonet-api/system_state; fi
-        run_legacy: >-
-          if [ -r ~/.midonetrc ]; then midonet-cli -e list host;
-          else curl -sS -m 15 -H X-Auth-Token:made-up http://localhost:8080/midonet-api/system_state; fi
-        look_for: a refused login of midonet-cli, a failed connection to Keystone, or no answer
+        look_for: a refused login, a failed connection to Keystone, or no answer
 
   - id: api.neutron
     asserts: Neutron answers requests.
@@ -262,7 +255,7 @@ checks:
       breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
       merges_healthy: true
       proof:
-        run: grep -sh -E 'WARN|ERROR' /var/log/midonet-cluster/midonet-cluster.log /var/log/tomcat*/midonet-api.log | tail -n 20
+        run: grep -sh -e WARN -e ERROR /var/log/midonet-cluster/*r.log /var/log/tomcat*/mido*.log | tail -n 20
         look_for: the same message, again and again
         output: api.log
         line: '{message}'

@@ -45,8 +45,8 @@ checks:
       breaks: [outside]
       redundant: true
       proof:
-        run: midonet-cli -e port {key} show
-        look_for: plugged no
+        module: topology_info -a port={key}
+        look_for: active is false
         group: api
         output: topology.nsdb
         section: Port$

@@ -205,7 +205,7 @@ checks:
       label: Cassandra log errors
       merges_healthy: true
       proof:
-        run: grep -h -E 'WARN|ERROR' /var/log/cassandra/system.log | tail -n 20
+        run: grep -h -e WARN -e ERROR /var/log/cassandra/system.log | tail -n 20
         look_for: the same message, again and again
         output: cassandra.log
         line: '{message}'
@@ -241,7 +241,7 @@ checks:
     report:
       label: Cassandra misconfigured
       proof:
-        run: grep -rhE 'cluster_name:|seeds:|_address:' /etc/cassandra --include=cassandra.yaml
+        run: grep -rh -e ^cluster_name -e -.seeds -e ^[a-z_]*_address /etc/cassandra --include=cassandra.yaml
         look_for: other values than on the other servers
         output: cassandra.config
         line: ^(cluster_name|listen_address|rpc_address)

@@ -120,7 +120,7 @@ checks:
       needed_for: [tunnels]
       shows: {tunnels: test packets}
       proof: &on_the_wire
-        run: timeout 60 tcpdump -n -i any -c 20 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
+        run: timeout 60 tcpdump -ni any -c 20 ip src {from_address} and dst {to_address} and not tcp and not icmp
         both_ends: true
         look_for: packets on the sender that are missing or changed on the receiver, while the test runs again
       tunnel_map: {fail: lost, pass: tested}
@@ -179,7 +179,7 @@ checks:
       label: full-size test packets lost
       breaks: [tunnels]
       proof:
-        run: timeout 60 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
+        run: timeout 60 tcpdump -ni any -c 5 src {from_address} and dst {to_address} and not tcp and greater 1200
         both_ends: true
         look_for: large packets on the sender and none on the receiver, while the test runs again
       tunnel_map: {fail: narrow, pass: tested}

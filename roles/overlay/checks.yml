@@ -19,7 +19,7 @@ checks:
       label: no tunnel zone
       breaks: [tunnels]
       proof:
-        run: midonet-cli -e list tunnel-zone
+        module: tunnel_zone_info
         look_for: no tunnel zone
         group: api
         output: topology.nsdb
@@ -53,7 +53,7 @@ checks:
       label: zone membership problems
       needed_for: [tunnels]
       proof:
-        run: for zone in $(midonet-cli -e list tunnel-zone | cut -d' ' -f2); do midonet-cli -e tunnel-zone $zone list member; done
+        module: tunnel_zone_info
         look_for: no member {key}
         group: api
         output: topology.nsdb
@@ -125,7 +125,7 @@ checks:
       label: wrong zone addresses
       breaks: [tunnels]
       proof:
-        run: midonet-cli -e tunnel-zone {key} list member
+        module: topology_info -a id={key}
         look_for: the member with the address {name}
         group: api
         output: topology.nsdb
@@ -218,8 +218,8 @@ checks:
       label: agents dead in NSDB
       breaks: [tunnels, connections, outside, dhcp, metadata, changes]
       proof:
-        run: midonet-cli -e host {key} show
-        look_for: alive false
+        module: topology_info -a id={key}
+        look_for: alive is false
         group: api
         output: topology.nsdb
         section: Host$
@@ -628,7 +628,7 @@ checks:
       breaks: [tunnels]
       shows: {tunnels: VM traffic}
       proof:
-        run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and ip and not tcp and not icmp
+        run: timeout 10 tcpdump -ni any -c 5 ip src {from_address} and dst {to_address} and not tcp and not icmp
         both_ends: true
         look_for: packets on the sender and fewer or none on the receiver, while their VMs talk
       tunnel_map: {fail: lost, pass: fine}
@@ -669,7 +669,7 @@ checks:
       rate: true
       breaks: [tunnels]
       proof:
-        run: timeout 10 tcpdump -n -i any -c 5 src host {from_address} and dst host {to_address} and not tcp and greater 1200
+        run: timeout 10 tcpdump -ni any -c 5 src {from_address} and dst {to_address} and not tcp and greater 1200
         both_ends: true
         look_for: large packets on the sender and none on the receiver
       tunnel_map: {fail: narrow, pass: fine}

@@ -1,7 +1,7 @@
 ---
 # The virtual topology, as far as hosts show whether it is right.
 report:
-  proof: {module: topology_info, group: api}
+  proof: {module: 'topology_info -a id={key}', group: api}
 checks:
   - id: topology.router.state
     asserts: An edge router is up and has an AS number.
@@ -21,9 +21,7 @@ checks:
       label: disabled routers
       needed_for: [outside]
       proof:
-        run: midonet-cli -e router {key} show
-        look_for: state down
-        group: api
+        look_for: admin_up is false
         output: topology.nsdb
         section: Router$
         line: '{key}'
@@ -59,7 +57,7 @@ checks:
     report:
       label: edge routers with half of BGP
       needed_for: [outside]
-      proof: {run: 'midonet-cli -e router {key} show; midonet-cli -e router {key} list bgp-peer', look_for: 'asn -1, or no peer', group: api}
+      proof: {look_for: 'no asn, or no bgp_peers'}
       volatile: [changed]
       impact: gateway
     explains:
@@ -88,9 +86,7 @@ checks:
       label: routes not installed
       breaks: [outside]
       proof:
-        run: midonet-cli -e router {key} list route
         look_for: no route to 0.0.0.0/0
-        group: api
       impact: gateway
     causes:
       other_hosts: learnt_by
@@ -110,9 +106,8 @@ checks:
       breaks: [outside]
       redundant: true
       proof:
-        run: midonet-cli -e port {key} show
-        look_for: state down
-        group: api
+        module: topology_info -a port={key}
+        look_for: admin_up is false
         output: topology.nsdb
         section: Port$
         line: '{key}'
@@ -165,9 +160,8 @@ checks:
       label: wrong VM bindings
       breaks: [connections]
       proof:
-        run: midonet-cli -e list host | cut -d' ' -f1,2 | sed 's/$/ list binding/' | midonet-cli | grep -e {key} -e {name}
+        module: topology_info -a port={key}
         look_for: the host that it is bound to, if any
-        group: api
         output: topology.nsdb
         section: Port$
         line: '{key}'
@@ -202,7 +196,7 @@ checks:
       label: missing objects
       breaks: [connections]
       volatile: [changed, kind]
-      proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: jumpChainId}
+      proof: {output: topology.rules, line: jumpChainId}
 
   - id: topology.translation
     asserts: MidoNet has the rules, address groups, NAT rules, routes, router interfaces and DHCP entries that Neutron asked for, and no others.
@@ -222,7 +216,7 @@ checks:
       label: objects that MidoNet lacks
       breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
       volatile: [changed, kind]
-      proof: {run: 'midonet-cli -e {cli_query}', output: topology.neutron_copy, line: '{key}'}
+      proof: {output: topology.neutron_copy, line: '{key}'}
     explains:
       - checks: [agent.log.errors]
         join: all
@@ -242,7 +236,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: addresses of deleted ports
-      proof: {run: 'midonet-cli -e {cli_query}', output: topology.nsdb, line: ip_addr_ports}
+      proof: {module: 'topology_info -a id={nodes}', output: topology.nsdb, line: ip_addr_ports}
 
   - id: topology.promises
     asserts: >-
@@ -264,7 +258,7 @@ checks:
       needed_for: [connections, outside]
       breaks: *its_function
       volatile: [changed, kind]
-      proof: {run: 'midonet-cli -e {cli_query}', output: topology.rules, line: '{key}'}
+      proof: {output: topology.rules, line: '{key}'}
     explains:
       - checks: [bgp.uplink.replies, connectivity.gateway.outside]
         join: all
@@ -323,9 +317,8 @@ checks:
     report:
       label: used-up address pools
       proof:
-        run: openstack subnet list --long --network {first_id}
+        module: topology_info -a id={first_id}
         look_for: the allocation pools
-        group: api
         output: topology.nsdb
         section: NeutronSubnet$
 
@@ -348,7 +341,7 @@ checks:
     report:
       label: unread parts of the topology
       needed_for: [connections, outside, dhcp]
-      proof: {output: topology.rules}
+      proof: {module: topology_info -a query=topology.origin, output: topology.rules}
 
   - id: topology.nodes
     asserts: Each object in NSDB can be decoded, and the rules and routes that it lists exist.
@@ -368,7 +361,7 @@ checks:
       agent has given up meanwhile stay inactive until you bind them again.
     report:
       label: broken nodes in NSDB
-      proof: {output: topology.nsdb, line: '{key}'}
+      proof: {module: topology_info -a query=topology.broken, output: topology.nsdb, line: '{key}'}
     explains:
       - checks: [overlay.datapath.bound_ports, vm.tap.datapath]
         join: all
@@ -391,10 +384,7 @@ checks:
     report:
       label: differences from Neutron
       proof:
-        query: >-
-          topology.{neutron: neutron_answers[0].objects.*[] | [?id=='{key}'], midonet: neutron.*[] | [?id=='{key}'],
-          error: neutron_answers[0].error}
-        look_for: the object as Neutron has it, and MidoNet's copy. Unless there is an error, an empty list means that this side lacks it
+        look_for: how neutron and midonets_copy differ. An empty side lacks the object
         output: topology.neutron
     causes:
       split_by: difference
@@ -416,6 +406,6 @@ checks:
     remedy: The next run of midonet.diagnostics.connectivity removes them once they have expired. They carry no traffic of VMs.
     report:
       label: test networks left behind
-      proof: {run: midonet-cli --tenant midonet-diagnostics -e list chain, group: api, output: topology.rest, section: /chains, line: '{name}'}
+      proof: {module: topology_info -a query=topology.test_chains, output: topology.rest, section: /chains, line: '{name}'}
       volatile: [expired_s]
       note: true

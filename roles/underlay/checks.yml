@@ -1268,7 +1268,7 @@ checks:
     report:
       label: SELinux denials
       proof:
-        run: 'grep -h ''avc: *denied'' /var/log/audit/audit.log | tail -n 10'
+        run: 'grep -h avc:.*denied /var/log/audit/audit.log | tail -n 10'
         look_for: recent denials
         output: underlay.security
         line: 'avc: +denied|apparmor="(DENIED|ALLOWED)"'

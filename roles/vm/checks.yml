@@ -109,7 +109,7 @@ checks:
     report:
       label: missing taps
       proof:
-        run: ip link show {name} || ip -o link show | grep ' tap'
+        run: ip link show {name} || ip -o link show | grep :.tap
         look_for: no such device, and perhaps a tap with a similar name and no master
         output: topology.nsdb
         section: Port$

@@ -179,7 +179,7 @@ checks:
       label: clients refused
       breaks: {changes: {all_refuse: [true]}}
       proof:
-        run: grep -Rsh -E 'sessionRequireClientSASLAuth|enforce.auth|expected authentication scheme' /etc/zookeeper /var/log/zookeeper | tail -n 20
+        run: grep -Rsh -e ClientSASLAuth -e enforce.auth -e expected.auth /etc/zookeeper /var/log/zookeeper | tail
         look_for: the setting, or sessions that were closed for lack of authentication
         output: zookeeper.config
     explains:
@@ -377,9 +377,7 @@ checks:
     report:
       label: ensemble misconfigured
       proof:
-        run: >-
-          cd /etc/zookeeper; grep -sh ^server conf/zoo.cfg zoo.cfg;
-          grep -H . "$(grep -sh ^dataDir= conf/zoo.cfg zoo.cfg | head -n 1 | cut -d= -f2)/myid"
+        module: zookeeper_info -a query=zookeeper.config
         look_for: another list than on the other servers, or a myid that is not this server's number in it
         output: zookeeper.config
         line: ^server\.|^\d+$
@@ -728,7 +726,7 @@ checks:
       label: ZooKeeper log errors
       merges_healthy: true
       proof:
-        run: grep -sh -E 'WARN|ERROR' /var/log/zookeeper/zookeeper.log /var/log/zookeeper/zookeeper.out | tail -n 20
+        run: grep -sh -e WARN -e ERROR /var/log/zookeeper/zookeeper.log /var/log/zookeeper/*.out | tail -n 20
         look_for: the same message, again and again
         output: zookeeper.log
         line: '{message}'

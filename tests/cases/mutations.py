@@ -172,4 +172,4 @@ def _is_lost(topology: Topology, question: Question) -> bool:
 
 def _all_of(problem: Problem) -> str:
     """Without the example connection, whose addresses prove nothing."""
-    return " ".join([problem.subject.id, problem.text.partition(", so ")[0], problem.fix, *problem.cli_query])
+    return " ".join([problem.subject.id, problem.text.partition(", so ")[0], problem.fix, *filter(None, problem.nodes)])

@@ -23,11 +23,14 @@ from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS
 from ....module_utils._host.facts import About, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..fleet.underlay.routing import PrefixTable
+from ..model import UUID
 from ..network import ip
+from ..network.service import ANY
 from ..record.record import ANSWERED
 from ..run.garbage import without_garbage_collection
 from ..schema import did_you_mean
 from ..topology import sources
+from ..topology.explain.one_object import sides_of
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
 from ..trace.inquiry import Inquiry
@@ -251,7 +254,7 @@ QUERIES: dict[str, InfoQuery] = {
         second_round=_ping_params,
         learns_from=("underlay.ip_addr", "underlay.ip_link", "underlay.ip_route"),
     ),
-    "topology_info": InfoQuery(("topology",)),
+    "topology_info": InfoQuery(("topology",), arguments={"id": {"type": "str"}, "port": {"type": "str"}}),
     "tunnel_zone_info": InfoQuery(
         ("topology",),
         leaves_out=_TOPOLOGY_DETAILS,
@@ -277,15 +280,28 @@ class ActionModule(InfoAction):
 
 def answer(action: BaseAction, name: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """The result of module `name`. With several subsystems, `about` has one entry for each."""
-    query = QUERIES[name]
+    query = _for_one_object(QUERIES[name], arguments)
     facts = host_facts_of(action, task_vars, query, arguments)
     if isinstance(facts, str):
         return internal_error_result(facts)
-    subsystems = {subsystem: as_data(value) for subsystem, value in facts.items() if subsystem in query.subsystems}
-    result = query.view(facts) if query.view else subsystems
+    result = query.view(facts) if query.view else {subsystem: as_data(facts.get(subsystem)) for subsystem in query.subsystems}
     if len(query.subsystems) == 1:
         return {**result, "about": facts["about"][query.subsystems[0]]}
     return {**result, "about": {subsystem: facts["about"][subsystem] for subsystem in query.subsystems}}
+
+
+def _for_one_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQuery:
+    """Narrow the query to the option `id` or `port`, if one is given. Raises UserError."""
+    port = arguments.get("port")
+    uuid = str(port or arguments.get("id") or "").strip().lower()
+    if not uuid:
+        return query
+    if arguments.get("query") or (port and arguments.get("id")):
+        raise UserError("topology_info takes only one of id, port and query")
+    if not UUID.fullmatch(uuid) and not ip.is_ipv4_address(uuid):
+        raise UserError(f"topology_info: {uuid!r} is not a whole UUID")
+    query = replace(query, view=lambda facts: sides_of(facts["topology"] or Topology(), uuid))
+    return replace(query, leaves_out=(readers.NEUTRON_COMMAND,), inquiries=(Inquiry((uuid,), ANY),)) if port else query
 
 
 def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:

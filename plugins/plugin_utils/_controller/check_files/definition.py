@@ -142,7 +142,7 @@ class Traits(Strict, frozen=True):
 
 # ---- under `report`
 
-_Module = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_. =,-]*$", description="the short name of a module of this collection")]
+_Module = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_. =,{}-]*$", description="the short name of a module of this collection")]
 
 
 class Proof(Strict, frozen=True):
@@ -152,8 +152,7 @@ class Proof(Strict, frozen=True):
     run_legacy: str = ""  # in its place up to 2015.06
     both_ends: bool = False  # run it on the finding's peer too
     look_for: str = ""  # what the output shows while the fault lasts
-    module: _Module = "midonet_facts"  # the module that shows the data, where there is no command
-    query: str = ""  # JMESPath, for the part of the module's result that concerns the finding
+    module: _Module = "midonet_facts"  # the module that shows the data, with any arguments, where there is no command
     group: str = "compute"  # where to prove a finding without a host; "api" always applies
     output: str = ""  # ID of the collected command whose output is quoted
     section: str = ""  # pattern for the "### section" of that output to quote

@@ -235,7 +235,7 @@ class _Compiler:
         # A field of the entry's source is compiled too, so that its author is told the whole path.
         fields = set(self.scope.names).union(*(shape.fields() for shape in self.scope.names.values()))
         of_subject = {"name", "key"}.difference(self.scope.names)
-        paths = [path for path in PLACEHOLDER.findall(proof.run) if path.partition(".")[0] in fields - of_subject]
+        paths = [path for path in PLACEHOLDER.findall(proof.run + proof.module) if path.partition(".")[0] in fields - of_subject]
         return tuple(self._value("report.proof.run", path) for path in paths)
 
     def _escalation(self) -> Escalation | None:

@@ -124,10 +124,9 @@ def _proof(
         by_command = group_by(asked, lambda host: command_for(host, command))
         calls = [on_hosts(adapted, [host.name for host in alike], login) for adapted, alike in by_command.items()]
         return "; ".join(filter(None, calls))
-    query = _filled_in(proof.query, first)
-    # A query or -v makes the module print its data. Its table would only sum it up.
-    option = f"-a {shlex.quote(f'query={json.dumps(query)}')}" if query else "-v"
-    return _ad_hoc(f"midonet.diagnostics.{proof.module} {option}", hosts[:1], login)
+    module = _filled_in(proof.module, first) or proof.module.split()[0]
+    # Without arguments or -v, a table would only sum up the data.
+    return _ad_hoc(f"midonet.diagnostics.{module}{'' if ' -a ' in module else ' -v'}", hosts[:1], login)
 
 
 def _hosts_to_ask(proof: Proof, findings: Sequence[Mapping[str, Any]], members: Mapping[str, str]) -> list[str]:
@@ -157,14 +156,9 @@ def look_for(cause: Mapping[str, Any], details: CheckDetails) -> str:
 
 
 def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
-    """Fill in the {fields} from the finding. Empty if a value is missing, or is neither a shell-safe word nor a list of them."""
+    """Fill in the {fields} from the finding. Empty if a value is missing, or is not a shell-safe word."""
     values = proof_values(finding)
     if isinstance(values.get("full_size_bytes"), int):
         values["payload"] = values["full_size_bytes"] - PING_HEADERS
-    needed = {name: _plain_words(values.get(name)) for name in PLACEHOLDER.findall(command)}
-    return PLACEHOLDER.sub(lambda field: needed[field[1]], command) if all(needed.values()) else ""
-
-
-def _plain_words(value: object) -> str:
-    words = [str(word or "") for word in value] if isinstance(value, list) else [str(value or "")]
-    return " ".join(words) if all(map(_WORD.fullmatch, words)) else ""
+    needed = {name: str(values.get(name) or "") for name in PLACEHOLDER.findall(command)}
+    return PLACEHOLDER.sub(lambda field: needed[field[1]], command) if all(map(_WORD.fullmatch, needed.values())) else ""

@@ -36,7 +36,6 @@ class TopologyProblem(Struct, kw_only=True):
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."] = None
     function: Annotated[str, "The function that its VMs lose, such as outside; empty if they lose none."] = ""
     fix: Annotated[str, "What to do about it."] = ""
-    cli_query: Annotated[list[str], "The words with which midonet-cli shows it; empty if it cannot."] = []
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."] = []
     vms: Annotated[str, "The first of them, as a phrase."] = ""
     nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."] = ""
@@ -154,7 +153,6 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
         problem=problem.text,
         function="" if problem.kind is audit.Kind.TOO_OPEN else problem.function,
         fix=f"{problem.fix} To trace an example, run `{problem.example}`.".lstrip() if problem.example else problem.fix,
-        cli_query=list(problem.cli_query),
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
         nodes=" ".join(filter(None, problem.nodes)),

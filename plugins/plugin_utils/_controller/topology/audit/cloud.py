@@ -41,7 +41,6 @@ class Problem:
     vms        UUIDs of the ports of the running VMs that it hurts
     place      UUID of the device at which packets meet it; empty: any
     prefixes   it sends packets from or to these networks astray; empty if the simulation names it directly
-    cli_query  the words with which midonet-cli shows it; empty if it cannot
     nodes      UUIDs of the objects whose last change may have brought it about
     suspect    UUID of the rule, group or port, if it is a fault only where it changes what passes a VM's filter
     function   what its VMs lose, if they lose anything
@@ -56,7 +55,6 @@ class Problem:
     vms: Sequence[str]
     place: str = ""
     prefixes: Sequence[str | None] = ()
-    cli_query: Sequence[str] = ()
     nodes: Sequence[str | None] = ()
     suspect: str | None = None
     function: Function = "connections"
@@ -71,7 +69,7 @@ class Problem:
     def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
         """The problem for an explained drop. Its kind is NOT_MADE if MidoNet is at fault, else `otherwise`."""
         kind = Kind.NOT_MADE if decision.is_fault else otherwise
-        return cls(kind, decision.subject, decision.text, decision.fix, vms, cli_query=decision.cli_query, nodes=decision.nodes)
+        return cls(kind, decision.subject, decision.text, decision.fix, vms, nodes=decision.nodes)
 
 
 class Cloud:

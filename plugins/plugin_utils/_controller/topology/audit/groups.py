@@ -11,7 +11,7 @@ from ..explain import api_repairs, drops, names, security_groups
 from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
-from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
+from ..explain.remedies import delete_rules, midonet_cli, remedy, resend
 from ..links import floating_ips
 from ..model import Port, Rule, Topology
 from .cloud import Cloud, Kind, Problem
@@ -32,7 +32,7 @@ def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
         listed = names.listing(names.device(topology, device) for device in needing)
         text = f"{subject} has lost a chain, so an agent that starts now drops all packets of {listed} (chain {chain})"
         vms = [vm for device in needing for vm in cloud.behind(device)]
-        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, vms, cli_query=_jumps_query(topology, chain))
+        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, vms)
 
 
 def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
@@ -47,7 +47,7 @@ def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
         subject, fix = lost_group(topology, group)
         listed = names.listing(sorted({str(names.chain(topology, chain)) for chain in chains}))
         text = f"MidoNet's list of the members of {subject} is gone, so an agent cannot load the rules of {listed} that name it"
-        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _depending_on(cloud, group), cli_query=rules_query(min(map(str, chains))))
+        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _depending_on(cloud, group))
 
 
 def lost_group(topology: Topology, group: str) -> tuple[Named, str]:
@@ -72,15 +72,6 @@ def _depending_on(cloud: Cloud, group: str) -> list[str]:
     return list(dict.fromkeys([*naming, *(vm for device in devices for vm in cloud.behind(device))]))
 
 
-def _jumps_query(topology: Topology, missing: str) -> Sequence[str]:
-    """Lists the rules of a chain that jumps to the missing one."""
-    return next(map(rules_query, _chains_that_jump_to(topology, missing)), ())
-
-
-def _chains_that_jump_to(topology: Topology, chain: str) -> list[str | None]:
-    return [rule.chain_id for rule in topology.rules.known if rule.jump_chain == chain]
-
-
 def lost_chain(topology: Topology, chain: str, device: str) -> tuple[Named, str]:
     """The owner of a chain that a device is missing, and the fix.
 
@@ -103,7 +94,7 @@ def _restore_chain(topology: Topology, chain: str, group: str, lacking: Sequence
     """
     ports = filter(None, (topology.ports.get(port.id) for port in topology.neutron.ports_by_group[group]))
     filters = [(direction, str(getattr(port, key))) for port in ports for direction, key in _FILTERS if direction in lacking]
-    jumping = _chains_that_jump_to(topology, chain)
+    jumping = [rule.chain_id for rule in topology.rules.known if rule.jump_chain == chain]
     direction = next((direction for direction, port_filter in filters if port_filter in jumping), None)
     if direction is None or not _is_only_group_without(topology, group, direction):
         return "Move the group's ports to a new group with the same rules, which interrupts their connections."
@@ -139,7 +130,7 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
         fix = restore_rule(topology, rule.id)
         suspect = None if rule.ether_type == "ipv6" or not security_groups.is_understood(rule) else rule.id
         vms = _members(cloud, group)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=rules_query(chain), nodes=[chain], suspect=suspect)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, nodes=[chain], suspect=suspect)
 
 
 def restore_rule(topology: Topology, rule: str) -> str:
@@ -176,7 +167,7 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule.type} {names.conditions(topology, rule)}"
             fix = delete_rules([rule], "Unless it was added on purpose, delete it")
             vms = _members(cloud, group)
-            yield Problem(kind, subject, text, fix, vms, cli_query=rules_query(chain), nodes=[rule.id], suspect=rule.id)
+            yield Problem(kind, subject, text, fix, vms, nodes=[rule.id], suspect=rule.id)
 
 
 def remote_groups(topology: Topology) -> list[str]:
@@ -202,8 +193,7 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     additions = [("ip-address-group", group, "add", "ip", "address", address) for address in absent]
     fix = remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
     vms = list(dict.fromkeys(absent.values()))
-    query = ("ip-address-group", group, "list", "ip")
-    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, cli_query=query, nodes=listed_in(topology, group), suspect=group)
+    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, nodes=listed_in(topology, group), suspect=group)
 
 
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
@@ -225,7 +215,7 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
             if group_chain and group_chain not in targets:
                 text = f"{subject} is in {names.group(topology, group)}, but MidoNet does not apply the group's {direction} rules to it"
                 fix = resend("port", [port.id])
-                yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], cli_query=rules_query(chain), nodes=[chain], suspect=port.id)
+                yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], nodes=[chain], suspect=port.id)
 
 
 def _restore_filter(topology: Topology, port: Port, direction: str) -> str:
@@ -271,4 +261,4 @@ def _lost_port_rule(topology: Topology, port_id: str, chain: str, kind: Kind, pu
     direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
     text = f"the {direction} filter of {subject} has lost the rule that {purpose}"
     suspect = port_id if kind is Kind.TOO_OPEN else None  # a filter is simulated with requests only
-    return Problem(kind, subject, text, resend("port", [port_id]), [port_id], cli_query=rules_query(chain), nodes=[chain], suspect=suspect)
+    return Problem(kind, subject, text, resend("port", [port_id]), [port_id], nodes=[chain], suspect=suspect)

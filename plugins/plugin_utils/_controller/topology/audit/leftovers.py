@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Mapping
 from ...network.ip import is_ipv4
 from ..explain import admin_state, api_repairs, names
 from ..explain.names import Named
-from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query
+from ..explain.remedies import delete_rules, midonet_cli, remedy
 from ..links import neighbours
 from ..model import FloatingAddress, NeutronNetwork, NeutronPort, NeutronRouter, Port, Rule, Topology, group_by
 from ..simulation.nat import is_static
@@ -64,7 +64,7 @@ def _stale_translation(cloud: Cloud, router: str, rules: list[Rule]) -> Problem:
     # The floating IP's new VM on the same router is affected too, because the old rule may match first.
     vms = cloud.among([*holders, floating.port_id if floating and floating.router_id == router else None])
     kind = Kind.NOT_MADE if vms else Kind.DRIFT
-    return Problem(kind, subject, text, fix, vms, "", [public], rules_query(rules[0].chain_id), [rule.id for rule in rules])
+    return Problem(kind, subject, text, fix, vms, "", [public], [rule.id for rule in rules])
 
 
 def _macs_of(topology: Topology, router: str) -> set[str | None]:

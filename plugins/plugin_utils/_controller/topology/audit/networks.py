@@ -66,7 +66,7 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
         text = f"DHCP of {subject} announces the gateway {made[0].gateway or 'none'} instead of {wanted.gateway}"
         fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, bridge, is_damaged=True)
         prefixes = (*_DHCP_CLIENTS, *filter(None, [made[0].gateway]))  # VMs ask for it by ARP
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, ("bridge", bridge, "list", "dhcp"), [subject.id])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _ids(vms), bridge, prefixes, [subject.id])
     yield from _wrong_host_routes(cloud, subject, wanted, made[0], _ids(vms))
     yield from _missing_leases(cloud, subject, made[0], vms)
 

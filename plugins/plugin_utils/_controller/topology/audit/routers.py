@@ -13,17 +13,7 @@ from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
-from ..explain.remedies import (
-    Command,
-    add_route,
-    associate_again,
-    delete_route,
-    delete_rules,
-    midonet_cli,
-    remedy,
-    routes_query,
-    rules_query,
-)
+from ..explain.remedies import Command, add_route, associate_again, delete_route, delete_rules, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
 from ..links import is_default_route, subnet_of
 from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology
@@ -97,13 +87,12 @@ def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
         text = f"{interface} exists in Neutron, but is not linked in MidoNet"
         prefixes = [subnet.prefix for subnet in topology.neutron.subnets.values() if subnet.network_id == bridge]
         fix = _relink(topology, wanted, router) or _restore_interface(topology, wanted, addresses[0])
-        query = ("router", router, "list", "port")
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, prefixes, query, far_side=bridge)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, prefixes, far_side=bridge)
     elif not _has_route(topology.routers.resolve(router).routes.all(), port.network):
         text = f"{interface} has lost its route to {port.network}"
         fix = add_route(router, str(port.network), port.id)
         nodes = listed_in(topology, port.id)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port.network], routes_query(router), nodes)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port.network], nodes)
 
 
 def _relink(topology: Topology, wanted: NeutronPort, router: str) -> str:
@@ -156,7 +145,7 @@ def default_next_hop(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
         if other and other.device_id not in topology.uplinks:
             text = f"{names.device(topology, wanted.id)} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
             fix, vms = replace_route(route, port, upstream), cloud.behind(wanted.id)
-            yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, wanted.id, [_ANYWHERE], routes_query(wanted.id), [route.id])
+            yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, wanted.id, [_ANYWHERE], [route.id])
 
 
 def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> Problem | None:
@@ -167,17 +156,17 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     neutron_port = topology.neutron.ports.get(str(wanted.gateway_port_id))
     external = neutron_port.network_id if neutron_port else "NETWORK"
 
-    def lacks(what: str, fix: str, vms: list[str], query: Sequence[str], nodes: Sequence[str | None] = ()) -> Problem:
+    def lacks(what: str, fix: str, vms: list[str], nodes: Sequence[str | None] = ()) -> Problem:
         text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
-        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], query, nodes)
+        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], nodes)
 
     if port is None:
         fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
-        return lacks("no port on the external network", fix, cloud.behind(router), ("router", router, "list", "port"))
+        return lacks("no port on the external network", fix, cloud.behind(router))
     if not _has_route(topology.routers.resolve(router).routes.all(), _ANYWHERE):
         upstream = cloud.upstream_address(port)
         fix = add_route(router, _ANYWHERE, port.id, upstream) if upstream else "Add a default route via the external subnet's gateway."
-        return lacks("no default route", fix, cloud.behind(router), routes_query(router), listed_in(topology, port.id))
+        return lacks("no default route", fix, cloud.behind(router), listed_in(topology, port.id))
     if wanted.snat is False and _has_snat(_rules(topology, topology.routers[router].out_filters), port):
         text = (
             f"SNAT is disabled on {subject} in Neutron, but MidoNet still translates, so its VMs cannot be reached at their own addresses"
@@ -192,7 +181,7 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
     if lost is None:
         return None
     fix = _restore_snat(topology, topology.routers[router], port)
-    return lacks(lost.words, fix, cloud.using_snat(router), rules_query(lost.filters[-1]) if lost.filters else (), lost.filters)
+    return lacks(lost.words, fix, cloud.using_snat(router), lost.filters)
 
 
 def _restore_gateway(topology: Topology, router: str, port: NeutronPort) -> str:
@@ -242,7 +231,7 @@ def _add_rule(topology: Topology, chain: str, *fields: str) -> tuple[object, ...
 
 class _LostRule(NamedTuple):
     words: str
-    filters: Sequence[str]  # the router's chains in which it was sought; its own comes last
+    filters: Sequence[str]  # the router's chains in which it was sought
 
 
 def _lost_snat_rule(topology: Topology, router: Router, port: Port) -> _LostRule | None:
@@ -277,7 +266,7 @@ def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
             option = Command.of("--route", f"destination={route.destination},gateway={route.gateway}", router)
             text = f"the route of {subject} to {route.destination} via {route.gateway} exists in Neutron, but not in MidoNet"
             fix = remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
-            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route.destination], routes_query(router))
+            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route.destination])
 
 
 def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
@@ -295,8 +284,7 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         fix = associate_again(subject.id, floating.port_id, floating.fixed_address)
         # Packets miss a NAT rule on the router itself, but an ARP entry before they get there.
         place, prefixes = (router, [address, floating.fixed_address]) if chains else ("", [address])
-        query = rules_query(chains[-1]) if chains else ()
-        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, place, prefixes, query, nodes=chains)
+        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, place, prefixes, nodes=chains)
     elif not _is_attached(topology, router, str(floating.fixed_address)):
         text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)

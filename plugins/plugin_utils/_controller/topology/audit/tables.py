@@ -10,7 +10,6 @@ from itertools import takewhile
 from ...network.ip import contains
 from ...network.packet import IPV6
 from ..explain import api_repairs, names
-from ..explain.remedies import rules_query
 from ..model import Bridge, Lease, Port, Topology
 from ..simulation.conditions import set_fields
 from .cloud import Cloud, Kind, Problem
@@ -66,8 +65,7 @@ def against_anti_spoofing(cloud: Cloud, port: Port) -> Iterator[Problem]:
         if subnet.enabled and lease and not all(contains(prefix, str(lease.address)) for prefix in prefixes):
             text = f"DHCP of {network} gives {subject} the address {lease.address}, but its filter allows only {names.listing(prefixes)}"
             fix = f"Correct the DHCP entry of {mac}, or the rule in {names.chain(topology, port.in_filter)}."
-            query = rules_query(port.in_filter)
-            yield Problem(Kind.BROKEN, subject, text, fix, [port.id], place=bridge.id, prefixes=[lease.address], cli_query=query)
+            yield Problem(Kind.BROKEN, subject, text, fix, [port.id], place=bridge.id, prefixes=[lease.address])
 
 
 def _enforced(topology: Topology, port: Port, field: str) -> list[str]:

@@ -16,7 +16,7 @@ from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .changes import listed_in
 from .names import Named
-from .remedies import Command, delete_route, delete_rules, midonet_cli, remedy, resend, route_addition, routes_query, rules_query
+from .remedies import Command, delete_route, delete_rules, midonet_cli, remedy, resend, route_addition
 
 
 @dataclass(frozen=True)
@@ -26,7 +26,6 @@ class Decision:
     text       a clause that names the subject
     fix        whole sentences, with commands in backticks; empty if there is nothing to change
     is_fault   MidoNet does not do what Neutron asked for; otherwise somebody configured it so
-    cli_query  the words with which midonet-cli shows it; may be empty
     nodes      UUIDs of the objects whose last change may have brought it about
     """
 
@@ -34,7 +33,6 @@ class Decision:
     text: str
     fix: str = ""
     is_fault: bool = False
-    cli_query: Sequence[str] = ()
     nodes: Sequence[str | None] = ()
 
 
@@ -136,7 +134,7 @@ def _no_static_route(topology: Topology, ending: Ending) -> Decision:
     uplinks = [uplink.id for uplink in topology.uplinks[ending.device]]
     text = f"{router} has no route to {ending.packet.destination}, and no BGP peer to learn one from"
     fix = _add_default_route(topology, router.id, uplinks[0])
-    return Decision(router, text, fix, cli_query=routes_query(router.id), nodes=listed_in(topology, *uplinks))
+    return Decision(router, text, fix, nodes=listed_in(topology, *uplinks))
 
 
 def _add_default_route(topology: Topology, router: str, uplink: str) -> str:
@@ -174,7 +172,7 @@ def dhcp_beside_ipv6(topology: Topology, bridge: str) -> Decision:
     prefixes = names.listing(str(parse_network(subnet.network)) for subnet in topology.bridges.resolve(bridge).ipv6_subnets())
     text = f"agents answer no DHCP request on {network}, because it has an IPv6 subnet ({prefixes})"
     fix = "Configure its VMs' IPv4 addresses statically, or move the IPv6 subnet to a network of its own, which interrupts its traffic."
-    return Decision(network, text, fix, is_fault=True, cli_query=("bridge", bridge, "list", "dhcp"))
+    return Decision(network, text, fix, is_fault=True)
 
 
 def empty_pool(pool: str, vip: str) -> Decision:
@@ -218,7 +216,7 @@ def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
     place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
     text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
     fix = delete_rules([rule], "If it is not wanted, delete it")
-    return Decision(Named("rule", rule.id, rule.id), text, fix, cli_query=rules_query(rule.chain_id), nodes=[rule.id])
+    return Decision(Named("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
 
 
 def _filtered_interface(topology: Topology, interface: NeutronPort) -> Decision:
@@ -228,7 +226,7 @@ def _filtered_interface(topology: Topology, interface: NeutronPort) -> Decision:
     text = f"{port} of {router} on {network} has the filters of a VM's port, which drop routed traffic"
     command = midonet_cli(("port", port.id, "clear", "infilter"), ("port", port.id, "clear", "outfilter"))
     fix = remedy("Detach them: `{}` on an API host.", command)
-    return Decision(port, text, fix, is_fault=True, cli_query=("port", port.id, "show"), nodes=[port.id])
+    return Decision(port, text, fix, is_fault=True, nodes=[port.id])
 
 
 def lost_tracking(topology: Topology, port: Port) -> Decision | None:
@@ -242,7 +240,7 @@ def lost_tracking(topology: Topology, port: Port) -> Decision | None:
     subject = names.port(topology, port.id)
     text = f"{names.chain(topology, lacking[0])} of {subject} has no rule that accepts replies"
     fix = "Add a rule that accepts return flow to that chain, behind its anti-spoofing and in front of its other drops."
-    return Decision(subject, text, fix, cli_query=rules_query(lacking[0]), nodes=lacking)
+    return Decision(subject, text, fix, nodes=lacking)
 
 
 def accepts_replies(rule: Rule) -> bool:
@@ -281,7 +279,7 @@ def _anti_spoofing(topology: Topology, ending: Ending, port_id: str) -> Decision
     if is_own or (neutron_port and packet.ether_type == ARP and neutron_port.may_use(packet.source)):
         fix = resend("port", [port_id])
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
-        return Decision(port, f"{text}, although these are its own", fix, is_fault=True, cli_query=rules_query(chain), nodes=[chain])
+        return Decision(port, f"{text}, although these are its own", fix, is_fault=True, nodes=[chain])
     return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
 
 

@@ -25,10 +25,6 @@ def rules_query(chain: object) -> tuple[str, ...]:
     return ("chain", str(chain), "list", "rule")
 
 
-def routes_query(router: str) -> tuple[str, ...]:
-    return ("router", router, "list", "route")
-
-
 def remedy(template: str, *values: object) -> str:
     """Fill each {} of the template with a shell-quoted value. The template is whole sentences, with commands in backticks."""
     return template.format(*map(_quoted, values))

@@ -212,7 +212,7 @@ class _Router:
             listing,
         )
         nodes = [node for rule in rules for node in (rule.id, rule.chain_id)]
-        return Decision(router, text, fix, cli_query=rules_query(rules[0].chain_id), nodes=nodes)
+        return Decision(router, text, fix, nodes=nodes)
 
 
 def _is_meant_for(rule: Rule, passage: _Passage) -> bool:

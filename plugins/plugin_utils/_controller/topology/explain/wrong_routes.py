@@ -16,7 +16,7 @@ from ..simulation import DropReason, Outcome, Step, StepKind
 from . import names
 from .changes import listed_in
 from .drops import Decision
-from .remedies import add_route, midonet_cli, remedy, route_addition, routes_query
+from .remedies import add_route, midonet_cli, remedy, route_addition
 
 _KEPT_DISTANCES = 16
 _DEAD_HOPS = (DropReason.NO_ARP_ANSWER, DropReason.NEXT_HOP_OFF_LINK)
@@ -153,7 +153,7 @@ class _Leg:
         router = names.device(self._topology, route.router_id)
         subject = names.of_route(route)
         text = f"{router} routes {subject.name}, {why}"
-        return Decision(subject, text, self._correction(route), cli_query=routes_query(router.id), nodes=[route.id])
+        return Decision(subject, text, self._correction(route), nodes=[route.id])
 
     def _correction(self, route: Route) -> str:
         if route.learned:
@@ -173,7 +173,7 @@ class _Leg:
         prefix = self._missing_prefix(port)
         fix = add_route(router_id, prefix, port.id, self._next_hop_behind(port))
         nodes = listed_in(self._topology, port.id)
-        return Decision(router, f"{router} has no route to {prefix}", fix, cli_query=routes_query(router_id), nodes=nodes)
+        return Decision(router, f"{router} has no route to {prefix}", fix, nodes=nodes)
 
     def _is_left_to_neutron(self, router_id: str) -> bool:
         """Whether a tenant's Neutron router lacks a way out. The fix for that is a gateway in Neutron, not a route added by hand."""

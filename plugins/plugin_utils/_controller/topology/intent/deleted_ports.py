@@ -49,7 +49,7 @@ class DeletedPorts:
         text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(kept)})"
         heirs = names.listing(dict.fromkeys(f"{names.port(topology, heir.port)} now has {heir.address}" for heir in self._heirs))
         effect = f"{heirs}, without being a member" if heirs else "a port that gets one will count as a member"
-        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [], cli_query=_query(min(self._unwanted)))
+        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [], nodes=[min(self._unwanted)])
 
     def faults(self, engine: Engine, guests: Guests) -> Iterator[Problem]:
         """A fault for each suspicious holder of a leftover address that reaches more than it would after the clean-up."""
@@ -65,7 +65,7 @@ class DeletedPorts:
                 if vms:
                     subject, port = names.group(topology, heir.group), names.port(topology, heir.port)
                     text = f"MidoNet's address list of {subject} has {heir.address}, which admits {port} although it is no member: {why}"
-                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, vms, cli_query=_query(heir.group), nodes=[heir.group])
+                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, vms, nodes=[heir.group])
 
     def _suspicion(self, heir: _Heir) -> str:
         """Why it would be a fault if this port got in by its leftover address, as a clause; empty if it would not."""
@@ -150,7 +150,3 @@ class DeletedPorts:
         topology = self._topology
         spared = {group: topology.extra_addresses(group) - self._unwanted.get(group, set()) for group in topology.leftover_addresses}
         return api_repairs.clean_address_lists(f"{group}/{address}" for group in spared for address in sorted(spared[group]))
-
-
-def _query(group: str) -> tuple[str, ...]:
-    return ("ip-address-group", group, "list", "ip")

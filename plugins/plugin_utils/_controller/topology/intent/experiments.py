@@ -16,7 +16,7 @@ from typing import NamedTuple
 from ...network.ip import contains
 from ..explain import drops, names
 from ..explain.drops import Decision
-from ..explain.remedies import delete_rules, midonet_cli, remedy, routes_query, rules_query
+from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query
 from ..links import nat_rules, translated_prefixes
 from ..model import Condition, Route, Rule, Topology
 from ..reachability import Reachability, Undecided, round_trips, verdict_of
@@ -112,7 +112,7 @@ class Experiments:
         fix = remedy("In the simulation it works without this route. If it is not wanted, delete it: `{}` on an API host.", command)
         subject = names.of_route(route)
         text = f"{names.device(self._topology, route.router_id)} routes {subject.name}, which sends packets the wrong way"
-        return Decision(subject, text, fix, cli_query=routes_query(route.router_id), nodes=[route.id])
+        return Decision(subject, text, fix, nodes=[route.id])
 
     def _stray_translation(self, router: str, rule: Rule) -> Decision:
         what = f"diverts packets ({names.conditions(self._topology, rule)}) to {names.listing(rule.targets)}"
@@ -136,4 +136,4 @@ class Experiments:
     def _of_rule(self, router: str, rule: Rule, what: str, fix: str) -> Decision:
         place = f"{names.chain(self._topology, rule.chain_id)} on {names.device(self._topology, router)}"
         text = f"rule {rule.position} of {place} {what} (rule {rule.id})"
-        return Decision(names.Named("rule", rule.id, rule.id), text, fix, cli_query=rules_query(rule.chain_id), nodes=[rule.id])
+        return Decision(names.Named("rule", rule.id, rule.id), text, fix, nodes=[rule.id])

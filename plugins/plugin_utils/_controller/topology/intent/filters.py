@@ -17,7 +17,7 @@ from ..audit import Kind, Problem
 from ..audit.groups import correct_rule
 from ..explain import drops, names, security_groups
 from ..explain.drops import Decision
-from ..explain.remedies import delete_rules, midonet_cli, remedy, resend, rules_query
+from ..explain.remedies import delete_rules, midonet_cli, remedy, resend
 from ..guests import Guest, Guests
 from ..model import GroupRule, NotSimulated, Port, Rule
 from ..progress import tracked
@@ -178,10 +178,10 @@ class Filters:
         if rule is None:
             vm = names.port(self._topology, part.port.id)
             text = f"the {part.direction} filter of {vm} lets {witness.traffic}, which no security group allows"
-            decision = Decision(vm, text, resend("port", [vm.id]), cli_query=rules_query(part.chain), nodes=[part.chain])
+            decision = Decision(vm, text, resend("port", [vm.id]), nodes=[part.chain])
         else:
             why = self._why_accepted(part, rule, witness.remote)
-            decision = replace(why, text=f"{why.text}, which lets {witness.traffic}", cli_query=rules_query(rule.chain_id))
+            decision = replace(why, text=f"{why.text}, which lets {witness.traffic}")
         yield _violation(decision, Kind.TOO_OPEN, part, witness)
 
     def _why_accepted(self, part: _Part, accepting: Rule, remote: str) -> Decision:
@@ -262,7 +262,7 @@ class Filters:
                 subject = names.port(topology, port.id)
                 text = f"anti-spoofing of {subject} lets it send from {source}, which Neutron does not allow it"
                 fix = resend("port", [port.id])
-                yield Violation(Problem(Kind.TOO_OPEN, subject, text, fix, [port.id], cli_query=rules_query(chain), nodes=[chain]))
+                yield Violation(Problem(Kind.TOO_OPEN, subject, text, fix, [port.id], nodes=[chain]))
 
 
 def _violation(decision: Decision, kind: Kind, part: _Part, witness: _Witness, suspects: Sequence[str | None] = ()) -> Violation:

@@ -56,7 +56,7 @@ class Topology:
     changing: Annotated[Collection[str], "UUIDs of objects that changed each time that they were read."] = frozenset()
     # Rules are decoded on demand, so this list grows. all_broken() has its final state.
     broken: Annotated[list[BrokenObject], "Objects that are malformed, or list one that does not exist."] = field(default_factory=list)
-    test_chains: list[Chain] = field(default_factory=list)  # one for each connectivity test; no other list has a test's objects
+    test_chains: Annotated[list[Chain], "One for each connectivity test. No other list has a test's objects."] = field(default_factory=list)
     copy_ages_s: dict[str, int] = field(default_factory=dict)  # as in `changes`, for the copies of Neutron's objects
     versions: dict[str, int] = field(default_factory=dict)  # by UUID, ZooKeeper's time of the last write; only of the newest objects
     overlaps_writes: bool = True  # its objects may be of different moments

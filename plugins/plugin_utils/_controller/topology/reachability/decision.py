@@ -64,7 +64,7 @@ class Decider:
             text = f"{router} announces no network to its BGP peers, so nothing from outside reaches the cloud"
         commands = " and ".join(remedy("`{}`", midonet_cli((*owner, "add", noun, "net", network or "NETWORK"))) for owner in owners)
         fix = f"Unless the upstream routers have a static route to the public network, announce it: {commands} on an API host."
-        return Decision(router, text, fix, is_fault=True, cli_query=(*owners[0], "list", noun), nodes=[edge])
+        return Decision(router, text, fix, is_fault=True, nodes=[edge])
 
     def explain_drop(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
         """Why a packet was dropped. outcomes: the round trip so far, ending with that packet's. goal: where it was meant to arrive.
@@ -267,4 +267,4 @@ def _concerns(problem: Problem, addresses: set[str]) -> bool:
 
 
 def _as_decision(problem: Problem) -> Decision:
-    return Decision(problem.subject, problem.text, problem.fix, problem.kind in _FAULTS, problem.cli_query, problem.nodes)
+    return Decision(problem.subject, problem.text, problem.fix, problem.kind in _FAULTS, problem.nodes)

@@ -1,0 +1,87 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Show one object as MidoNet and Neutron have it. This is the proof of any finding about the topology."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..model import NeutronObjects, Rule, Topology
+from ..model.fields import as_data
+from . import names
+
+
+def sides_of(topology: Topology, uuid: str) -> dict[str, Any]:
+    """The object on each side, as plain data. A side that lacks it is empty, and one that was not read is None."""
+    return {
+        "midonet": _in_midonet(topology, uuid) if topology.ports.was_read else None,
+        "midonets_copy": _in_neutron(topology.neutron, uuid),
+        "neutron": _in_neutron(topology.neutrons_own, uuid),
+    }
+
+
+def _in_neutron(side: NeutronObjects, uuid: str) -> Any:
+    own = [objects[uuid] for objects in side.catalogs.values() if uuid in objects]
+    parts = [*side.subnets_by_network.get(uuid, ()), *side.rules_by_group.get(uuid, ())]
+    return _without_blanks(as_data([*own, *parts])) if side.was_read else None
+
+
+def _in_midonet(topology: Topology, uuid: str) -> Any:
+    """The objects that agents use, by kind. Most have the UUID of Neutron's object, but a floating IP is known only by its address."""
+    port = topology.ports.get(uuid)
+    device = topology.device(uuid)
+    subnet = topology.neutron.subnets.get(uuid)
+    floating = topology.neutron.floating_ips.get(uuid)
+    address = floating.address if floating else uuid
+    chains = [chain for chain in topology.chains if uuid in (chain, topology.chain_owner(chain)[1])]
+    chains += (port or device).filters
+    found = {
+        "port": port,
+        "host": topology.hosts.get(uuid),
+        "tunnel_zone": topology.zones.get(uuid),
+        "bridge": topology.bridges.get(uuid),
+        "router": topology.routers.get(uuid),
+        "router_ports": [own for own in device.ports.known if own.kind == "router"],
+        "route": topology.routes_by_id.get(uuid),
+        "address_group": topology.address_groups.get(uuid),
+        "pool_members": [member for member in topology.pool_members.values() if uuid in (member.id, member.pool_id)],
+        "dhcp": subnet and topology.bridges.resolve(subnet.network_id).subnets,
+        "bindings": _bindings(topology, uuid),
+        "table_entries": _table_entries(topology, uuid, address),
+        "rules": [_rule(topology, rule) for rule in topology.rules.known if rule.id == uuid or _translates(rule, address)],
+        "chains": {names.chain(topology, one).name: [_rule(topology, rule) for rule in topology.rules_of(one).known] for one in chains},
+    }
+    return _without_blanks({kind: as_data(value) for kind, value in found.items()})
+
+
+def _bindings(topology: Topology, port_id: str) -> list[str]:
+    """The hosts' own bindings of the port, and of any other port on its interface."""
+    bindings = topology.host_bindings.known
+    places = {(one.host_id, one.interface) for one in bindings if one.port_id == port_id}
+    there = [one for one in bindings if (one.host_id, one.interface) in places]
+    return [f"{one.interface} on {topology.hosts.resolve(one.host_id).name}: port {one.port_id}" for one in there]
+
+
+def _table_entries(topology: Topology, port_id: str, address: str) -> list[object]:
+    """The ARP and MAC entries of a Neutron port, or else the ARP entries of the address."""
+    port = topology.neutron.ports.get(port_id)
+    if port is None:
+        return [entry for entry in topology.arp_entries.known if entry.address == address]
+    bridge = topology.bridges.resolve(str(port.network_id))
+    arp_entries = [entry for entry in bridge.arp_table.known if entry.address in (port.addresses or ())]
+    return [*arp_entries, *(entry for entry in bridge.mac_table.known if entry.mac == port.mac)]
+
+
+def _translates(rule: Rule, address: str) -> bool:
+    return address in rule.targets or rule.condition.destination == f"{address}/32"
+
+
+def _rule(topology: Topology, rule: Rule) -> str:
+    targets = [names.chain(topology, rule.jump_chain).name] if rule.jump_chain else rule.targets
+    return f"{' to '.join([rule.type, *targets])}: {names.conditions(topology, rule)} ({rule.id})"
+
+
+def _without_blanks(data: Any) -> Any:
+    if isinstance(data, dict):
+        return {name: _without_blanks(value) for name, value in data.items() if value not in (None, [], {})}
+    return list(map(_without_blanks, data)) if isinstance(data, list) else data
