@@ -22,4 +22,5 @@ action_groups:
     - judge
     - path
     - record
+    - repair
     - verdict

@@ -272,7 +272,7 @@ topology:
       description: Chains of rules.
       type: list
       elements: dict
-      contains:
+      contains: &id006
         id: {description: UUID., type: str}
         name: {description: Name., type: str}
         project: {description: 'Its project, if MidoNet stores one.', type: str}
@@ -566,6 +566,11 @@ topology:
         id: {description: 'Its UUID, or that of the object that it belongs to.', type: str}
         missing: {description: UUID of the rule or route that it lists in vain; null if the object itself is malformed.,
           type: str}
+    test_chains:
+      description: One for each connectivity test. No other list has a test's objects.
+      type: list
+      elements: dict
+      contains: *id006
   sample:
     origin:
       source: nsdb
@@ -758,6 +763,7 @@ topology:
       - {id: 80162ae9-8198-5698-99d7-22e44bcac9c4, kind: TunnelZone, age_s: 5590733, created: true, writer: api, written: settings}
     changing: []
     broken: []
+    test_chains: []
 about:
   description:
     - How complete the data is, and where it came from.

@@ -405,7 +405,7 @@ checks:
       label: BGP peers not answering ARP
       proof:
         # The table forgets a silent peer, so the ping makes the kernel ask. Its reply would go to the virtual router.
-        run: ip netns exec {namespace} ping -n -w 4 {name} >/dev/null; ip netns exec {namespace} ip neigh show {name}
+        run: ip netns exec {namespace} ping -qw4 {name}; ip netns exec {namespace} ip neigh show {name}
         look_for: FAILED or INCOMPLETE
         output: bgp.neighbours
         line: ^{name}

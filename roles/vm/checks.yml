@@ -62,7 +62,7 @@ checks:
       volatile: [outcome, party, server, text, fix]
       breaks: {connections: {condition: [cut_off, link_down, not_attached, elsewhere]}}
       proof:
-        run: virsh domstate --reason {domain}; virsh domif-getlink {domain} {name}; ip link show {name}
+        run: virsh list --all; virsh domif-getlink {domain} {name}; ip link show {name}
         look_for: a state other than running, a link that is down, or a tap that is missing or has NO-CARRIER
         output: vm.libvirt
         line: '"{name}"'

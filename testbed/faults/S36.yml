@@ -20,4 +20,4 @@ lab:
       item: zookeeper.srvr
       healthy: '^Mode: (leader|follower)$'
   settle_seconds: 15
-  proof_shows: '/myid:1$[\s\S]*/myid:1$|\Azk2 [^/]*/var/lib/zookeeper/myid:1$'
+  proof_shows: '^zk2 [^|]*\|[^|]*"my_id": 1\b'

@@ -27,4 +27,4 @@ lab:
       healthy: '^Mode: (leader|follower)$'
       broken: '^Mode: standalone$'
   settle_seconds: 15
-  proof_shows: '\A(?![\s\S]*^server\.)[\s\S]*myid:'
+  proof_shows: '"servers": \[\]'

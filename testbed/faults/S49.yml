@@ -21,3 +21,4 @@ lab:
       item: bgp.summary
       healthy: '^203\.0\.113\.2 +(\S+ +){8}\d'
       broken: '^203\.0\.113\.2 +(\S+ +){8}(Idle|Connect|Active)'
+  proof_shows: '"active": false'

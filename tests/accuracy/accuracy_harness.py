@@ -13,6 +13,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+import printed_commands
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -141,6 +142,7 @@ def _diagnosed(made: World, lose: float, twice: bool = False) -> tuple[dict[str,
         write(made, path, lose)
         before = sum(os.times()[:4])
         told, seconds = pipeline.diagnose(Record.open(path)), sum(os.times()[:4]) - before
+        assert not printed_commands.flaws(told), printed_commands.flaws(told)
         if twice:
             pipeline.every_finding(Record.open(path))
             assert pipeline.diagnose(Record.open(path)) == told, "a cause needs a quiet subject that was only counted"

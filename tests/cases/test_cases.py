@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any
 
 import cloud_cases
+import printed_commands
 import pytest
 import real_neutron
 import recorded_cloud
@@ -198,7 +199,7 @@ def _differences(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
     warnings = {f"{one['check']}@{host}" for one in told["warnings"] for host in one["hosts"] or [""]}
     unexplained = {f"{one['check']}@{host}" for one in told["unexplained"] for host in one["hosts"]}
     said = json.dumps([told["causes"], told["warnings"], told["unexplained"]], ensure_ascii=False)
-    wrong = [f"the tool failed: {one}" for one in told["tool_errors"]]
+    wrong = [f"the tool failed: {one}" for one in told["tool_errors"]] + printed_commands.flaws(told)
     if "warnings" in expect:
         expect = {"unexplained": [], **expect}
     if "code" in expect and told["verdict"]["exceeded"] != bool(expect["code"]):

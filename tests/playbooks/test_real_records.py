@@ -6,6 +6,7 @@ import json
 import shlex
 from pathlib import Path
 
+import printed_commands
 import pytest
 from real_records import RealRecord, real_records
 
@@ -35,7 +36,9 @@ def assert_truth(real: RealRecord, record: Path, ended: Ended) -> None:
     assert [words for words in real.never if words in screen] == [], ended.output
     if real.playbook == "analyse":
         assert causes_in(record) == sorted(real.causes)
-        states = {function["name"]: function["state"] for function in json.loads((record / "diagnosis.json").read_text())["functions"]}
+        diagnosis = json.loads((record / "diagnosis.json").read_text())
+        assert printed_commands.flaws(diagnosis) == []
+        states = {function["name"]: function["state"] for function in diagnosis["functions"]}
         assert {name: states[name] for name in real.functions} == real.functions
 
 
@@ -57,15 +60,26 @@ def test_every_record_has_a_truth() -> None:
     assert archives == {real.archive for real in RECORDS.values()}
 
 
-def test_the_proof_of_a_drift_shows_both_sides_of_that_object(shop: Shop) -> None:
+def replay_a_drift(shop: Shop) -> None:
     record = RECORDS["cloud-changed-while-cluster-down"].unpack(shop.path)
     inventory = (ROOT / "inventories/real.yml").read_text()
     (shop.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
+
+
+def test_the_proof_of_a_drift_shows_both_sides_of_that_object(shop: Shop) -> None:
+    replay_a_drift(shop)
     shop.play("troubleshoot", "--become")
     causes = json.loads((shop.records()[-1] / "diagnosis.json").read_text())["causes"]
     [proof] = next(cause["prove"] for cause in causes if "203.0.113.22" in cause["title"])
     output = shop.run(*shlex.split(proof)).output
-    sides = json.loads(output[output.index("{") :])["result"]
-    [in_neutron], [in_midonet] = sides["neutron"], sides["midonet"]
+    sides = json.loads(output[output.index("{") :])
+    [in_neutron], [in_midonet] = sides["neutron"], sides["midonets_copy"]
     assert in_neutron["id"] == in_midonet["id"]
     assert in_neutron["port_id"] != in_midonet["port_id"]
+
+
+def test_no_repair_is_made_from_a_record(shop: Shop) -> None:
+    replay_a_drift(shop)
+    ended = shop.play("repair", "-e", "midonet_repair=addresses", "-e", "midonet_object=all")
+    assert ended.code == 4
+    assert "needs the real hosts" in ended.output

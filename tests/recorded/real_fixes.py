@@ -17,6 +17,7 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.api_repairs import Request
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from real_neutron import Cloud
@@ -48,6 +49,14 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
         return [] if answer.verdict is reachability.Reachability.REACHES else [(answer.summary, decision.fix if decision else "")]
     findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))
     return [(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]
+
+
+def spelled(request: Request) -> str:
+    """A request as trials.json has it."""
+    body = request.body and json.dumps(request.body, separators=(",", ":"))
+    source = request.source and f"<{request.source}"
+    words = (request.is_for_neutron and "Neutron:", request.method, request.path, request.media_type, source, body)
+    return " ".join(filter(None, words))
 
 
 def commands(fix: str) -> list[str]:

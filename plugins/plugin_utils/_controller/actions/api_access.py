@@ -6,14 +6,17 @@ from __future__ import annotations
 
 import configparser
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from ansible.module_utils.urls import ConnectionError as TlsError
 from ansible.module_utils.urls import open_url
+from ansible.plugins.loader import inventory_loader
 
 from ..inventory.client import ApiError, Client, Credentials
-from ..inventory.login import Settings
+from ..inventory.login import Settings, read_as_administrator
+from .current_run import chosen_cloud
 
 GetOption = Callable[[str], Any]
 
@@ -35,6 +38,15 @@ def open_api(get_option: GetOption) -> tuple[Client, Settings]:
     return Client(settings["api_url"], partial(_send, get_option)), logins
 
 
+def log_in() -> Client:
+    """A client with the controller's login. Raises ApiError."""
+    plugin = inventory_loader.get("midonet.diagnostics.midonet")
+    plugin.set_options(direct={"plugin": plugin.NAME})
+    client, logins = open_api(plugin.get_option)
+    read_as_administrator(client, replace(logins, cloud=chosen_cloud()), lambda: client.objects("/tunnel_zones", "TunnelZone-v1"))
+    return client
+
+
 def _with_midonetrc(get_option: GetOption) -> dict[str, str]:
     path = get_option("midonetrc")
     rc = configparser.ConfigParser(interpolation=None)
@@ -46,12 +58,12 @@ def _with_midonetrc(get_option: GetOption) -> dict[str, str]:
     return {option: str(get_option(option) or rc.get("cli", name, fallback="")) for option, name in _RC_NAMES.items()}
 
 
-def _send(get_option: GetOption, method: str, url: str, headers: Mapping[str, str]) -> bytes:
+def _send(get_option: GetOption, method: str, url: str, headers: Mapping[str, str], body: bytes | None) -> bytes:
     try:
         # A redirect would take the token to another server.
         response = open_url(
             url,
-            data=b"" if method == "POST" else None,
+            data=body,
             method=method,
             headers=dict(headers),
             timeout=get_option("timeout"),

@@ -19,20 +19,18 @@ from functools import partial
 from typing import Any
 
 import msgspec
-from ansible.plugins.loader import inventory_loader
 
 from ....module_utils._host.collector.command import Output
 from ....module_utils._host.collector.script import TooLong
 from ....module_utils._host.connectivity.results import PROBE, START, STOP
 from ..connectivity.plan import NONE, CannotTest, Member, Plan, choose_peers
 from ..inventory.client import ApiError
-from ..inventory.login import read_as_administrator
 from ..record.record import Record
 from ..report import plain
 from ..run import pipeline
 from ..texts import t
 from . import collect, common, layers, watch
-from .api_access import open_api
+from .api_access import log_in
 from .base import FleetAction
 from .current_run import current_run
 from .errors import UserError, one_line
@@ -235,12 +233,9 @@ class ActionModule(FleetAction):
         command_id = f"connectivity.{action}"
         if self._host.options.replay:
             return Output(command_id, state="not_run", reason=t("connectivity.replay"))
-        plugin = inventory_loader.get("midonet.diagnostics.midonet")
-        plugin.set_options(direct={"plugin": plugin.NAME})
         program = layers.role_file("connectivity", "files", "objects.py")
         try:
-            client, logins = open_api(plugin.get_option)
-            read_as_administrator(client, logins, lambda: client.objects("/tunnel_zones", "TunnelZone-v1"))
+            client = log_in()
         except ApiError as error:
             return Output(command_id, state="not_run", reason=str(error))
         environment = {**os.environ, "MIDONET_TEST_URL": client.url, "MIDONET_TEST_TOKEN": client.token}

@@ -24,11 +24,12 @@ import msgspec
 from msgspec import Meta, Struct
 
 from ..inventory.last_seen import state_directory
-from ..model import Function, Threshold
+from ..model import UUID, Function, Threshold
 from ..network.ip import is_ipv4_address
 from ..network.service import ANY, Service, parse_service
 from ..record.playbooks import Playbook
 from ..schema import did_you_mean
+from ..topology.explain import api_repairs
 from ..topology.model.history import Since
 from .errors import UserError
 from .layers import GROUPS, LAYERS, ROLES
@@ -207,6 +208,9 @@ class Options(CommandOptions, frozen=True):
     capture: _Switch = False  # run tcpdump along the path
     mm_trace: _Switch = False  # add a tracer to the sender's agent, and explain its log
     debug_minutes: Annotated[int, _number, _between(1, 60, "minutes")] | None = None  # of DEBUG logging on the VM's agent
+
+    repair: Annotated[api_repairs.Name, _word, Meta(description="one of")] | None = None  # as a fix names it
+    object: Annotated[str, _word, Meta(pattern=rf"^({UUID.pattern}|[\d.]+|all)$", description="a whole UUID")] | None = None
 
     fail_on: Annotated[Threshold, _word, Meta(description="one of")] = "fail"
     accept_incomplete: _Switch = False  # exit with 0 if no fault was found, even if the run is incomplete

@@ -108,7 +108,9 @@ class ActionModule(FleetAction):
         criteria.roles = list(arguments.get("roles") or criteria.roles)
         if playbook.is_role:
             public.validate_fail_on(task_vars, self.template, criteria.roles)
-        settings.refuse_unused(playbook, (*_TOOLS, *_TIMES))
+        settings.refuse_unused(playbook, (*_TOOLS, *_TIMES, "repair", "object"))
+        if "repair" in playbook.options and not (options.repair and options.object):
+            raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
         if playbook.question:
             self.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(playbook)))))
         if playbook.watches:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A client for MidoNet's REST API of either generation, with Keystone or without. It only reads."""
+"""A client for MidoNet's REST API of either generation, with Keystone or without."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from urllib.parse import urlsplit
 
 from ....module_utils._host.api.server import KEYSTONE_UNREACHABLE
 
-# Sends a request (method, URL, headers) and returns the body. Raises HTTPError for an error status, and OSError without an answer.
-Send = Callable[[str, str, Mapping[str, str]], bytes]
+# Sends a request (method, URL, headers, body) and returns the answer. Raises HTTPError for an error status, and OSError without an answer.
+Send = Callable[[str, str, Mapping[str, str], bytes | None], bytes]
 
 _REFUSED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _HINTS: dict[int, str] = {
@@ -71,7 +71,7 @@ class Client:
         basic = base64.b64encode(f"{credentials.username}:{credentials.password}".encode()).decode()
         headers = {"Authorization": f"Basic {basic}", "X-Auth-Project": credentials.project, "Accept": "*/*"}
         try:
-            answer = self._decoded("/login", self._request("POST", "/login", headers))
+            answer = self._decoded("/login", self._request("POST", "/login", headers, b""))
         except Refused:
             advice = "check password and project. It takes the project's name, not its ID, and only users of the API's own domain"
             raise Refused(f"{self.url} refused the login of {credentials.username}: {advice}") from None
@@ -97,9 +97,14 @@ class Client:
         """The body at a path."""
         return self._request("GET", path, {"X-Auth-Token": self.token, "Accept": accept})
 
-    def _request(self, method: str, path: str, headers: Mapping[str, str]) -> str:
+    def write(self, method: str, path: str, media_type: str, body: object) -> None:
+        """Change something. Only a repair does."""
+        headers = {"X-Auth-Token": self.token, "Accept": "*/*", "Content-Type": f"application/vnd.org.midonet.{media_type}+json"}
+        self._request(method, path, headers, None if body is None else json.dumps(body).encode())
+
+    def _request(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None = None) -> str:
         try:
-            return self._send(method, self.url + path, headers).decode(errors="replace")
+            return self._send(method, self.url + path, headers, body).decode(errors="replace")
         except HTTPError as error:
             raise self._error_for(path, error) from None
         except (OSError, HTTPException) as error:

@@ -53,6 +53,7 @@ PLAYBOOKS = (
     Playbook("watch", options=("connectivity", "minutes"), collects=True, shows_progress=True, watches=True),
     Playbook("recheck", options=("connectivity", "minutes"), shows_progress=True),
     Playbook("analyse"),
+    Playbook("repair", options=("repair", "object"), diagnoses=False, shows_progress=True),
     Playbook("compare", options=("since",), reads_only_topology=True),
     Playbook("plan", is_dry_run=True),
     Playbook("role", is_role=True),

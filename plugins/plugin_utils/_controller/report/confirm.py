@@ -85,6 +85,14 @@ def rerun(login: str, options: str, record: str) -> str:
     return " ".join(["ansible-playbook", *filter(None, words)])
 
 
+def repair_command(given: Mapping[str, Any]) -> str:
+    """The start of a repair, with the options that the run needed to reach its hosts. A backtick would end the command in a fix."""
+    usable = {name: value for name, value in given.items() if "`" not in str(value)}
+    login, _all_options = as_given(usable)
+    _no_login, options = as_given({name: value for name, value in usable.items() if name.endswith(("_group", "_deadline"))})
+    return f"ansible-playbook midonet.diagnostics.repair {login} {options}".rstrip()
+
+
 def trace(login: str) -> str:
     """The command that follows the traffic between two virtual machines."""
     return f"ansible-playbook midonet.diagnostics.trace {login} -e midonet_from=ADDRESS -e midonet_to=ADDRESS"
@@ -126,7 +134,7 @@ def _proof(
         return "; ".join(filter(None, calls))
     module = _filled_in(proof.module, first) or proof.module.split()[0]
     # Without arguments or -v, a table would only sum up the data.
-    return _ad_hoc(f"midonet.diagnostics.{module}{'' if ' -a ' in module else ' -v'}", hosts[:1], login)
+    return _ad_hoc(f"midonet.diagnostics.{module}{'' if ' -a ' in module else ' -v'}", hosts, login)
 
 
 def _hosts_to_ask(proof: Proof, findings: Sequence[Mapping[str, Any]], members: Mapping[str, str]) -> list[str]:

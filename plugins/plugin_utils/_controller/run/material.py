@@ -4,11 +4,8 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
-from pathlib import Path
-from typing import Any
 
 from .. import causes
 from ..model import Finding, crash_text
@@ -20,7 +17,7 @@ from ..report.verdict import scope, times
 from .differences import with_differences
 from .facts import HostOverview
 from .out_of_service import OutOfService
-from .results import checks_needing_quiet_subjects
+from .results import checks_needing_quiet_subjects, command_line
 from .rules import Rules
 
 # In the error log, each entry begins with this, the time and a one-line summary.
@@ -94,7 +91,7 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         errors.append(f"comparing hosts: {crash_text(error)}")
 
     run = record.run
-    login, options = as_given(_command_line(record))
+    login, options = as_given(command_line(record))
     can_be_rechecked = not run.playbook.is_role and not run.in_worker
     return Material(
         run=run,
@@ -149,20 +146,3 @@ def _not_yet_reported(crashes: Iterable[str], errors: Sequence[str]) -> list[str
         if not any(error.startswith(place) for error in errors):
             unreported.append(crash)
     return unreported
-
-
-def _command_line(record: Record) -> dict[str, Any]:
-    """How the run was started, without inventories that came inside the record: an inventory can be a program."""
-    record_directory = record.path.resolve()
-
-    def is_trusted(inventory: object) -> bool:
-        if not isinstance(inventory, str) or not inventory.isprintable():
-            return False
-        return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
-
-    given = dict(record.run.given)
-    if "record_dir" in record.run.judged_by:
-        given["midonet_record_dir"] = record.run.judged_by["record_dir"]
-    inventories = given.get("inventory")
-    given["inventory"] = list(filter(is_trusted, inventories)) if isinstance(inventories, list) else []
-    return given

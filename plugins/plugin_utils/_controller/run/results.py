@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+import os
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
+from pathlib import Path
+from typing import Any
 
 from ....module_utils._host.facts import SUBSYSTEMS
 from .. import causes
@@ -17,8 +20,10 @@ from ..model import QUIET, Finding, QuietCount, Status
 from ..record.derived import Derived
 from ..record.findings import CheckResults, QuietSubject
 from ..record.record import Record
+from ..report.confirm import repair_command
 from ..report.containers import remedy_for
 from ..report.pictures import checks_drawn
+from ..topology.explain import api_repairs
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
 from .host_facts import topology_of
@@ -96,17 +101,36 @@ def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dic
 
 
 def _concluded(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
-    """The final results, with remedies that work on hosts whose services run in containers."""
+    """The final results, with remedies that have the run's login, and work on hosts whose services run in containers."""
     by_role = with_excuses(review.concluded(record, rules).results_so_far(), record, rules)
     hosts = {name: host for name, host in HostOverview.of(record, rules).hosts.items() if host.containers}
+    repair = repair_command(command_line(record))
 
     def adapted(finding: Finding) -> Finding:
         host = hosts.get(finding.subject.host)
-        return replace(finding, remedy=remedy_for(host, finding.remedy)) if host else finding
+        remedy = finding.remedy.replace(api_repairs.PLAYBOOK, repair)
+        return replace(finding, remedy=remedy_for(host, remedy) if host else remedy) if remedy else finding
 
     for results in by_role.values():
         results.findings = {check: list(map(adapted, findings)) for check, findings in results.findings.items()}
     return by_role
+
+
+def command_line(record: Record) -> dict[str, Any]:
+    """How the run was started, without inventories that came inside the record: an inventory can be a program."""
+    record_directory = record.path.resolve()
+
+    def is_trusted(inventory: object) -> bool:
+        if not isinstance(inventory, str) or not inventory.isprintable():
+            return False
+        return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
+
+    given = dict(record.run.given)
+    if "record_dir" in record.run.judged_by:
+        given["midonet_record_dir"] = record.run.judged_by["record_dir"]
+    inventories = given.get("inventory")
+    given["inventory"] = list(filter(is_trusted, inventories)) if isinstance(inventories, list) else []
+    return given
 
 
 def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:

@@ -56,6 +56,9 @@ word:
   fix: fix
   log: log
   confirm: confirm
+  repair: repair
+  midonet: MidoNet
+  neutron: Neutron
   evidence: evidence
   report: report
   next: next
@@ -375,6 +378,15 @@ history:
   gone: ["no longer seen, with {more:more cause}: {title}", "no longer seen: {title}"]
   damaged: the earlier record {record} is damaged, and was passed over
   foreign: the earlier record {record} is of another cloud, and was passed over
+
+repair:
+  no_fault: 'Nothing was changed: no fault needs the repair "{name}" of {uuid}.'
+  checked: "Nothing was changed. Without --check, it sends {n:request}."
+  done: "Sent {n:request}. Run the diagnosis again to confirm the fix."
+  refused: "nothing was changed: {why}"
+  stopped: "the repair stopped at the last request shown: {why}. Run troubleshoot for what is left to do"
+  replay: a repair needs the real hosts, and midonet_replay is set
+  other_cloud: "{url} has other tunnel zones than the inventory's cloud: check MIDO_API_URL"
 
 recheck:
   hosts: ["recheck {n:host} of {total}: {hosts}; excluded from this run: {left}", "recheck {n:host} of {total}: {hosts}"]

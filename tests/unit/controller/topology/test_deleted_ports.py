@@ -5,8 +5,6 @@
 from __future__ import annotations
 
 import json
-import os
-import subprocess
 import tarfile
 from pathlib import Path
 
@@ -48,6 +46,13 @@ def found(topology: Topology) -> dict[Kind, Problem]:
     return by_kind
 
 
+def cleaned_up(bodies: Listings) -> list[str]:
+    """The addresses that the repair deletes."""
+    with api_repairs.collecting_offers() as offers:
+        found(topology_of(bodies))
+    return [request.path.rpartition("/")[2] for offer in offers for request in offer.requests]
+
+
 def only_warning(bodies: Listings) -> Problem:
     [warning] = found(topology_of(bodies)).values()
     assert (warning.kind, warning.vms) == (Kind.LEFTOVER, [])
@@ -58,7 +63,7 @@ def only_warning(bodies: Listings) -> Problem:
 def test_a_really_deleted_server_leaves_one_warning(name, tmp_path):
     [finding] = (one for one in pipeline.evaluate(nova_record(name, tmp_path), "topology") if "10.0.1.110" in one.message)
     assert (finding.check, finding.status) == ("topology.sg.leftovers", "warn")
-    assert finding.remedy == api_repairs.clean_address_lists([])
+    assert "--become" in finding.remedy and "midonet_repair=addresses" in finding.remedy
 
 
 def test_all_groups_share_one_warning():
@@ -104,7 +109,7 @@ def test_access_by_a_list_that_was_edited_by_hand_is_a_fault(writer, is_fault):
 def test_an_address_from_outside_is_a_fault_beside_a_leftover():
     problems = found(topology_of(with_extra("10.0.1.77", "198.18.7.7")))
     assert real_fixes.commands(problems[Kind.TOO_OPEN].fix) == [f"midonet-cli -e ip-address-group {WEB} delete ip address 198.18.7.7"]
-    assert f"keep={WEB}/198.18.7.7;" in problems[Kind.LEFTOVER].fix
+    assert cleaned_up(with_extra("10.0.1.77", "198.18.7.7")) == ["10.0.1.77"]
 
 
 def test_a_missing_member_is_a_fault_beside_a_leftover():
@@ -137,39 +142,7 @@ def test_midonet_before_5_0_leaves_nothing():
 def test_a_members_pair_or_floating_ip_is_spared(address):
     warning = only_warning(with_extra("10.0.1.77", address))
     assert address not in warning.text
-    assert f"keep={WEB}/{address};" in warning.fix
-
-
-CURL = """for url; do :; done
-case $* in
-*" -X "*) echo "$7 ${url##*/} ${11}" >>~/sent; rm -f ~/before ;;
-*/ip_addr_groups/web) echo '{"ipAddrPorts":[{"ipAddress":"10.0.0.4","portIds":["a"]},{"ipAddress":"10.0.0.5","portIds":[]}]}' ;;
-*) cat ~/before || cat ~/after ;;
-esac"""
-NOBODY, STRANGER, MEMBER = (json.dumps({"ports": [{"security_groups": [one]} for one in groups]}) for groups in ([], ["db"], ["web"]))
-DELETION, ADDITION = "DELETE 10.0.0.5 ", 'POST ip_addrs {"version":4,"addr":"10.0.0.5","ipAddrGroupId":"web"}'
-
-
-@pytest.mark.parametrize(
-    ("before", "after", "spared", "sent"),
-    [
-        (NOBODY, NOBODY, ["web/10.0.0.55"], [DELETION]),
-        (STRANGER, STRANGER, [], [DELETION]),
-        (NOBODY, NOBODY, ["db/10.0.0.1", "web/10.0.0.5"], []),
-        (MEMBER, MEMBER, [], []),
-        ("", "", [], []),
-        (NOBODY, MEMBER, [], [DELETION, ADDITION]),
-        (NOBODY, "", [], [DELETION, ADDITION]),
-    ],
-)
-def test_the_clean_up_leaves_each_member_its_address(before, after, spared, sent, tmp_path):
-    files = {"curl": f"#!/bin/sh\n{CURL}", "openstack": "#!/bin/sh\necho web", "before": before, "after": after, "sent": ""}
-    for name, text in files.items():
-        (tmp_path / name).write_text(text)
-        (tmp_path / name).chmod(0o755)
-    [command] = real_fixes.commands(api_repairs.clean_address_lists(spared))
-    subprocess.run(["/bin/sh", "-c", command], env={"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path)}, check=True)
-    assert (tmp_path / "sent").read_text().splitlines() == sent
+    assert cleaned_up(with_extra("10.0.1.77", address)) == ["10.0.1.77"]
 
 
 @pytest.mark.parametrize("accepts", [True, False])

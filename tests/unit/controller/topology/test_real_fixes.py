@@ -5,14 +5,15 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
 import real_fixes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
+import real_neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 BEHAVIOUR = Path(__file__).resolve().parents[4] / "docs/behaviour.md"
@@ -21,11 +22,13 @@ LIKE_LEFTOVERS = ("member-left", "member-left-port")
 SWITCHED_OFF_IN_NEUTRON = re.compile("Neutron has disabled was set up|missed that (a network|a router|a port|DHCP|SNAT) was disabled")
 
 
-def as_in_the_trials(command: str) -> str:
-    """Only the ways of a repair's token and URL to curl have changed since."""
-    command = re.sub(r"api=\${MIDO_API_URL:-(.*?) 2>/dev/null\)}; (.*?)\${api:-.*?}", r"\2\1)", command)
-    command = re.sub(r"token=(.*?); call\(\) .*?; }", r'auth="X-Auth-Token: \1"', command)
-    return re.sub(r"{ call( -o /dev/null)?", r'{ curl -fsS\1 -H "$auth"', command)
+def steps_of(command: str, record: Path) -> list[str]:
+    """A plain command, or the requests that the playbook finds for it in the record."""
+    named = re.search(r"midonet_repair=(\S+) -e midonet_object=(\S+)", command)
+    if named is None:
+        return [command]
+    _fault, requests = repair.find(LoadedFacts(Record.open(record)), *named.groups())
+    return list(map(real_fixes.spelled, requests))
 
 
 @pytest.mark.parametrize("recording", ["listings", "drifts"])
@@ -42,8 +45,11 @@ def test_the_fix_is_the_one_that_was_run(fault, tmp_path):
     if fault_is_two_sided := fix.startswith("To keep traffic flowing"):
         assert re.fullmatch(r"openstack \w+ set .*--(enable|dhcp|enable-snat) \S+", commands.pop(0))
     assert fault_is_two_sided == bool(SWITCHED_OFF_IN_NEUTRON.search(TRIALS[fault]["fault"]))
-    assert list(map(as_in_the_trials, commands)) == TRIALS[fault]["commands"]
-    is_destructive = any(word in command for command in commands for word in (" delete ", " unset ", "send DELETE"))
+    if TRIALS[fault]["question"]:
+        real_neutron.write_record(cloud, tmp_path)
+    steps = [step for command in commands for step in steps_of(command, tmp_path)]
+    assert steps == TRIALS[fault].get("same_as", TRIALS[fault]["commands"])
+    is_destructive = any(word in step for step in steps for word in (" delete ", " unset ", "DELETE "))
     prose = " ".join(fix.split("`")[::2]).lower()
     assert not is_destructive or "delete" in prose or "interrupts" in prose
 
@@ -64,33 +70,3 @@ def test_a_partly_lost_object_gets_no_command_before_5_0(tmp_path):
 def test_the_document_has_the_result_of_each_trial():
     rows = [line.strip("| ").split(" | ") for line in BEHAVIOUR.read_text().splitlines() if line.startswith("| ")]
     assert {(trial["fault"], trial["result"]) for trial in TRIALS.values()} <= {(row[0], row[-1]) for row in rows}
-
-
-def run_repair(home: Path, **variables: str) -> list[str]:
-    """The methods that it sends to MidoNet. curl and openstack are stand-ins, and curl notes its arguments and input."""
-    curl = 'echo "$*" >>~/arguments; cat >>~/input; case $* in */v2.0/*) printf %s "$ANSWER" ;; *) echo "$7" ;; esac'
-    stand_ins = {"openstack": 'echo "the-$1"', "curl": curl}
-    for name, text in stand_ins.items():
-        (home / name).write_text(f"#!/bin/sh\n{text}\n")
-        (home / name).chmod(0o755)
-    [command] = real_fixes.commands(api_repairs.repair("", api_repairs.recreate(api_repairs.PORTS, "a'; echo injected; '")))
-    environment = {"PATH": f"{home}:{os.defpath}", "HOME": str(home), **variables}
-    return subprocess.run(["/bin/sh", "-c", command], env=environment, input="", capture_output=True, text=True, check=False).stdout.split()
-
-
-@pytest.mark.parametrize(("answer", "methods"), [('{"port": {"id": "a"}}', ["DELETE", "POST"]), ("", [])])
-def test_a_repair_deletes_nothing_that_neutron_does_not_return(answer, methods, tmp_path):
-    assert run_repair(tmp_path, ANSWER=answer) == methods
-    assert "the-token" in (tmp_path / "input").read_text()
-    assert "the-token" not in (tmp_path / "arguments").read_text()
-
-
-@pytest.mark.parametrize(
-    ("variable", "in_file", "used"),
-    [("http://a", "http://b", "http://a"), ("", "http://b", "http://b"), ("", "", "http://localhost:8181/midonet-api")],
-)
-def test_a_repair_finds_the_api(variable, in_file, used, tmp_path):
-    if in_file:
-        (tmp_path / ".midonetrc").write_text(f"[cli]\napi_url = {in_file}\n")
-    run_repair(tmp_path, ANSWER='{"port": {"id": "a"}}', MIDO_API_URL=variable)
-    assert (tmp_path / "arguments").read_text().split()[-1] == f"{used}/neutron/ports"

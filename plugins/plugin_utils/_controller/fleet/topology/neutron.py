@@ -16,6 +16,7 @@ from msgspec.structs import replace
 from ...model import UUID
 from ...network.ip import is_ipv4, short_name
 from ...topology.explain import names, security_groups
+from ...topology.explain.api_repairs import collecting_offers
 from ...topology.explain.remedies import remedy
 from ...topology.model import NeutronAnswer, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
 from ..agent.bindings import tap_name
@@ -129,7 +130,8 @@ class _Comparison:
         """One entry per difference. A kind of object without any gets one entry: that it matches, or why it was not compared."""
         doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
         drifts = {kind: self._drifts(kind) for kind, doubt in doubts.items() if not doubt}
-        harm = Harm(self._topology, self._neutron, list(chain.from_iterable(drifts.values())))
+        with collecting_offers():  # and discarding them: they are for an imagined topology
+            harm = Harm(self._topology, self._neutron, list(chain.from_iterable(drifts.values())))
         entries = []
         for kind, doubt in doubts.items():
             found = [] if doubt else [*self._drift_entries(drifts[kind], harm), *self._further_entries(kind, drifts[kind])]

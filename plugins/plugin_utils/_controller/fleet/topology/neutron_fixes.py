@@ -13,8 +13,8 @@ from ...topology.audit.groups import restore_rule
 from ...topology.audit.networks import after_subnet_update
 from ...topology.explain import api_repairs, security_groups
 from ...topology.explain.admin_state import enable_in_neutron, keep_or_cut
-from ...topology.explain.api_repairs import Request, rebuild, repair
-from ...topology.explain.remedies import Command, associate_again, remedy, resend
+from ...topology.explain.api_repairs import Request, rebuild, repair, resend
+from ...topology.explain.remedies import Command, associate_again, remedy
 from ...topology.model import GroupRule, NeutronObjects, NeutronPort, NotSimulated, Topology
 from ..agent.bindings import tap_name
 from ..index import Fleet
@@ -52,19 +52,19 @@ class Fixes:
     def _missing(self, kind: kinds.Kind, wanted: NeutronObject, ids: Sequence[str]) -> str:
         """The fix for an object that only Neutron has: create it. MidoNet would ignore or refuse an update."""
         if getattr(wanted, "kind", None) in (kinds.GATEWAY, kinds.INTERFACE):
-            return repair("Copy it from Neutron.", self._attach(wanted))
+            return repair("copy", ids, "Copy it from Neutron.", self._attach(wanted))
         if kind is kinds.PORTS:
             return self._missing_port(wanted)
         if kind is kinds.NETWORKS:
-            return repair("Copy it and its subnets from Neutron. This does not cover its router.", _create_network(wanted.id))
+            return repair("copy", ids, "Copy it and its subnets from Neutron. This does not cover its router.", _create_network(wanted.id))
         if kind is kinds.ROUTERS:
-            return repair("Once MidoNet has its networks, copy it and its ports from Neutron.", self._create_router(wanted.id))
+            return repair("copy", ids, "Once MidoNet has its networks, copy it with its ports.", self._create_router(wanted.id))
         if kind is kinds.FLOATING_IPS and wanted.router_id in self._missing_routers:
             purpose = "Once MidoNet has the networks, copy it from Neutron, with its router, which MidoNet lacks too."
-            return repair(purpose, [*self._create_router(wanted.router_id), api_repairs.create(kind.resource, wanted.id)])
+            return repair("copy", ids, purpose, [*self._create_router(wanted.router_id), api_repairs.create(kind.resource, wanted.id)])
         if getattr(wanted, "protocol", None) in security_groups.REFUSED_PROTOCOLS:
             return _replace_refused_rule(wanted)
-        return repair("Copy it from Neutron.", [api_repairs.create(kind.resource, uuid) for uuid in ids])
+        return repair("copy", ids, "Copy it from Neutron.", [api_repairs.create(kind.resource, uuid) for uuid in ids])
 
     def _create_router(self, router: str) -> list[Request]:
         """Requests that create a router, attach its ports, then update it: extra routes need an update, and ports that exist."""
@@ -98,9 +98,9 @@ class Fixes:
         requests = [api_repairs.create(api_repairs.SECURITY_GROUPS, group) for group in groups]
         requests += [api_repairs.create(api_repairs.PORTS, port.id), *self._bind(port.id)]
         if port.network_id is None or port.network_id in self._copied:
-            return repair("Copy it from Neutron.", requests)
+            return repair("copy", [port.id], "Copy it from Neutron.", requests)
         purpose = "Copy it from Neutron, with its network and subnets, which MidoNet lacks too. This does not cover their router."
-        return repair(purpose, [*_create_network(port.network_id), *requests])
+        return repair("copy", [port.id], purpose, [*_create_network(port.network_id), *requests])
 
     def _bind(self, port_id: str) -> list[Request]:
         """The request that binds the port where its VM is running, if it is. Nova binds a port only when it starts the VM."""
@@ -116,7 +116,7 @@ class Fixes:
             return f"Do not delete it while it has ports. {_NEUTRON_IS_BEHIND}"
         requests = self._empty_router(uuid) if kind is kinds.ROUTERS else []
         purpose = "If it was deleted in Neutron on purpose, delete it in MidoNet too. This stops any traffic that still depends on it."
-        return repair(purpose, [*requests, *(api_repairs.delete(kind.resource, one) for one in ids)])
+        return repair("delete", ids, purpose, [*requests, *(api_repairs.delete_leftover(kind.resource, one) for one in ids)])
 
     def _empty_router(self, router: str) -> list[Request]:
         """Requests that delete a router's floating IPs and ports. MidoNet refuses to delete a floating IP once its router is gone."""
@@ -136,7 +136,8 @@ class Fixes:
             return self._update(kind, wanted, copied)
         if wanted.port_id:
             return associate_again(wanted.id, wanted.port_id, wanted.fixed_address)
-        return repair("Disassociate it in MidoNet too, which stops its traffic.", [api_repairs.update(kind.resource, wanted.id)])
+        purpose = "Disassociate it in MidoNet too, which stops its traffic."
+        return repair("update", [wanted.id], purpose, [api_repairs.update(kind.resource, wanted.id)])
 
     def _update(self, kind: kinds.Kind, wanted: NeutronObject, copied: NeutronObject) -> str:
         """Repeat the update. If that would switch off something that works, first offer to switch it on in Neutron."""
@@ -156,7 +157,7 @@ class Fixes:
     def without_virtual_port(self, port_id: str) -> str:
         floating_ips = [floating.id for floating in self._copy.floating_ips.values() if floating.port_id == port_id]
         requests = [*api_repairs.recreate_port(port_id, floating_ips), *self._bind(port_id)]
-        return rebuild(self._topology, "Delete what MidoNet has left of it, and copy it from Neutron.", requests)
+        return rebuild(self._topology, port_id, "Delete what MidoNet has left of it, and copy it from Neutron.", requests)
 
     def bound_elsewhere(self, port_id: str) -> str:
         vm_host = self._vm_host(port_id)

@@ -8,10 +8,10 @@ from collections.abc import Iterator, Sequence
 from typing import Literal
 
 from ..explain import api_repairs, drops, names, security_groups
-from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild
+from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild, resend
 from ..explain.changes import listed_in
 from ..explain.names import Named
-from ..explain.remedies import delete_rules, midonet_cli, remedy, resend
+from ..explain.remedies import delete_rules, midonet_cli, remedy
 from ..links import floating_ips
 from ..model import Port, Rule, Topology
 from .cloud import Cloud, Kind, Problem
@@ -59,7 +59,8 @@ def lost_group(topology: Topology, group: str) -> tuple[Named, str]:
     # Neutron deletes them with the group, without telling MidoNet. midonet-cli would leave them in the copy.
     copied = [rule.id for rule in topology.neutron.security_group_rules.values() if rule.remote_group == group]
     if copied:
-        return subject, api_repairs.repair(f"{purpose}.", [api_repairs.delete(SECURITY_GROUP_RULES, rule) for rule in copied])
+        deletions = [api_repairs.delete_leftover(SECURITY_GROUP_RULES, rule) for rule in copied]
+        return subject, api_repairs.repair("delete", [group], f"{purpose}.", deletions)
     return subject, delete_rules([rule for rule in topology.rules.known if group in rule.condition.groups], purpose)
 
 
@@ -102,7 +103,7 @@ def _restore_chain(topology: Topology, chain: str, group: str, lacking: Sequence
     for rule in security_groups.rules_of(topology, group):
         if rule.direction == direction:
             requests += api_repairs.recreate(SECURITY_GROUP_RULES, rule.id)
-    return rebuild(topology, "Create the chain again, delete what MidoNet has left of its rules, and copy them from Neutron.", requests)
+    return rebuild(topology, chain, "Create the chain again, delete what is left of its rules, and copy them from Neutron.", requests)
 
 
 def _is_only_group_without(topology: Topology, group: str, direction: str) -> bool:
@@ -136,7 +137,7 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
 def restore_rule(topology: Topology, rule: str) -> str:
     """The fix that copies a rule from Neutron again. Recreating it there would change its ID, and make it the administrator's."""
     requests = api_repairs.recreate(SECURITY_GROUP_RULES, rule)
-    return rebuild(topology, "Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
+    return rebuild(topology, rule, "Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
 
 
 def correct_rule(topology: Topology, rule: str) -> str:
@@ -190,8 +191,7 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
         return
     subject = names.group(topology, group)
     text = f"MidoNet's address list of {subject} lacks {names.listing(absent)}, so rules that admit the group's members do not match"
-    additions = [("ip-address-group", group, "add", "ip", "address", address) for address in absent]
-    fix = remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
+    fix = api_repairs.repair("addresses", [group], "Add what is missing.", (api_repairs.add_address(group, one) for one in absent))
     vms = list(dict.fromkeys(absent.values()))
     yield Problem(Kind.NOT_MADE, subject, text, fix, vms, nodes=listed_in(topology, group), suspect=group)
 
@@ -227,7 +227,7 @@ def _restore_filter(topology: Topology, port: Port, direction: str) -> str:
         return remedy("Attach its chain again, which stops the traffic that its groups do not allow: `{}` on an API host.", command)
     requests = api_repairs.recreate_port(port.id, [floating.id for floating in floating_ips(topology, port.id)])
     requests.append(api_repairs.bind(port.id, str(port.host_id), str(port.interface)))
-    return rebuild(topology, "Delete the port in MidoNet and copy it from Neutron again, which briefly interrupts its traffic.", requests)
+    return rebuild(topology, port.id, "Delete the port in MidoNet and copy it from Neutron. This briefly interrupts it.", requests)
 
 
 def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:

@@ -8,8 +8,8 @@ from collections.abc import Collection, Iterator, Mapping
 
 from ...network.ip import is_ipv4
 from ..explain import admin_state, api_repairs, names
+from ..explain.api_repairs import Request, repair
 from ..explain.names import Named
-from ..explain.remedies import delete_rules, midonet_cli, remedy
 from ..links import neighbours
 from ..model import FloatingAddress, NeutronNetwork, NeutronPort, NeutronRouter, Port, Rule, Topology, group_by
 from ..simulation.nat import is_static
@@ -58,9 +58,10 @@ def _stale_translation(cloud: Cloud, router: str, rules: list[Rule]) -> Problem:
     subject = Named("floating IP", floating.id if floating else public, public)
     holder = f"{fixed} of {names.port(topology, holders[0])}" if holders else fixed
     text = f"{names.device(topology, router)} still translates {subject} to {holder}, which Neutron does not associate with it"
-    fix = delete_rules(rules, "Delete the rules that are left over")
+    requests = list(map(api_repairs.delete_rule, rules))
     if floating is None or floating.router_id != router:
-        fix += _delete_arp_entries(topology, _macs_of(topology, router), public)
+        requests += _delete_arp_entries(topology, _macs_of(topology, router), public)
+    fix = repair("nat", [subject.id], "Delete what is left of that translation.", requests)
     # The floating IP's new VM on the same router is affected too, because the old rule may match first.
     vms = cloud.among([*holders, floating.port_id if floating and floating.router_id == router else None])
     kind = Kind.NOT_MADE if vms else Kind.DRIFT
@@ -71,13 +72,17 @@ def _macs_of(topology: Topology, router: str) -> set[str | None]:
     return {port.mac for port in topology.device(router).ports.known}
 
 
-def _delete_arp_entries(topology: Topology, macs: Collection[str | None], address: str = "") -> str:
-    """Text to append to a fix that deletes these MACs' ARP entries, if any. midonet-cli leaves them behind and cannot delete them."""
-    entries = [entry for entry in topology.arp_entries.known if entry.mac in macs]
-    requests = [
-        api_repairs.delete_arp_entry(entry.bridge_id, entry.address, entry.mac) for entry in entries if address in ("", entry.address)
-    ]
-    return api_repairs.repair(" Then delete its ARP entries, or its addresses will not work when reused.", requests) if requests else ""
+def _delete_arp_entries(topology: Topology, macs: Collection[str | None], address: str = "") -> list[Request]:
+    """MidoNet leaves the ARP entries of these MAC addresses behind, and their IP addresses would not work when reused."""
+    entries = [entry for entry in topology.arp_entries.known if entry.mac in macs and address in ("", entry.address)]
+    return [api_repairs.delete_arp_entry(entry.bridge_id, entry.address, entry.mac) for entry in entries]
+
+
+def _delete(topology: Topology, kind: str, uuid: str, macs: Collection[str | None]) -> str:
+    """The fix for a router or port that is left over."""
+    path = f"{kind}s/{uuid}"
+    requests = [Request("DELETE", path, unless=(path, uuid)), *_delete_arp_entries(topology, macs)]
+    return repair("delete", [uuid], "If no VM uses it, delete it with its ARP entries.", requests)
 
 
 def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
@@ -88,8 +93,7 @@ def routers(cloud: Cloud, router: str) -> Iterator[Problem]:
     if is_unknown and subject.name != router and subject.kind == "router" and topology.chain_for("OS_PRE_ROUTING", router):
         addresses = names.listing(port.address for port in topology.device(router).ports.known if port.address) or "no address"
         text = f"{subject} was made by Neutron, which no longer has it; MidoNet keeps it with {addresses}"
-        fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("router", router, "delete")))
-        fix += _delete_arp_entries(topology, _macs_of(topology, router))
+        fix = _delete(topology, "router", router, _macs_of(topology, router))
         yield Problem(Kind.DRIFT, subject, text, fix, [], nodes=[router])
 
 
@@ -100,8 +104,7 @@ def ports(cloud: Cloud, port: Port) -> Iterator[Problem]:
     if is_unknown and topology.chain_owner(port.in_filter) == ("OS_PORT_INBOUND", port.id):
         subject = names.port(topology, port.id)
         text = f"{subject} on {names.device(topology, port.device_id)} was made by Neutron, which no longer has it"
-        fix = remedy("If no VM uses it, delete it: `{}` on an API host.", midonet_cli(("port", port.id, "delete")))
-        fix += _delete_arp_entries(topology, _stored_macs(topology, port))
+        fix = _delete(topology, "port", port.id, _stored_macs(topology, port))
         yield Problem(Kind.DRIFT, subject, text, fix, cloud.among([port.id]), nodes=[port.id])
 
 

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
 from ..explain import api_repairs, drops, names
-from ..explain.api_repairs import Request, rebuild, repair
+from ..explain.api_repairs import Request, rebuild, repair, resend
 from ..explain.names import Named
-from ..explain.remedies import midonet_cli, remedy, resend, route_addition
+from ..explain.remedies import midonet_cli, remedy, route_addition
 from ..links import subnet_of
 from ..model import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, Topology, is_neutrons_own
 from ..simulation.dhcp import settings_for
@@ -93,7 +93,7 @@ def _restore_subnet(cloud: Cloud, wanted: NeutronSubnet) -> str:
     in_subnet = [port for port in ports if any(contains(wanted.prefix, address) for address in port.addresses or ())]
     requests = [*api_repairs.recreate(api_repairs.SUBNETS, wanted.id), api_repairs.update(api_repairs.SUBNETS, wanted.id)]
     requests += [api_repairs.update(api_repairs.PORTS, port.id) for port in in_subnet]
-    return rebuild(cloud.topology, "Delete what MidoNet has left of the subnet, and copy it and its ports from Neutron again.", requests)
+    return rebuild(cloud.topology, wanted.id, "Delete what is left of the subnet, and copy it and its ports from Neutron.", requests)
 
 
 def after_subnet_update(topology: Topology, bridge: str, is_damaged: bool = False) -> str:
@@ -126,7 +126,7 @@ def restore_leases(topology: Topology, port_ids: Sequence[str]) -> str:
     if not deletions:
         return resend("port", _ids(ports))
     updates = [api_repairs.update(api_repairs.PORTS, port.id) for port in ports]
-    return repair("Delete the wrong DHCP entry, and copy the port from Neutron again.", [*deletions, *updates])
+    return repair("dhcp", _ids(ports), "Delete the wrong DHCP entry, and copy the port from Neutron again.", [*deletions, *updates])
 
 
 def _wrong_lease_deletions(topology: Topology, port: NeutronPort) -> Iterator[Request]:
@@ -235,7 +235,7 @@ def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator
     if listed_mac not in (None, mac) and not _is_shared(cloud, bridge, address):
         text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
         purpose = f"Look for a VM that uses {address} too. If there is none, delete the entry."
-        fix = repair(purpose, [api_repairs.delete_arp_entry(bridge, address, listed_mac)])
+        fix = repair("arp", [port.id], purpose, [api_repairs.delete_arp_entry(bridge, address, listed_mac)])
         yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], bridge, [address])
     listed_port = topology.bridges.resolve(bridge).port_of_mac(mac)
     if listed_port not in (None, port.id):

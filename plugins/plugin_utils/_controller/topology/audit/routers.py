@@ -13,7 +13,7 @@ from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
 from ..explain.changes import listed_in
 from ..explain.names import Named
-from ..explain.remedies import Command, add_route, associate_again, delete_route, delete_rules, midonet_cli, remedy
+from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
 from ..links import is_default_route, subnet_of
 from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology
@@ -112,7 +112,7 @@ def _restore_interface(topology: Topology, wanted: NeutronPort, address: str) ->
     requests = api_repairs.recreate(api_repairs.PORTS, wanted.id)
     requests.append(api_repairs.add_interface(str(wanted.device_id), wanted.id, subnet.id))
     purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then recheck for extra routes that used it."
-    return rebuild(topology, purpose, requests)
+    return rebuild(topology, wanted.id, purpose, requests)
 
 
 def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
@@ -187,7 +187,7 @@ def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> 
 def _restore_gateway(topology: Topology, router: str, port: NeutronPort) -> str:
     """The fix that restores a gateway in MidoNet only. A new one in Neutron would have a port that the NAT rules do not match."""
     purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then recheck for extra routes that used it."
-    return _relink(topology, port, router) or rebuild(topology, purpose, api_repairs.recreate_gateway(router, port.id))
+    return _relink(topology, port, router) or rebuild(topology, port.id, purpose, api_repairs.recreate_gateway(router, port.id))
 
 
 def _restore_snat(topology: Topology, router: Router, port: Port) -> str:
@@ -217,7 +217,8 @@ def _remove_snat(topology: Topology, router: str, port: Port) -> str:
     rules = _rules(topology, topology.device(router).filters)
     own = [rule for rule in rules if rule.targets == [port.address] or rule.condition.destination == f"{port.address}/32"]
     guards = [rule for rule in rules if drops.guards_snat(topology, rule) and rule not in own]
-    fix = delete_rules([*guards, *own], "Delete the rules of its SNAT, which interrupts the connections that use it")
+    purpose = "Delete the rules of its SNAT, which interrupts the connections that use it."
+    fix = api_repairs.repair("nat", [router], purpose, map(api_repairs.delete_rule, [*guards, *own]))
     # Two rules of OS_SKIP_SNAT stay, because they look like those of a floating IP. MidoNet 5.6 refuses to create them again.
     return f"{fix} Neutron may then fail to enable SNAT on this router again."
 

@@ -10,7 +10,8 @@ from __future__ import annotations
 from typing import Literal
 
 from ..model import NeutronObjects, Topology
-from .remedies import Command, midonet_cli, remedy, resend
+from .api_repairs import resend
+from .remedies import Command, midonet_cli, remedy
 
 Noun = Literal["port", "network", "router"]
 

@@ -14,9 +14,10 @@ from ..model import NeutronPort, Port, Rule, Topology
 from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
+from .api_repairs import resend
 from .changes import listed_in
 from .names import Named
-from .remedies import Command, delete_route, delete_rules, midonet_cli, remedy, resend, route_addition
+from .remedies import Command, delete_route, delete_rules, midonet_cli, remedy, route_addition
 
 
 @dataclass(frozen=True)
@@ -149,14 +150,13 @@ def _add_default_route(topology: Topology, router: str, uplink: str) -> str:
 
 def disabled_device(topology: Topology, device_id: str) -> Decision:
     device = names.device(topology, device_id)
-    kind = "router" if device_id in topology.routers else "bridge"
-    noun: admin_state.Noun = "router" if kind == "router" else "network"
+    noun: admin_state.Noun = "router" if device_id in topology.routers else "network"
     is_fault = admin_state.is_up_in(topology.neutron, noun, device_id) is True
     text = f"{device} is administratively down"
     if is_fault:
         text += " in MidoNet, but up in Neutron"
     fix = admin_state.enable(topology, noun, device_id)
-    return Decision(device, text, fix, is_fault, (kind, device_id, "show"), [device_id])
+    return Decision(device, text, fix, is_fault, [device_id])
 
 
 def disabled_port(topology: Topology, port_id: str) -> Decision:

@@ -40,7 +40,7 @@ def _in_midonet(topology: Topology, uuid: str) -> Any:
         "host": topology.hosts.get(uuid),
         "tunnel_zone": topology.zones.get(uuid),
         "bridge": topology.bridges.get(uuid),
-        "router": topology.routers.get(uuid),
+        "router": next((router for router in topology.routers.values() if uuid in (router.id, router.balancer_id)), None),
         "router_ports": [own for own in device.ports.known if own.kind == "router"],
         "route": topology.routes_by_id.get(uuid),
         "address_group": topology.address_groups.get(uuid),

@@ -51,17 +51,6 @@ def delete_rules(rules: Iterable[Rule], purpose: str) -> str:
     return purpose + remedy(": `{}` on an API host.", midonet_cli(*(("chain", rule.chain_id, "delete", "rule", rule.id) for rule in rules)))
 
 
-def resend(kind: str, ids: Iterable[str]) -> str:
-    """The fix that has Neutron resend objects to MidoNet. It renames them and back, because the client sends only changes."""
-    return remedy(
-        "Have Neutron send the {0} again, by changing its name and back: "
-        "`for id in {1}; do name=$(openstack {0} show -f value -c name $id) "
-        '&& for new in "$name." "$name"; do openstack {0} set --name="$new" $id; done; done`.',
-        kind,
-        Command.of(*ids),
-    )
-
-
 def associate_again(floating_ip: str, port: str | None, fixed_address: str | None) -> str:
     """The fix that detaches and reattaches a floating IP. Neutron needs the fixed address if the port has several."""
     target = Command.of("--port", port, *(("--fixed-ip-address", fixed_address) if fixed_address else ()), floating_ip)

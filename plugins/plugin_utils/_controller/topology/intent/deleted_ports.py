@@ -146,7 +146,7 @@ class DeletedPorts:
 
     @cached_property
     def _clean_up(self) -> str:
-        """The text of the fix that deletes the unwanted addresses, and spares the other extra addresses of groups with leftovers."""
-        topology = self._topology
-        spared = {group: topology.extra_addresses(group) - self._unwanted.get(group, set()) for group in topology.leftover_addresses}
-        return api_repairs.clean_address_lists(f"{group}/{address}" for group in spared for address in sorted(spared[group]))
+        """The fix that deletes the unwanted addresses."""
+        deletions = [api_repairs.delete_address(group, address) for group, left in self._unwanted.items() for address in sorted(left)]
+        purpose = "Delete the addresses that no member has from the lists of all security groups, including any that were added by hand."
+        return api_repairs.repair("addresses", ["all"], purpose, deletions)

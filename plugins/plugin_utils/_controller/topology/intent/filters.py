@@ -16,8 +16,9 @@ from ...network.packet import ARP, ARP_REQUEST, REMOTE_MAC, Packet, first_packet
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule
 from ..explain import drops, names, security_groups
+from ..explain.api_repairs import resend
 from ..explain.drops import Decision
-from ..explain.remedies import delete_rules, midonet_cli, remedy, resend
+from ..explain.remedies import delete_rules, midonet_cli, remedy
 from ..guests import Guest, Guests
 from ..model import GroupRule, NotSimulated, Port, Rule
 from ..progress import tracked

@@ -1,0 +1,44 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The rules for commands that an operator is to paste."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+LONGEST_PROOF = 160
+LOGIN = "-i hosts.ini --become"
+# Only the API knows whether a VTEP is connected.
+_ABOUT_THE_API = ("api.", "overlay.vtep.")
+_NESTED_QUOTE = re.compile(r"""'"'"'|\\['"]""")
+_SHELL_PROGRAM = re.compile(r"\$\(|\(\) \{|; (do|then) ")
+
+
+def flaws_of_proof(proof: str, check: str) -> Iterator[str]:
+    """The operator's login does not count for the length. Hosts whose services are in different containers get a call each."""
+    calls = re.sub(r"(ansible \S+) .*? -m ", rf"\1 {LOGIN} -m ", proof).split("; ansible ")
+    if max(map(len, calls)) > LONGEST_PROOF:
+        yield f"too long: {proof}"
+    if _NESTED_QUOTE.search(proof):
+        yield f"nests quotes: {proof}"
+    if "midonet-cli" in proof and not check.startswith(_ABOUT_THE_API):
+        yield f"needs midonet-cli: {proof}"
+
+
+def flaws_of_fix(fix: str) -> Iterator[str]:
+    for command in fix.split("`")[1::2]:
+        if _NESTED_QUOTE.search(command) or _SHELL_PROGRAM.search(command):
+            yield f"not a plain command: {command}"
+
+
+def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
+    """Of all proofs and fixes in a diagnosis."""
+    found: list[str] = []
+    for cause in diagnosis["causes"]:
+        for proof in cause["prove"]:
+            found += flaws_of_proof(proof, cause["findings"][0]["check"])
+    for entry in (*diagnosis["causes"], *diagnosis["warnings"], *diagnosis["unexplained"]):
+        found += flaws_of_fix(entry["remedy"])
+    return found

@@ -1,0 +1,45 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Every template of a proof or a fix gives a command that one dares to paste."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import confirm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import catalogue
+from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof
+from recorded_cloud import ROLES
+
+FILES = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROLES.glob("*/checks.yml"), *ROLES.glob("*/log_messages.yml"))]
+
+
+def texts_in(data: object) -> Iterator[str]:
+    if isinstance(data, str):
+        yield data
+    elif isinstance(data, dict | list):
+        for part in data.values() if isinstance(data, dict) else data:
+            yield from texts_in(part)
+
+
+def test_every_proof_is_short_and_plain():
+    values = defaultdict(lambda: "203.0.113.100", key="0" * 36)
+    details = CheckDetails()
+    flaws = []
+    for check in (check["id"] for file in FILES for check in file.get("checks", ())):
+        proof = details[check].proof
+        for command in (proof.run, proof.run_legacy):
+            flaws += flaws_of_proof(confirm.on_hosts(command.format_map(values), ["compute1"], LOGIN), check)
+    assert not flaws, "\n".join(flaws)
+
+
+def test_every_fix_is_plain():
+    assert [flaw for text in texts_in([FILES, catalogue()]) for flaw in flaws_of_fix(text)] == []
+
+
+def test_a_repair_gets_only_the_options_that_reach_the_hosts():
+    given = {"inventory": ["a.ini"], "become": True, "subset": "gw1", "remote_user": "`x`", "midonet_api_group": "ctl", "midonet_wait": 9}
+    assert confirm.repair_command(given) == "ansible-playbook midonet.diagnostics.repair -i a.ini --become -e midonet_api_group=ctl"

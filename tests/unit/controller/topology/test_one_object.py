@@ -1,0 +1,34 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The proof of a fault in the topology shows something else than it does in the healthy cloud."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+import real_fixes
+import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import sides_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+
+TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
+
+
+@pytest.mark.slow
+def test_the_subject_of_each_real_fault_shows_it():
+    healthy = recorded_cloud.topology_of(real_fixes.cloud("healthy").midonet)
+    usual = {problem.text for problem in audit.problems(healthy)}
+    unproven = []
+    for fault in (name for name, trial in TRIALS.items() if "recording" not in trial):
+        broken = recorded_cloud.topology_of(real_fixes.cloud(fault).midonet)
+        subjects = [problem.subject.id for problem in audit.problems(broken) if problem.text not in usual]
+        if subjects and json.dumps(sides_of(broken, subjects[0])) == json.dumps(sides_of(healthy, subjects[0])):
+            unproven.append(f"{fault}: {subjects[0]}")
+    assert not unproven, " ".join(unproven)
+
+
+def test_a_side_that_lacks_the_object_differs_from_one_that_was_not_read():
+    assert sides_of(recorded_cloud.topology(), "unknown") == {"midonet": {}, "midonets_copy": [], "neutron": None}
+    assert set(sides_of(Topology(), "unknown").values()) == {None}
