@@ -10,6 +10,7 @@ from typing import Any
 
 from ..fleet import FleetFacts
 from ..inventory.client import ApiError, Client
+from ..record.record import Record
 from ..topology.explain.api_repairs import Request, collecting_offers
 from .facts import LoadedFacts
 
@@ -34,11 +35,15 @@ def find(facts: LoadedFacts, name: str, uuid: str) -> tuple[str, list[Request]]:
         for fault, fix in faults:
             if offer.command in fix:
                 return fault, offer.requests
-    gaps = [one.reason for one in (fleet["topology_coverage"], *differences) if one and one.reason]
-    gaps += [f"{host} did not answer" for host in facts.record.hosts_in("compute") if facts.record.failed_to_answer(host)]
+    _require_whole_reading(facts.record, fleet)
+    return "", []
+
+
+def _require_whole_reading(record: Record, fleet: FleetFacts) -> None:
+    gaps = [one.reason for one in (fleet["topology_coverage"], *fleet["neutron_differences"]) if one and one.reason]
+    gaps += [f"{host} did not answer" for host in record.hosts_in("compute") if record.failed_to_answer(host)]
     if gaps:
         raise ApiError(f"the fault was not found, but may still exist: {gaps[0]}")
-    return "", []
 
 
 def prepare(requests: Sequence[Request], neutron: Neutron) -> list[tuple[Request, object]]:

@@ -157,24 +157,19 @@ def test_a_command_proves_the_cause(found, commands) -> None:
 
 
 @pytest.mark.parametrize("check", ["agent.bindings.unique", "agent.bindings.agree", "topology.port.bound"])
-def test_a_binding_is_proved_by_the_lists_of_the_hosts(check: str) -> None:
+def test_a_binding_is_proved_by_its_port(check: str) -> None:
     (command,) = proofs(entries(finding(check, "a", kind="port", name="tap1", key="p1")), {"api": "api1"}, {})
-    assert "list binding" in command
-    assert "grep -e p1 -e tap1" in command
+    assert command.endswith("topology_info -a port=p1")
 
 
 @pytest.mark.parametrize(
-    ("query", "ending"),
-    [
-        (["chain", "c1", "list", "rule"], "-m raw -a 'midonet-cli -e chain c1 list rule'"),
-        (["chain", "c1; reboot", "list", "rule"], "topology_info -v"),
-        ([], "topology_info -v"),
-    ],
+    ("group", "ending"), [("g1", "topology_info -a id=g1"), ("g1; reboot", "topology_info -v"), ("", "topology_info -v")]
 )
-def test_a_proof_can_use_a_field_that_no_message_reads(query: list[str], ending: str) -> None:
-    problem = {"kind": "not_made", "name": "n", "key": "k", "problem": "p", "fix": "f", "vm_ports": ["v"], "vms": "v", "cli_query": query}
-    checks = [check for check in collection_checks() if check.id == "topology.translation"]
+def test_a_proof_can_use_a_field_that_no_message_reads(group: str, ending: str) -> None:
+    problem = {"kind": "leftover", "name": "n", "key": "k", "problem": "p", "fix": "f", "vm_ports": ["v"], "vms": "v", "nodes": group}
+    checks = [check for check in collection_checks() if check.id == "topology.sg.leftovers"]
     found = evaluate(checks, [], {"topology_problems": [problem], "about": {}})
+    found[0].status = "fail"
     (command,) = proofs(entries(*found), {"api": "api1"}, {})
     assert command.endswith(ending)
 
@@ -206,8 +201,7 @@ def test_lost_tunnel_packets_are_proved_at_both_ends() -> None:
 def test_a_proof_that_needs_the_api_runs_once_on_its_host() -> None:
     found = [finding("overlay.zone.member", host) for host in "abcd"]
     (command,) = proofs(entries(*found), {"api": "api1"}, {})
-    assert command.startswith("ansible api1 -i x -m raw -a ")
-    assert "list member" in command
+    assert command == "ansible api1 -i x -m midonet.diagnostics.tunnel_zone_info -v"
 
 
 def test_commands_are_as_the_run_was_started_and_nothing_else() -> None:

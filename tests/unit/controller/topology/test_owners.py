@@ -43,11 +43,11 @@ def test_a_real_edge_router_is_enabled_in_neutron(name, tmp_path):
     [
         (admin_state.enable, False, False, ["--enable"]),
         (admin_state.enable, None, False, ["--enable"]),
-        (admin_state.enable, True, False, ["--name"]),
+        (admin_state.enable, True, False, ["repair=update"]),
         (admin_state.enable, True, True, ["state up"]),
         (admin_state.enable, None, None, ["--enable", "state up"]),
         (admin_state.reconcile, False, False, ["--enable", "state down"]),
-        (admin_state.reconcile, True, False, ["--name"]),
+        (admin_state.reconcile, True, False, ["repair=update"]),
     ],
 )
 def test_the_side_that_disabled_an_object_enables_it(noun, fix, in_neutron, in_copy, words):
@@ -60,7 +60,9 @@ def test_the_side_that_disabled_an_object_enables_it(noun, fix, in_neutron, in_c
     assert all(word in command for word, command in zip(words, commands, strict=True))
 
 
-@pytest.mark.parametrize(("protocol", "words"), [("vrrp", "group rule delete"), ("47", "group rule delete"), ("tcp", "send POST")])
+@pytest.mark.parametrize(
+    ("protocol", "words"), [("vrrp", "group rule delete"), ("47", "group rule delete"), ("tcp", "midonet_repair=rebuild")]
+)
 def test_a_rule_whose_protocol_midonet_drops_is_not_sent_again(protocol, words, tmp_path):
     cloud = deepcopy(real_fixes.cloud("healthy", "drifts"))
     for rule in rules_in(cloud.neutron):
@@ -78,7 +80,7 @@ def rules_in(listing):
             yield from rules_in(part)
 
 
-@pytest.mark.parametrize(("is_unedited", "words"), [(True, "group rule delete"), (False, "send POST")])
+@pytest.mark.parametrize(("is_unedited", "words"), [(True, "group rule delete"), (False, "midonet_repair=rebuild")])
 def test_a_rule_that_is_as_midonet_translated_it_is_not_sent_again(is_unedited, words):
     topology = recorded_cloud.topology_of(real_fixes.cloud("rule-wider", "drifts").midonet)
     topology.changes = [Change(rule.id, "Rule", 9, is_unedited, "neutron") for rule in topology.rules.known]

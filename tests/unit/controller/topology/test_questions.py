@@ -88,7 +88,7 @@ def test_what_the_healthy_cloud_allows(source, destination, service):
         ("blackhole-route", "web1", "db1", POSTGRES, "route 10.0.2.0/25", False, "delete route"),
         ("port-down", "web1", "db1", POSTGRES, "port db1", False, "port set --enable"),
         ("port-down", "db1", "dhcp", PING, "port db1", False, "port set --enable"),
-        ("remote-group-stale", "web1", "db1", POSTGRES, "security group web", True, "add ip address 10.0.1.11"),
+        ("remote-group-stale", "web1", "db1", POSTGRES, "security group web", True, "midonet_repair=addresses"),
         ("router-down", "web1", "outside", PING, "router r-alpha", False, "router set --enable"),
         ("chains-by-hand", "tool1", "web1", Service(6, 81), "rule 93a4", False, "delete rule"),
         ("routes-by-hand", "tool1", "192.168.70.1", PING, "route 192.168.70.0/24 from 10.0.1.30/32", False, "delete route"),

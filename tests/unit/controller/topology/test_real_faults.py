@@ -39,26 +39,25 @@ def test_the_healthy_cloud_has_no_problem():
 
 
 @pytest.mark.parametrize(
-    ("variant", "question", "words", "vms", "fix", "query"),
+    ("variant", "question", "words", "vms", "fix"),
     [
-        ("reply-rule-lost", ("batch1", "shop2", 80), "lost the rule that accepts replies", ["batch1"], "port set --name", "list rule"),
-        ("edge-route-lost", ("outside", "shop1", 80), "lost its route", EVERY_VM, "dst 203.0.113.0/24 port 82310bb1", "list route"),
-        ("network-down-in-midonet", ("shop1", "store1", 5432), "but up in Neutron", BACK, "set state up", "show"),
-        ("dhcp-gateway-wrong", ("batch1", "shop1", 80), "10.20.2.254 instead of 10.20.2.1", BACK, "subnet set --name", "list dhcp"),
-        ("dhcp-gateway-wrong", ("shop1", "store1", 5432), "10.20.2.254 instead of 10.20.2.1", BACK, "subnet set --name", "list dhcp"),
-        ("arp-entry-wrong", ("batch1", "shop2", 22), "has fa:16:3e:00:00:99 for 10.20.1.12", ["shop2"], "12_fa-16-3e-00-00-99", ""),
-        ("reverse-snat-lost", ("batch1", "outside", 80), "translates replies", WITHOUT_FLOATING_IP, "type rev_snat", "list rule"),
-        ("interface-unlinked", ("shop1", "store1", 5432), "is not linked", BACK, "set peer 3ed8d318", "list port"),
+        ("reply-rule-lost", ("batch1", "shop2", 80), "lost the rule that accepts replies", ["batch1"], "repair=update"),
+        ("edge-route-lost", ("outside", "shop1", 80), "lost its route", EVERY_VM, "dst 203.0.113.0/24 port 82310bb1"),
+        ("network-down-in-midonet", ("shop1", "store1", 5432), "but up in Neutron", BACK, "set state up"),
+        ("dhcp-gateway-wrong", ("batch1", "shop1", 80), "10.20.2.254 instead of 10.20.2.1", BACK, "repair=update"),
+        ("dhcp-gateway-wrong", ("shop1", "store1", 5432), "10.20.2.254 instead of 10.20.2.1", BACK, "repair=update"),
+        ("arp-entry-wrong", ("batch1", "shop2", 22), "has fa:16:3e:00:00:99 for 10.20.1.12", ["shop2"], "repair=arp"),
+        ("reverse-snat-lost", ("batch1", "outside", 80), "translates replies", WITHOUT_FLOATING_IP, "type rev_snat"),
+        ("interface-unlinked", ("shop1", "store1", 5432), "is not linked", BACK, "set peer 3ed8d318"),
     ],
 )
-def test_a_fault_is_one_problem_and_decides_the_trace(variant, question, words, vms, fix, query):
+def test_a_fault_is_one_problem_and_decides_the_trace(variant, question, words, vms, fix):
     assert ask(recorded_cloud.topology("healthy", FOLDER), *question).verdict is Reachability.REACHES
     topology = recorded_cloud.topology(variant, FOLDER)
     [problem] = hurting(topology)
     assert (problem.kind, vm_names(topology, problem)) == (Kind.NOT_MADE, vms)
     assert words in problem.text
     assert fix in problem.fix
-    assert " ".join(problem.cli_query[2:]) == query
     decision = ask(topology, *question).round_trip.decision
     assert (decision.text, decision.is_fault) == (problem.text, True)
 

@@ -28,20 +28,16 @@ def _in_neutron(side: NeutronObjects, uuid: str) -> Any:
 
 def _in_midonet(topology: Topology, uuid: str) -> Any:
     """The objects that agents use, by kind. Most have the UUID of Neutron's object, but a floating IP is known only by its address."""
-    port = topology.ports.get(uuid)
-    device = topology.device(uuid)
     subnet = topology.neutron.subnets.get(uuid)
     floating = topology.neutron.floating_ips.get(uuid)
     address = floating.address if floating else uuid
-    chains = [chain for chain in topology.chains if uuid in (chain, topology.chain_owner(chain)[1])]
-    chains += (port or device).filters
     found = {
-        "port": port,
+        "port": topology.ports.get(uuid),
         "host": topology.hosts.get(uuid),
         "tunnel_zone": topology.zones.get(uuid),
         "bridge": topology.bridges.get(uuid),
         "router": next((router for router in topology.routers.values() if uuid in (router.id, router.balancer_id)), None),
-        "router_ports": [own for own in device.ports.known if own.kind == "router"],
+        "router_ports": [one for one in topology.router_ports if uuid in (one.device_id, one.peer and one.peer.device_id)],
         "route": topology.routes_by_id.get(uuid),
         "address_group": topology.address_groups.get(uuid),
         "pool_members": [member for member in topology.pool_members.values() if uuid in (member.id, member.pool_id)],
@@ -49,9 +45,16 @@ def _in_midonet(topology: Topology, uuid: str) -> Any:
         "bindings": _bindings(topology, uuid),
         "table_entries": _table_entries(topology, uuid, address),
         "rules": [_rule(topology, rule) for rule in topology.rules.known if rule.id == uuid or _translates(rule, address)],
-        "chains": {names.chain(topology, one).name: [_rule(topology, rule) for rule in topology.rules_of(one).known] for one in chains},
+        "chains": _chains(topology, uuid),
     }
     return _without_blanks({kind: as_data(value) for kind, value in found.items()})
+
+
+def _chains(topology: Topology, uuid: str) -> dict[str, list[str]]:
+    """By name, the rules of the object's filters, and of the chains that are named after it."""
+    chains = [chain for chain in topology.chains if uuid in (chain, topology.chain_owner(chain)[1])]
+    chains += (topology.ports.get(uuid) or topology.device(uuid)).filters
+    return {_chain_name(topology, chain): [_rule(topology, rule) for rule in topology.rules_of(chain).known] for chain in chains}
 
 
 def _bindings(topology: Topology, port_id: str) -> list[str]:
@@ -77,8 +80,12 @@ def _translates(rule: Rule, address: str) -> bool:
 
 
 def _rule(topology: Topology, rule: Rule) -> str:
-    targets = [names.chain(topology, rule.jump_chain).name] if rule.jump_chain else rule.targets
+    targets = [_chain_name(topology, rule.jump_chain)] if rule.jump_chain else rule.targets
     return f"{' to '.join([rule.type, *targets])}: {names.conditions(topology, rule)} ({rule.id})"
+
+
+def _chain_name(topology: Topology, chain: str) -> str:
+    return topology.chains.resolve(chain).name or chain
 
 
 def _without_blanks(data: Any) -> Any:
