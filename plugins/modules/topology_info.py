@@ -18,6 +18,15 @@ description:
   - Each object has its project where MidoNet stores one, and the port of a VM has its server. Malformed objects are only named.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
+options:
+  id:
+    description:
+      - The UUID of one object of MidoNet or Neutron. In place of RV(topology), the task then returns C(neutron), C(midonets_copy) of
+        that, and the objects that C(midonet) made of it. A side that lacks it is empty, and one that could not be read is null.
+    type: str
+  port:
+    description: Like O(id) for a port, but faster. It does not ask Neutron, and reads only the port's part of NSDB on MidoNet 5.
+    type: str
 notes:
   - Runs the commands C(api.http), C(topology.host_bindings), C(topology.machines), C(topology.neutron), C(topology.neutron_copy),
     C(topology.nsdb), C(topology.rest), C(topology.rest_details), C(topology.rules), C(topology.subnets), C(topology.way).
@@ -263,7 +272,7 @@ topology:
       description: Chains of rules.
       type: list
       elements: dict
-      contains:
+      contains: &id006
         id: {description: UUID., type: str}
         name: {description: Name., type: str}
         project: {description: 'Its project, if MidoNet stores one.', type: str}
@@ -557,6 +566,11 @@ topology:
         id: {description: 'Its UUID, or that of the object that it belongs to.', type: str}
         missing: {description: UUID of the rule or route that it lists in vain; null if the object itself is malformed.,
           type: str}
+    test_chains:
+      description: One for each connectivity test. No other list has a test's objects.
+      type: list
+      elements: dict
+      contains: *id006
   sample:
     origin:
       source: nsdb
@@ -749,6 +763,7 @@ topology:
       - {id: 80162ae9-8198-5698-99d7-22e44bcac9c4, kind: TunnelZone, age_s: 5590733, created: true, writer: api, written: settings}
     changing: []
     broken: []
+    test_chains: []
 about:
   description:
     - How complete the data is, and where it came from.

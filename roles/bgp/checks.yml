@@ -45,8 +45,8 @@ checks:
       breaks: [outside]
       redundant: true
       proof:
-        run: midonet-cli -e port {key} show
-        look_for: plugged no
+        module: topology_info -a port={key}
+        look_for: active is false
         group: api
         output: topology.nsdb
         section: Port$
@@ -405,7 +405,7 @@ checks:
       label: BGP peers not answering ARP
       proof:
         # The table forgets a silent peer, so the ping makes the kernel ask. Its reply would go to the virtual router.
-        run: ip netns exec {namespace} ping -n -w 4 {name} >/dev/null; ip netns exec {namespace} ip neigh show {name}
+        run: ip netns exec {namespace} ping -qw4 {name}; ip netns exec {namespace} ip neigh show {name}
         look_for: FAILED or INCOMPLETE
         output: bgp.neighbours
         line: ^{name}

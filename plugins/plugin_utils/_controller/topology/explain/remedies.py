@@ -25,10 +25,6 @@ def rules_query(chain: object) -> tuple[str, ...]:
     return ("chain", str(chain), "list", "rule")
 
 
-def routes_query(router: str) -> tuple[str, ...]:
-    return ("router", router, "list", "route")
-
-
 def remedy(template: str, *values: object) -> str:
     """Fill each {} of the template with a shell-quoted value. The template is whole sentences, with commands in backticks."""
     return template.format(*map(_quoted, values))
@@ -53,17 +49,6 @@ def delete_route(route: Route) -> str:
 def delete_rules(rules: Iterable[Rule], purpose: str) -> str:
     """The fix that deletes these rules with midonet-cli. purpose: its opening sentence, without the full stop."""
     return purpose + remedy(": `{}` on an API host.", midonet_cli(*(("chain", rule.chain_id, "delete", "rule", rule.id) for rule in rules)))
-
-
-def resend(kind: str, ids: Iterable[str]) -> str:
-    """The fix that has Neutron resend objects to MidoNet. It renames them and back, because the client sends only changes."""
-    return remedy(
-        "Have Neutron send the {0} again, by changing its name and back: "
-        "`for id in {1}; do name=$(openstack {0} show -f value -c name $id) "
-        '&& for new in "$name." "$name"; do openstack {0} set --name="$new" $id; done; done`.',
-        kind,
-        Command.of(*ids),
-    )
 
 
 def associate_again(floating_ip: str, port: str | None, fixed_address: str | None) -> str:
