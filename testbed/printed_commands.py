@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The rules for commands that an operator is to paste."""
+"""The rules for titles, and for commands that an operator is to paste."""
 
 from __future__ import annotations
 
@@ -9,10 +9,12 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 LONGEST_PROOF = 160
+LONGEST_TITLE = 120
 LOGIN = "-i hosts.ini --become"
 # Only the API knows whether a VTEP is connected.
 _ABOUT_THE_API = ("api.", "overlay.vtep.")
 _NESTED_QUOTE = re.compile(r"""'"'"'|\\['"]""")
+_WHOLE_ID_OR_CUT = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{32}|…")
 _SHELL_PROGRAM = re.compile(r"\$\(|\(\) \{|; (do|then) ")
 
 
@@ -34,9 +36,11 @@ def flaws_of_fix(fix: str) -> Iterator[str]:
 
 
 def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
-    """Of all proofs and fixes in a diagnosis."""
+    """Of all titles, proofs and fixes in a diagnosis."""
     found: list[str] = []
     for cause in diagnosis["causes"]:
+        if len(cause["title"]) > LONGEST_TITLE or _WHOLE_ID_OR_CUT.search(cause["title"]):
+            found.append(f"no short title: {cause['title']}")
         for proof in cause["prove"]:
             found += flaws_of_proof(proof, cause["findings"][0]["check"])
     for entry in (*diagnosis["causes"], *diagnosis["warnings"], *diagnosis["unexplained"]):

@@ -244,7 +244,7 @@ checks:
         - when: activity == 'abandoning'
           text: the agent on {host} drops every new packet after an error or a timeout ({packets} in {seconds:.0f} s), so no new connection works there
         - >-
-          the agent on {host} handles no packets, so no new connection works there: it got {packets} in {seconds:.0f} s, sent none on, and neither
+          the agent on {host} handles no packets, so no new connection works there; it got {packets} in {seconds:.0f} s, sent none on, and neither
           added nor expired a flow
       unknown: the agent on {host} got {packets} packets in {seconds:.0f} s and shows no sign of handling them
       info: the agent on {host} got {packets} packets in {seconds:.0f} s and sent next to none on

@@ -16,7 +16,7 @@ from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent,
 from ..run import pipeline
 from ..run.early import EarlyCauses
 from ..texts import t
-from . import common, display
+from . import common, display, lookup
 from . import options as public
 from .base import FleetAction
 from .errors import UserError, one_line
@@ -41,7 +41,7 @@ class ActionModule(FleetAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(Options, task_vars, self.template)
         record = common.open_record(arguments.get("record"))
-        diagnosis = with_makers(pipeline.diagnose(record))
+        diagnosis = with_makers(self._diagnose(record, options, is_replay=bool(task_vars.get("midonet_replay"))))
         stored_report = f"{options.handover}/report.html" if options.handover else ""
         is_short_lived = is_in_worker() and not options.record_dir
         own_report = "" if is_short_lived else display.short_path(record.path / "report.html")
@@ -85,6 +85,14 @@ class ActionModule(FleetAction):
             # As set_stats does: AWX keeps these for the next job of a workflow.
             "ansible_stats": {"data": _artifacts(record, diagnosis, verdict, stored_report), "per_host": False, "aggregate": False},
         }
+
+    def _diagnose(self, record: Record, options: Options, is_replay: bool) -> dict[str, Any]:
+        """A run that has just asked the hosts also asks Nova for the names that it is about to show."""
+        diagnosis = pipeline.diagnose(record)
+        is_new_record = not (options.record or options.records)
+        if is_new_record and not is_replay and lookup.ask_for_names(record, diagnosis, self.note):
+            return pipeline.diagnose(record)
+        return diagnosis
 
     @common.as_user_error()
     def _report_fixes(self, record: Record) -> Changes:

@@ -25,7 +25,7 @@ from ..record.record import Record
 from ..record.untrusted import as_dict
 from ..report import plain
 from ..run.rules import Rules
-from ..run.server_names import directory_of, owner_of, resolve_names, servers_on
+from ..run.server_names import directory_of, late_names, owner_of, resolve_names, servers_on
 from ..texts import t
 from ..topology.model import Directory, Topology, group_by
 from ..trace.endpoints.resolve import ResolvedEndpoint, host_key, inventory_names
@@ -39,6 +39,7 @@ _SOUGHT_FILE = "plan/sought.json"  # the manifest is too large to be read for ea
 _SEARCH_S = 15
 _LISTING_S = 60  # for all servers of the cloud
 _MOST_STATES = 100
+_MOST_NAMES = 20
 _SECONDS_PER_STATE = 0.5
 
 
@@ -117,6 +118,21 @@ def ask_for_states(record: Record, servers: Iterable[str | None], note: Note) ->
     lookup = record.run.lookup
     lookup.states = {uuid: structs.replace(state, fault=state.fault and one_line(redact(state.fault))) for uuid, state in states.items()}
     record.update_manifest({"lookup": lookup})
+
+
+def ask_for_names(record: Record, diagnosis: Mapping[str, Any], note: Note) -> bool:
+    """Save the names of the first affected servers that no host has named, if there are credentials. Returns whether there are any."""
+    cloud = chosen_cloud()
+    affected = (vm for cause in diagnosis["causes"] for vm in cause["impact"]["vms"])
+    uuids = list(dict.fromkeys(vm["server"] for vm in affected if vm["server"] and not vm["server_name"]))[:_MOST_NAMES]
+    if not uuids or not has_openstack_settings(cloud):
+        return False
+    try:
+        servers = nova.name_servers(cloud, uuids, _SEARCH_S)
+    except ApiError as error:
+        note(plain.plain(t("lookup.no_nova", why=error)))
+        return False
+    return bool(servers) and late_names(record).write(list(map(owner_of, servers)))
 
 
 def ask_for_maintenance(record: Record, note: Note) -> None:

@@ -64,17 +64,21 @@ def _get(connection: Any, path: str, **query: str) -> Any:
 
 def server_states(cloud: str, servers: Collection[str], deadline_s: float) -> dict[str, ServerState]:
     """By UUID, the states of those of these servers that exist. Raises ApiError, whose text has no secret."""
-    return ask_openstack(cloud, deadline_s, "asking for the state of servers", lambda connection: dict(_states(connection, servers)))
+
+    def ask(connection: Any) -> dict[str, ServerState]:
+        return {uuid: _state(server, date) for uuid, server, date in _details(connection, servers)}
+
+    return ask_openstack(cloud, deadline_s, "asking for the state of servers", ask)
 
 
-def _states(connection: Any, servers: Collection[str]) -> Iterator[tuple[str, ServerState]]:
-    """(UUID, state) of each server that exists. Each takes a request, because Nova's list can lack the fault (docs/behaviour.md)."""
+def _details(connection: Any, servers: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any], str | None]]:
+    """(UUID, server, Nova's time) for each that exists. Each takes a request, because the list can lack the fault (docs/behaviour.md)."""
     for uuid in servers:
         response = connection.compute.get(f"/servers/{quote(uuid, safe='')}")
         if response.status_code == HTTPStatus.NOT_FOUND:
             continue
         response.raise_for_status()
-        yield uuid, _state(response.json()["server"], response.headers.get("Date"))
+        yield uuid, response.json()["server"], response.headers.get("Date")
 
 
 def _state(server: Mapping[str, Any], now: str | None) -> ServerState:
@@ -86,6 +90,18 @@ def _state(server: Mapping[str, Any], now: str | None) -> ServerState:
         host=server.get("OS-EXT-SRV-ATTR:host") or "",
         unchanged_s=round((parsedate_to_datetime(now) - updated).total_seconds()) if now else None,
     )
+
+
+def name_servers(cloud: str, uuids: Collection[str], deadline_s: float) -> list[Server]:
+    """The names of those of these servers that exist, and of their projects. Raises ApiError, whose text has no secret."""
+
+    def ask(connection: Any) -> Iterator[Server]:
+        projects = {project.id: project.name for project in connection.identity.projects()}
+        for uuid, server, _date in _details(connection, uuids):
+            project = server["tenant_id"]
+            yield Server(id=uuid, name=str(server["name"]), project_id=project, project=projects.get(project), host=None)
+
+    return ask_openstack(cloud, deadline_s, "asking for the names of servers", lambda connection: list(ask(connection)))
 
 
 def find_servers(cloud: str, names: Collection[str] | None, deadline_s: float) -> list[Server]:

@@ -351,6 +351,8 @@ def _values(pairs: Iterable[_Pair], details: CheckDetails) -> list[dict[str, Any
             continue
         if not _is_healthy(pair.before) or not _is_healthy(pair.after):
             continue
+        if details[pair.after.check].merges_healthy:  # its values are those of any one of many subjects
+            continue
         old = _stable_values(pair.before)
         new = _stable_values(pair.after)
         for path in {*old} & {*new}:

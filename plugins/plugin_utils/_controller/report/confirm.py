@@ -8,6 +8,7 @@ import json
 import re
 import shlex
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ....module_utils._host.underlay.probes import PING_HEADERS
@@ -24,6 +25,7 @@ _MOST = 3  # commands per cause, and hosts per command
 _WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
 _TEMPLATE = re.compile(r"\{[{%#]|#jinja2")
+_PLAYBOOK = re.compile(r"(ansible-playbook midonet\.diagnostics\.(?:repair|trace))(?: -i INVENTORY)?(?= -e )")
 _HOST = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
 
@@ -85,12 +87,20 @@ def rerun(login: str, options: str, record: str) -> str:
     return " ".join(["ansible-playbook", *filter(None, words)])
 
 
-def repair_command(given: Mapping[str, Any]) -> str:
-    """The start of a repair, with the options that the run needed to reach its hosts. A backtick would end the command in a fix."""
+def with_login(text: str, given: Mapping[str, Any]) -> str:
+    """`text` with the options that the run needed to reach its hosts in each repair and trace. A backtick would end the command."""
+    if _PLAYBOOK.search(text) is None:
+        return text
     usable = {name: value for name, value in given.items() if "`" not in str(value)}
     login, _all_options = as_given(usable)
     _no_login, options = as_given({name: value for name, value in usable.items() if name.endswith(("_group", "_deadline"))})
-    return f"ansible-playbook midonet.diagnostics.repair {login} {options}".rstrip()
+    return _PLAYBOOK.sub(lambda playbook: f"{playbook[1]} {login} {options}".rstrip(), text)
+
+
+def with_record(command: str, record: Path) -> str:
+    """A trace that reads a record instead of the hosts; empty if `command` is."""
+    path = record.relative_to(Path.cwd()) if record.is_relative_to(Path.cwd()) else record
+    return command and f"{command} -e {shlex.quote(_extra_variable('midonet_record', str(path)))}"
 
 
 def trace(login: str) -> str:

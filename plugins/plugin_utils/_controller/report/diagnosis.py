@@ -347,8 +347,8 @@ def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCaus
     failed = [cause for cause in shown if cause.fails]
     warned = [_cause(cause, material) for cause in shown if not cause.fails]
     covered = chain(material.unconfirmed, _symptoms_of(shown), _roots_of(shown))
-    for finding in _without(index.of("fail"), covered):
-        failed.append(Cause(f"{finding.subject}: {finding.message}", (finding,), remedy=finding.remedy))
+    uncovered = _without(index.of("fail"), covered)
+    failed += [Cause(f"{finding.subject}: {finding.message}", (finding,), remedy=finding.remedy) for finding in uncovered]
     return _numbered(failed, material), warned
 
 

@@ -141,8 +141,7 @@ def _machine(page: Page, end: Mapping[str, Any]) -> None:
     page.line("", plain(end["asked"] or end["port"]), "bold")
     attributes = described(end)
     if not page.is_verbose:
-        shown = (f"{name} {text}" for name, text in attributes.items() if name in _MAIN_ATTRIBUTES)
-        page.put("    ", plain(" · ".join(shown)))
+        page.put("    ", plain(" · ".join(text for name, text in attributes.items() if name in _MAIN_ATTRIBUTES)))
         return
     for name, text in attributes.items():
         page.put(f"    {name:<8} ", plain(text))

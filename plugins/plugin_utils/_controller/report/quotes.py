@@ -4,21 +4,26 @@
 
 from __future__ import annotations
 
+import contextlib
+import json
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from itertools import islice, pairwise
 from typing import Any
+
+import msgspec
 
 from ..check_files.definition import Proof
 from ..model import PLACEHOLDER
 from .check_details import CheckDetails
 from .entries import proof_values
-from .plain import plain, shorten
+from .plain import plain, shorten, with_short_ids
 
 # (host, command) → (file in the record, output); both empty if there is no output
 Quote = Callable[[str, str], tuple[str, str]]
 
-_NSDB_COMMAND = "topology.nsdb"
+_STATE_FIELD = re.compile("name|host_?id|interface_?name|admin_?state_?up", re.IGNORECASE)
+_WITHOUT_JSON = str.maketrans("{}", "()", '"')
 _PRESENT = re.compile("^### (?!history)")
 _PLACES = 3  # outputs searched per finding
 _MARKED = 6
@@ -40,9 +45,10 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
     for host, command_id in sources[:_PLACES]:
         file, output = quote(host, command_id)
         output = _sections(output, section_pattern)
-        if command_id == _NSDB_COMMAND:
-            output = _one_object_a_line(_sections(output, _PRESENT))
-        lines = _excerpt(output, line_pattern)
+        if command_id.startswith("topology."):
+            lines = _excerpt_of_topology(_sections(output, _PRESENT) or output, line_pattern)
+        else:
+            lines = _excerpt(output, line_pattern)
         if not lines:
             continue
         quotation = {"host": host, "item": command_id, "file": file, "lines": lines}
@@ -52,9 +58,31 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
     return unmarked[:1]
 
 
-def _one_object_a_line(reading: str) -> str:
-    """Put each NSDB object on its own line. The reader prints a hundred per line, and each ends with the list "at"."""
-    return reading.replace('"]},{', '"]},\n{')
+def _excerpt_of_topology(output: str, wanted: re.Pattern[str] | None) -> list[dict[str, Any]]:
+    lines = [{"text": text, "marked": wanted is not None} for text in islice(_objects(output, wanted), _MARKED)]
+    return lines or _excerpt(output, wanted)
+
+
+def _objects(output: str, wanted: re.Pattern[str] | None) -> Iterator[str]:
+    """A line for each wanted object in the JSON lists of NSDB or the API. It has the object's state, and the fields that match."""
+
+    def is_wanted(value: object) -> bool:
+        return wanted is None or wanted.search(json.dumps(value, separators=(",", ":"))) is not None
+
+    def fields_of(entry: Mapping[str, Any]) -> Iterator[str]:
+        for name, value in entry.items():
+            for part in value if isinstance(value, list) else [value]:
+                if part not in (None, "") and (_STATE_FIELD.fullmatch(name) or is_wanted({name: part})):
+                    yield f"{'id' if name == 'at' else name} {json.dumps(part, ensure_ascii=False).translate(_WITHOUT_JSON)}"
+
+    section = ""
+    for line in output.splitlines():
+        if line.startswith("### "):
+            section = line.split()[-1]
+        elif wanted is None or wanted.search(line):
+            with contextlib.suppress(ValueError, msgspec.DecodeError, RecursionError):
+                for entry in filter(is_wanted, msgspec.json.decode(line, type=list[dict[str, Any]])):
+                    yield shorten(with_short_ids(plain(f"{section}: {' · '.join(fields_of(entry))}")), _LONGEST_LINE)
 
 
 def _where_to_look(finding: Mapping[str, Any], details: CheckDetails) -> tuple[Proof, list[tuple[str, str]]]:

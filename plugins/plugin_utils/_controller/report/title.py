@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 
 from ..model import LAST_ERROR, UUID, Cause, Vm
-from ..texts.clauses import main_clauses, split_details
+from ..texts.clauses import main_clauses, split_details, without_parentheses
 from .plain import with_short_ids
 
 LONGEST_TITLE = 120  # characters
@@ -32,8 +32,7 @@ def title_and_details(cause: Cause, vms: Mapping[str, Vm]) -> list[str]:
     if len(statement) <= LONGEST_TITLE:
         return [statement, *details]
     messages = tuple(in_names(split_details(root.message)[0]) for root in cause.findings[:1])
-    for title, rest in main_clauses(statement):
-        says_only_where = rest.startswith(messages)
-        if len(title) <= LONGEST_TITLE and not says_only_where:
-            return [title, rest, *details]
-    return [statement, *details]
+    splits = [(title, rest) for title, rest in main_clauses(statement) if not rest.startswith(messages)]  # or only the hosts are left
+    bare = [(without_parentheses(title), statement) for title, _rest in [(statement, ""), *splits]]
+    fitting = ([title, rest] for title, rest in splits + bare if len(title) <= LONGEST_TITLE)
+    return [*next(fitting, [statement]), *details]

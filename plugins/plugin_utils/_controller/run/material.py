@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 
+from msgspec import structs
+
 from .. import causes
 from ..model import Finding, crash_text
 from ..record.findings import CheckResults
@@ -19,6 +21,7 @@ from .facts import HostOverview
 from .out_of_service import OutOfService
 from .results import checks_needing_quiet_subjects, command_line
 from .rules import Rules
+from .server_names import with_late_names
 
 # In the error log, each entry begins with this, the time and a one-line summary.
 _ERROR_HEADER = "==== "
@@ -99,7 +102,7 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
         findings=[*results.findings, *results.sightings_of(silent)],
         counts=results.counts_by_layer(rules),
         causes=root_causes,
-        account=overview.account(rules),
+        account=structs.replace(overview, vms=with_late_names(overview.vms, record)).account(rules),
         out_of_service=list(OutOfService(overview, rules).entries()),
         zones=overview.zones,
         waived=roots.waived,

@@ -20,10 +20,9 @@ from ..model import QUIET, Finding, QuietCount, Status
 from ..record.derived import Derived
 from ..record.findings import CheckResults, QuietSubject
 from ..record.record import Record
-from ..report.confirm import repair_command
+from ..report.confirm import with_login
 from ..report.containers import remedy_for
 from ..report.pictures import checks_drawn
-from ..topology.explain import api_repairs
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
 from .host_facts import topology_of
@@ -104,11 +103,11 @@ def _concluded(review: Review, record: Record, rules: Rules) -> dict[str, CheckR
     """The final results, with remedies that have the run's login, and work on hosts whose services run in containers."""
     by_role = with_excuses(review.concluded(record, rules).results_so_far(), record, rules)
     hosts = {name: host for name, host in HostOverview.of(record, rules).hosts.items() if host.containers}
-    repair = repair_command(command_line(record))
+    given = command_line(record)
 
     def adapted(finding: Finding) -> Finding:
         host = hosts.get(finding.subject.host)
-        remedy = finding.remedy.replace(api_repairs.PLAYBOOK, repair)
+        remedy = with_login(finding.remedy, given)
         return replace(finding, remedy=remedy_for(host, remedy) if host else remedy) if remedy else finding
 
     for results in by_role.values():

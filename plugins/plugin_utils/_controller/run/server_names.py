@@ -10,8 +10,11 @@ from typing import Any
 from ....module_utils._host.evidence import Outputs
 from ....module_utils._host.facts import SUBSYSTEMS, build_subsystem
 from ..inventory.servers import Server
+from ..model import Vm
+from ..record.derived import Derived
 from ..record.manifest import Lookup
 from ..record.record import Record
+from ..topology.explain import names
 from ..topology.model import Directory, Owner
 
 (LIBVIRT_COMMAND,) = SUBSYSTEMS["libvirt"].commands
@@ -62,3 +65,21 @@ def servers_on(host: str, outputs: Outputs) -> tuple[list[Server], bool]:
 
 def owner_of(server: Server) -> Owner:
     return Owner(server["id"], server["name"], server["project_id"], server["project"])
+
+
+def late_names(record: Record) -> Derived[list[Owner]]:
+    """What Nova told after the diagnosis. It is kept apart from the manifest, so that it outdates no finding."""
+    return Derived(record, "names", list[Owner], stamp="")
+
+
+def with_late_names(vms: Iterable[Vm], record: Record) -> list[Vm]:
+    directory = Directory()
+    directory.add(late_names(record).read() or ())
+
+    def named(vm: Vm) -> Vm:
+        owner = directory.owner(vm.server, vm.project)
+        if vm.server_name or not owner.server_name:
+            return vm._replace(project_name=vm.project_name or owner.project_name)
+        return vm._replace(name=names.quoted(*filter(None, (owner.project_name, owner.server_name))), **owner._asdict())
+
+    return list(map(named, vms))

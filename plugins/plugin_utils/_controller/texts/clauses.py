@@ -25,6 +25,11 @@ def main_clauses(statement: str) -> Iterator[tuple[str, str]]:
         yield statement[: match.start()], statement[match.end() :]
 
 
+def without_parentheses(statement: str) -> str:
+    kept = re.sub(f" (?={_MASK})", _MASK, _masked(statement))
+    return "".join(char for char, mask in zip(statement, kept, strict=True) if mask != _MASK)
+
+
 def _masked(text: str, quotations: Iterable[str] = ()) -> str:
     """A text of the same length, without the punctuation inside quotations and parentheses."""
     for quotation in quotations:

@@ -62,7 +62,7 @@ def test_a_fault_is_named_and_nothing_else(name: str) -> None:
     unexplained = [f"{one.check}@{one.subject.host}" for message in naming.unexplained for one in message]
     assert unexplained == fault.get("unexplained", [])
     if "title" in fault:
-        assert fault["title"] in naming.causes[0].title
+        assert fault["title"] in naming.causes[0].description
 
 
 @pytest.mark.sweep

@@ -185,7 +185,7 @@ def test_a_lost_quorum(broken: Broken) -> None:
     lose_quorum(broken)
     found = causes(broken)
     assert cards(found) == [["zookeeper.disk@z3", "zookeeper.process@z1"]]
-    assert found[0].title == "ZooKeeper has no quorum: z1 and z3 are not serving"
+    assert found[0].description == "ZooKeeper has no quorum: z1 and z3 are not serving"
     checks_below = {one.finding.check for one in found[0].symptoms}
     assert checks_below >= {"zookeeper.quorum", "zookeeper.mode", "nsdb.zookeeper.session", "bgp.session", "bgp.process", "api.http"}
     assert cards(found, "warn") == []
@@ -224,7 +224,7 @@ def test_a_host_that_is_down(broken: Broken) -> None:
     broken.switch_off("c2")
     [cause] = causes(broken)
     assert cards([cause]) == [["meta.host.answered@c2"]]
-    assert cause.title == "c2 is down: it does not answer, and c1, c3, g1 and g2 cannot reach it"
+    assert cause.description == "c2 is down: it does not answer, and c1, c3, g1 and g2 cannot reach it"
 
 
 def test_a_host_that_only_the_controller_misses(broken: Broken) -> None:

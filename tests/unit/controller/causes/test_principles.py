@@ -217,7 +217,7 @@ def test_a_lost_quorum_is_one_cause_with_each_voters_own_root() -> None:
     disk = finding("underlay.resource.disk", "fail", "/var is full", kind="filesystem", host="z1", name="/var", used_for=["zookeeper"])
     [cause] = name([*quorum(), disk, finding("nsdb.zookeeper.session", "fail", host="a")], EDGES)
     assert [one.check for one in cause.findings] == ["underlay.resource.disk", "zookeeper.process"]
-    assert cause.title == "ZooKeeper has no quorum: z1 and z2 are not serving"
+    assert cause.description == "ZooKeeper has no quorum: z1 and z2 are not serving"
     assert (cause.folded, cause.group) == ("set", "zookeeper.quorum")
     assert {one.finding.check for one in cause.symptoms} == {"zookeeper.process", "zookeeper.quorum", "nsdb.zookeeper.session"}
 
@@ -267,7 +267,7 @@ def test_one_observer_is_not_enough() -> None:
 def test_two_observers_and_nsdb_make_it_down() -> None:
     findings = [silent(), ping("a", "b"), ping("c", "b"), alive(host="b")]
     [cause] = name(findings, EDGES)
-    assert cause.title == "b is down: it does not answer, and a and c cannot reach it"
+    assert cause.description == "b is down: it does not answer, and a and c cannot reach it"
     assert cause.certainty == "direct evidence"
     [unproven] = name([replace(one, status="unknown") if one.check == "overlay.host.alive" else one for one in findings], EDGES)
     assert unproven.certainty == "inferred"
@@ -341,7 +341,7 @@ def test_what_one_unjudged_thing_would_explain_is_one_card() -> None:
     link = finding("underlay.link.oper_up", "unknown", kind="link", host="b")
     [cause] = name([ping("a", "b"), connect("b", "zk1", status="fail"), link], EDGES)
     assert (cause.folded, len(cause.findings), cause.certainty) == ("suspect", 2, "possible")
-    assert cause.title.endswith("(and 1 more)")
+    assert cause.description.endswith("(and 1 more)")
 
 
 def test_what_passed_clears_what_was_not_judged() -> None:
@@ -379,7 +379,7 @@ def test_clients_that_miss_one_server_are_one_card() -> None:
     clients = [connect(host, server, "timeout" if server == "z1" else "open") for host in "abc" for server in ("z1", "z2", "z3")]
     assert folded(clients) == [("server", "z1", 3)]
     [cause] = name(clients, EDGES)
-    assert cause.title.startswith("z1 is unreachable from a, b and c: ")
+    assert cause.description.startswith("z1 is unreachable from a, b and c: ")
     assert cause.certainty == "inferred"
 
 
@@ -425,7 +425,7 @@ def test_both_directions_of_a_pair_are_one_card() -> None:
 def test_a_low_path_mtu_is_one_sentence_with_one_fix() -> None:
     values = {"path_mtu": 1400, "full_size_bytes": 1500}
     [cause] = name([replace(ping(*ends, "fail"), check="underlay.mtu.path", values=values) for ends in ("ab", "ba")], EDGES)
-    assert cause.title == "traffic between a and b is limited to 1400 bytes; tunnels need 1500 (1 host pair)"
+    assert cause.description == "traffic between a and b is limited to 1400 bytes; tunnels need 1500 (1 host pair)"
     assert cause.remedy.startswith("Raise the MTU on the switches and routers between a and b")
 
 
@@ -481,14 +481,14 @@ def test_half_of_the_fleet_alike_is_suspect() -> None:
     findings = [finding("underlay.time.synced", "fail" if host in "abc" else "pass", host=host) for host in "abcdef"]
     [cause] = name(findings, EDGES)
     assert (cause.folded, cause.group, cause.certainty) == ("fleet", "3 of 6 hosts", "inferred")
-    assert "suspect something they share, or the check itself" in cause.title
+    assert "suspect something they share, or the check itself" in cause.description
     assert len(name([*findings, *(agent("pass", host) for host in "ghi")], EDGES)) == 3
 
 
 def test_the_same_failure_several_times_on_one_host() -> None:
     taps = [finding("vm.tap.name", "fail", f"tap{n} is missing", kind="port", host="a", name=f"tap{n}", key=f"p{n}") for n in range(5)]
     [cause] = name(taps, EDGES)
-    assert (cause.folded, cause.title) == ("host", "a: tap0 is missing (and 4 more)")
+    assert (cause.folded, cause.description) == ("host", "a: tap0 is missing (and 4 more)")
 
 
 def test_fails_and_warnings_are_not_folded_together() -> None:
@@ -514,7 +514,7 @@ def test_of_equals_the_lower_layer_comes_first_and_both_are_shown() -> None:
 def test_a_title_has_the_host_once() -> None:
     def title(message: str) -> str:
         [cause] = name([finding("agent.process.midolman", "fail", message, host="compute1")], EDGES)
-        return cause.title
+        return cause.description
 
     assert title("no agent runs on compute1.") == "no agent runs on compute1"
     assert title("no agent runs") == "compute1: no agent runs"

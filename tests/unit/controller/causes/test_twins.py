@@ -68,30 +68,30 @@ def _queue(length: object) -> dict[str, Any]:
 
 def test_a_tap_is_held_against_the_other_taps_of_its_host() -> None:
     taps = {"a": {"tap1": {"qlen": "5"}, "tap2": {"qlen": "500"}}}
-    assert _cause("tap", "tap1", taps).title == "a: tap1 has qlen 5 (500 on tap2)"
-    assert _cause("tap", "tap2", taps).title == "an effect"
+    assert _cause("tap", "tap1", taps).description == "a: tap1 has qlen 5 (500 on tap2)"
+    assert _cause("tap", "tap2", taps).description == "an effect"
 
 
 def test_the_last_of_many_working_hosts_refutes_a_difference() -> None:
     fleet = {"a": {"e": {"qdisc": "netem"}}, **{f"b{number}": {"e": {"qdisc": "mq"}} for number in range(200)}}
-    assert "200 working hosts" in _cause("loss", "e", fleet).title
-    assert _cause("loss", "e", {**fleet, "z": fleet["a"]}).title == "an effect"
+    assert "200 working hosts" in _cause("loss", "e", fleet).description
+    assert _cause("loss", "e", {**fleet, "z": fleet["a"]}).description == "an effect"
 
 
 @pytest.mark.parametrize("length", [500, 0, "many", "²"])
 def test_a_value_that_is_only_different_is_no_title(length: object) -> None:
-    assert _cause("loss", "e", {"a": _queue(length), "b": _queue(1000)}).title == "an effect"
+    assert _cause("loss", "e", {"a": _queue(length), "b": _queue(1000)}).description == "an effect"
 
 
 def test_a_stated_reason_keeps_the_title() -> None:
     fleet = {"a": _queue(5), "b": _queue(1000)}
-    assert _cause("loss", "e", fleet, result="refused").title == "an effect"
-    assert _cause("loss", "e", fleet, result="timeout").title == "a: e has qlen 5 (1000 on b)"
+    assert _cause("loss", "e", fleet, result="refused").description == "an effect"
+    assert _cause("loss", "e", fleet, result="timeout").description == "a: e has qlen 5 (1000 on b)"
 
 
 def test_the_last_healthy_run_is_a_twin_too() -> None:
-    assert _cause("loss", "e", {"a": _queue(5)}, {"a": _queue(1000)}).title == "a: e has qlen 5 (1000 in the last healthy run)"
-    assert _cause("loss", "e", {"a": _queue(5), "b": _queue(1000)}, {"a": _queue(5)}).title == "an effect"
+    assert _cause("loss", "e", {"a": _queue(5)}, {"a": _queue(1000)}).description == "a: e has qlen 5 (1000 in the last healthy run)"
+    assert _cause("loss", "e", {"a": _queue(5), "b": _queue(1000)}, {"a": _queue(5)}).description == "an effect"
 
 
 def test_every_factor_says_which_values_are_harmful() -> None:

@@ -97,19 +97,19 @@ def broken_fleet() -> Material:
     waived = finding("underlay.link.carrier", "compute8", name="eth3", kind="link", waiver=Waiver("spare port", "2027-01-31"))
     causes = [
         Cause(
-            title="ZooKeeper has no quorum: zk2 and zk3 do not serve",
+            description="ZooKeeper has no quorum: zk2 and zk3 do not serve",
             findings=(disk, stopped),
             symptoms=symptoms([quorum, *sessions, *agents, *sessions_bgp, api], "zookeeper.process"),
             remedy="free space on zk2 (old snapshots: zkCleanup.sh), then start zookeeper on zk3",
             folded="quorum",
         ),
         Cause(
-            title="compute4 cannot take full-size packets: eth1 has MTU 1400, its 7 peers 1500",
+            description="compute4 cannot take full-size packets: eth1 has MTU 1400, its 7 peers 1500",
             findings=(mtu,),
             symptoms=symptoms(path, "underlay.mtu.consistent"),
             remedy=mtu.remedy,
         ),
-        Cause(title="compute7 does not answer", findings=(), certainty="inferred"),
+        Cause(description="compute7 does not answer", findings=(), certainty="inferred"),
     ][:2]
     everything = [
         disk, stopped, quorum, *sessions, *agents, *sessions_bgp, api, mtu, *path, down, *pings, *slow, *silent, *clocks, waived,

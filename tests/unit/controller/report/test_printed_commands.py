@@ -42,4 +42,5 @@ def test_every_fix_is_plain():
 
 def test_a_repair_gets_only_the_options_that_reach_the_hosts():
     given = {"inventory": ["a.ini"], "become": True, "subset": "gw1", "remote_user": "`x`", "midonet_api_group": "ctl", "midonet_wait": 9}
-    assert confirm.repair_command(given) == "ansible-playbook midonet.diagnostics.repair -i a.ini --become -e midonet_api_group=ctl"
+    for playbook in ("ansible-playbook midonet.diagnostics.repair", "ansible-playbook midonet.diagnostics.trace"):
+        assert confirm.with_login(f"{playbook} -e a=b", given) == f"{playbook} -i a.ini --become -e midonet_api_group=ctl -e a=b"

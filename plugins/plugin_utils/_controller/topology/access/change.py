@@ -159,8 +159,10 @@ class Describer:
             if guest:
                 classes[connections].append(NamedEndpoint.of_guest(guest))
                 continue
-            for of_clients, ranges in client.partition((connections & self._outside_clients) or connections).items():
-                classes[of_clients].append(NamedEndpoint.of_addresses(self._wording.addresses(client, ranges, self._outside_clients)))
+            for changed in client.partition((connections & self._outside_clients) or connections):
+                with_at_least_that = ~self._space.clients_of(changed - connections)
+                [ranges] = client.partition(with_at_least_that).values()
+                classes[changed].append(NamedEndpoint.of_addresses(self._wording.addresses(client, ranges, self._outside_clients)))
         return classes
 
     def _blocks(self, classes: dict[Connections, list[NamedEndpoint]]) -> list[Block]:

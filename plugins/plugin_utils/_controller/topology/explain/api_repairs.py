@@ -19,7 +19,7 @@ from .remedies import Command, remedy
 
 Name = Literal["copy", "update", "rebuild", "delete", "dhcp", "arp", "nat", "addresses"]
 
-PLAYBOOK = Command("ansible-playbook midonet.diagnostics.repair -i INVENTORY")
+_PLAYBOOK = Command("ansible-playbook midonet.diagnostics.repair -i INVENTORY")
 
 
 class Resource(NamedTuple):
@@ -80,7 +80,7 @@ def collecting_offers() -> Iterator[list[Offer]]:
 def repair(name: Name, ids: Sequence[str], purpose: str, requests: Iterable[Request]) -> str:
     """A fix: `purpose`, which is whole sentences, and the command that sends the requests. Any of the IDs selects them all."""
     requests = list(requests)
-    command = Command.of(PLAYBOOK, "-e", f"midonet_repair={name}", "-e", f"midonet_object={_as_option(ids[0])}")
+    command = Command.of(_PLAYBOOK, "-e", f"midonet_repair={name}", "-e", f"midonet_object={_as_option(ids[0])}")
     _OFFERS.get([]).append(Offer(name, ids, command, requests))
     if any(request.path.startswith("hosts/") for request in requests):
         purpose += " This binds the port, so its VM must not be starting, stopping or migrating."

@@ -112,7 +112,7 @@ class Faults:
         party = self._party(finding["check"], uuid)
         if party == "tenant" and status is Status.WARNING:
             status = Status.LIMITED
-        return Stage(name, status, finding["message"], party, finding["remedy"], uuid)
+        return Stage(name, status, finding["message"].replace(f"the VM of port {uuid}", "the server"), party, finding["remedy"], uuid)
 
     def _party(self, check: str, uuid: str) -> Party | None:
         """Who must fix a finding about an object. None for a dead end, such as a pool member, that either side may have caused."""

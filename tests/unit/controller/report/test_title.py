@@ -1,0 +1,70 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Titles, and the names in them. printed_commands.flaws() holds the titles of all real records and generated faults to their length."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import lookup
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Subject, Vm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.plain import with_short_ids
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.title import title_and_details
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from nova_stand_in import openstack
+from real_records import real_records
+
+PORT = "4e7b5493-7453-4f43-8795-37ff1155f2a6"
+LONG = "a " * 55 + "fault"
+
+
+def title_of(message: str, where: str = "", vm_name: str = PORT, **values: str) -> list[str]:
+    root = Finding("a.b", Subject("fleet"), "fail", "topology", message, values=values)
+    return title_and_details(Cause(where + message, (root,)), {PORT: Vm(PORT, vm_name, "", "", "", "", [])})
+
+
+@pytest.mark.parametrize(
+    ("message", "expected"),
+    [
+        ("it is down, so all is lost; since noon", ["it is down, so all is lost", "since noon"]),
+        ('server "a; b" is down (x; y)', ['server "a; b" is down (x; y)']),
+        (f"{LONG}, so all is lost; since noon", [LONG, "so all is lost", "since noon"]),
+        (f"{LONG} (state (idle)), because of this", [LONG, "(state (idle)), because of this"]),
+        (f"{LONG} (a remark) y", [f"{LONG} y", f"{LONG} (a remark) y"]),
+        (f"{LONG}, but this is the point", [f"{LONG}, but this is the point"]),
+        (f"the VM of port {PORT} is down", ["the VM of port 4e7b5493 is down"]),
+    ],
+)
+def test_a_title_ends_with_a_clause_and_nothing_is_lost(message, expected):
+    assert title_of(message) == expected
+
+
+def test_a_title_is_more_than_its_hosts():
+    assert title_of(LONG, where="compute1 and compute2: ") == [f"compute1 and compute2: {LONG}"]
+
+
+def test_a_log_message_stays_in_one_piece():
+    assert title_of("it is down; its log says: a; b", log="a; b") == ["it is down", "its log says: a; b"]
+
+
+def test_a_vm_has_its_name_whatever_that_is():
+    assert title_of(f"the VM of port {PORT} is down", vm_name=r"a; \1") == [r"a; \1 is down"]
+
+
+def test_commands_keep_whole_ids():
+    assert with_short_ids(f"{PORT}: `show {PORT}` -e midonet_vm={PORT}") == f"4e7b5493: `show {PORT}` -e midonet_vm={PORT}"
+
+
+def test_nova_names_the_affected_servers_that_no_host_has_named(tmp_path, monkeypatch):
+    record = Record.open(real_records()["cloud-migration-half-done"].unpack(tmp_path))
+    diagnosis = pipeline.diagnose(record)
+    [cause] = diagnosis["causes"]
+    assert cause["title"] == "db2 runs on gw1, but its port is bound to compute1"
+    [vm] = cause["impact"]["vms"]
+    with openstack({vm["project"]: "acme"}, [{"id": vm["server"], "name": "billing", "tenant_id": vm["project"]}]) as nova:
+        for name, value in nova.environment.items():
+            monkeypatch.setenv(name, value)
+        assert lookup.ask_for_names(record, diagnosis, pytest.fail)
+    [cause] = pipeline.diagnose(record)["causes"]
+    assert cause["title"] == '"acme/billing" runs on gw1, but its port is bound to compute1'
+    assert cause["impact"]["projects"][0]["name"] == "acme"
