@@ -39,7 +39,8 @@ def _may_have_taken_over(cloud: Cloud, bridge: Bridge, mac: str, address: str) -
 def _wrong_arp_entry(topology: Topology, lease: Lease, port_id: str, listed_mac: str) -> Problem:
     subject = names.port(topology, port_id)
     bridge = names.device(topology, lease.bridge_id)
-    text = f"the ARP table of {bridge} has {listed_mac} for {lease.address}, but DHCP gives that address to {subject} ({lease.mac})"
+    entry = f"it has {listed_mac} for {lease.address}, but DHCP gives that address to {subject} ({lease.mac})"
+    text = f"the ARP table of {bridge} has a wrong entry: {entry}"
     request = api_repairs.delete_arp_entry(bridge.id, lease.address, listed_mac)
     fix = f"Unless another VM uses {lease.address}, delete the entry: send DELETE /{request.path} to MidoNet's API."
     return Problem(Kind.BROKEN, subject, text, fix, [port_id], place=bridge.id, prefixes=[lease.address])
