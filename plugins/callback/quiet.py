@@ -20,7 +20,7 @@ description:
     code 2. A second Ctrl-C ends the run at once.
   - The C(*_info) modules show one table for all hosts, unless they have a C(query). The C(ansible) command uses this callback only with
     V(bin_ansible_callbacks=True), and then shows the results of all other modules as usual.
-  - With C(-v) the results of all tasks are printed too, as JSON, one line each.
+  - With C(-vv) the results of all tasks are printed too, as JSON, one line each.
 requirements:
   - set as standard output callback in the configuration, V(stdout_callback=midonet.diagnostics.quiet)
 """
@@ -173,7 +173,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if data.get("verdict"):
             colour = "green" if data["verdict"] == "healthy" else "yellow"
             self._say_once(data.get("summary") or data["msg"], colour)
-        if self._display.verbosity:
+        if self._display.verbosity > 1:
             self._say(f"ok: {host}: {task.get_name().strip()}: {_json(data)}")
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:

@@ -22,7 +22,7 @@ try() {
   [ -z "$3" ] || on "$3" "$4"
   SECONDS=0
   answer=$(.venv/bin/ansible-playbook midonet.diagnostics.trace -i "/run/midonet-lab/${MIDONET_LAB:-default}/inventory.yml" \
-    -e "midonet_record_dir=$records/$1 midonet_from=$from midonet_to=$to $more" </dev/null 2>&1 | sed '1,/^report /d' | tr -s '\n ' ' ')
+    -e "midonet_record_dir=$records/$1 midonet_from=$from midonet_to=$to $more" </dev/null 2>&1 | awk -v RS= 'END { print }' | tr -s '\n ' ' ')
   if [[ $answer =~ $2 ]]; then result=right; else result=WRONG wrong=1; fi
   echo "$result $1 ($SECONDS s): $answer"
   [ -z "$3" ] || on "$3" "$5"

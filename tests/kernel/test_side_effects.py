@@ -257,7 +257,8 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
     playbooks = {path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")}
     # The connectivity test adds ports on purpose; tests/live/tools checks that it leaves nothing.
     # split runs the commands of gather, but only on servers, and the guest is none.
-    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS - {"connectivity", "split"} == set(records)
+    # repair runs those of troubleshoot, and then only the controller sends requests.
+    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS - {"connectivity", "split", "repair"} == set(records)
 
 
 def test_control_unguarded_tools_load_modules(guest: Guest) -> None:
@@ -287,6 +288,6 @@ def test_control_ovs_dpctl_cuts_the_agent_off(guest: Guest, tmp_path: Path) -> N
     # With fewer commands, the one that matters meets its timeout on a busy machine too.
     record = run_playbook(guest, "smoke", tmp_path, midonet_skip_evidence="underlay.*,agent.*,overlay.datapath")
     causes = json.loads((record.path / "diagnosis.json").read_text())["causes"]
-    (cause,) = [cause for cause in causes if "per-CPU upcalls" in cause["title"]]
-    assert HOST in cause["title"]
+    (cause,) = [cause for cause in causes if "per-CPU upcalls" in cause["description"]]
+    assert HOST in cause["description"]
     assert "service midolman restart" in json.dumps(cause)

@@ -45,7 +45,7 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
     [
         ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- way out no egress rule"),
         ("cloud-guest-without-address", "db1", 2, f"probably {GUEST}", "! address 19 frames went to the guest in 23 s, and none came back"),
-        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding a VM is attached to"),
+        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding the server runs on gw1"),
         ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent the agent on compute1 handles no packets"),
         ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata compute1: the firewall"),
         ("cloud-metadata-rejected-by-firewall", "web2", 2, "not known yet; no fault", "ok metadata"),

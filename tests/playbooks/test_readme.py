@@ -18,7 +18,7 @@ EXAMPLES = re.findall(r"(?m)^ansible.* \S*(?:inventories/real|records/demo).*", 
 ANSWERS = {
     "troubleshoot": (2, "is bound to compute1"),
     "smoke": (2, "faults: 1 cause"),
-    "compare": (2, "the outside lost connections to web2"),
+    "compare": (2, "the outside can no longer reach web2"),
     "locate": (2, "Whose move: the operator's"),
     "trace": (2, "web1 cannot reach db1 on tcp/22"),
     "bgp_info": (0, "gw1 bgp-f7ff3d3 198.51.100.1 64513 established"),
@@ -46,6 +46,12 @@ def test_example(shop: Shop, name: str) -> None:
     code, words = ANSWERS[name]
     assert ended.code == code, ended.output
     assert words in " ".join(ended.output.split())
+    if name in ("trace", "locate"):
+        assert " ".join(ended.output.split()).count(words) == 1
+        assert len(ended.output.splitlines()) <= 24
+    if name == "compare":
+        traced = run(shop, next(line for line in ended.lines if "diagnostics.trace" in line))
+        assert (traced.code, "cannot reach" in " ".join(traced.output.split())) == (2, True), traced.output
 
 
 def test_one_table_has_all_hosts_and_says_what_is_missing(shop: Shop) -> None:

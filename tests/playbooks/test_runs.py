@@ -60,7 +60,7 @@ def test_judging_again_gives_the_same(shop, judged):
 def test_nobody_has_to_read_to_the_end(shop, judged):
     """`… | head -1`: the run goes on without its reader, and its exit code is the verdict."""
     (record,) = shop.records()
-    analyse = ("ansible-playbook", "midonet.diagnostics.analyse", "-v", "-e", f"midonet_record={record}")
+    analyse = ("ansible-playbook", "midonet.diagnostics.analyse", "-vv", "-e", f"midonet_record={record}")
     with shop.start(*analyse) as process:
         assert process.stdout.readline()
         process.stdout.close()
@@ -195,7 +195,7 @@ def test_a_limit_and_tags(shop):
 
 
 def test_a_host_in_two_groups_is_asked_once(shop):
-    ended = shop.play("gather", "-v", "--limit", "z1")
+    ended = shop.play("gather", "-vv", "--limit", "z1")
     assert ended.code == 0, ended.output
     asked = [line for line in ended.lines if line.startswith("ok: z1: Run the host's commands")]
     assert len(asked) == 1

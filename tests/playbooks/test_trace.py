@@ -17,6 +17,7 @@ import pytest
 import recorded_api
 import recorded_cloud
 from ansible.parsing.splitter import parse_kv
+from ansible.utils.display import Display
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -176,7 +177,8 @@ def test_without_neutron_and_the_first_api_host_the_tables_are_searched(shop: Sh
     assert "The virtual topology stops this traffic" in screen(ended), ended.output
 
 
-def test_a_printed_command_traces_its_question(in_process: InProcess) -> None:
+def test_a_printed_command_traces_its_question(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Display(), "verbosity", 1)
     topology = recorded_cloud.topology()
     record = record_of("healthy", in_process.path)
     web1, web2 = (reachability.vm(topology, uuid(f"port:{name}")) for name in ("web1", "web2"))

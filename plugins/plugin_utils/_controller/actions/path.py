@@ -20,6 +20,7 @@ from ..model import UUID
 from ..network.service import Service
 from ..record.playbooks import playbook_named
 from ..record.record import ANSWERED, Record, RecordError, evidence_file_of
+from ..report.confirm import with_login
 from ..report.html import path_html
 from ..report.page import Page
 from ..report.path_screen import path_screen, server_screen
@@ -30,6 +31,7 @@ from ..run import pipeline
 from ..run.facts import LoadedFacts
 from ..run.garbage import without_garbage_collection
 from ..run.host_facts import facts_of, topology_of
+from ..run.results import command_line
 from ..texts import t
 from ..topology.access.past import Past
 from ..topology.model import Topology
@@ -162,6 +164,8 @@ class ActionModule(FleetAction):
         ticket = answer_ticket(topology, diagnosis, evidence, options.service)
         ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, ticket.stages, strict=True)]
         verdict = ticket.verdict.as_dict()
+        for stage in verdict["deciding"]:
+            stage["fix"] = with_login(stage["fix"], command_line(record))
 
         tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
         of_past = _dated(past, earlier.of_server(past, [port.vm for port in evidence], options.service)) if past else []
@@ -208,6 +212,7 @@ class ActionModule(FleetAction):
             firewall_findings = underlay.not_quiet(_FIREWALL_CHECK)
             verdict = add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
         path = render_result(verdict)
+        path["fix"] = with_login(path["fix"], command_line(record))
         if path["fix"] and len(path["hosts"]) == 1:
             path["fix"] = pipeline.fix_on(record, path["hosts"][0], path["fix"])
         traffic = verdict.expected.traffic if verdict.expected else Traffic(service)

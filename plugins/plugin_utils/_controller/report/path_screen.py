@@ -36,19 +36,20 @@ Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 def server_screen(page: Page, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
     """Each port of a server with its stages, and then who must act (the verdict's "move") and why."""
-    reasons = {stage["text"] for stage in verdict["deciding"]}
+    shown = {stage["text"] for port in ports for stage in port["stages"]}
     for port in ports:
         _machine(page, port)
         page.blank()
         for stage in port["stages"]:
             mark, style = _STAGE_MARKS[stage["status"]]
             name = t(f"stage_name.{stage['name']}")
-            page.put(f"{mark}{name:<12}", t("move.see_below") if stage["text"] in reasons else plain(stage["text"]), style)
+            page.put(f"{mark}{name:<12}", plain(stage["text"]), style)
         page.blank()
     _notes(page, notes)
     page.put("", plain(verdict["move"]), _VERDICT_STYLES[verdict["outcome"]])
     for index, stage in enumerate(verdict["deciding"]):
-        page.put("    ", plain(reason(stage, is_first=index == 0)))
+        text = t("move.see_above", stage=t(f"stage_name.{stage['name']}")) if stage["text"] in shown else stage["text"]
+        page.put("    ", plain(reason({**stage, "text": text}, is_first=index == 0)))
         page.fix(stage["fix"])
     return page.text()
 
@@ -108,9 +109,9 @@ def _one_step_each_way(steps: Sequence[Mapping[str, Any]], answer: str) -> Itera
     for _way, grouped in groupby(steps, itemgetter("way")):
         of_way = list(grouped)
         devices = ", ".join(device for device, _steps in groupby(of_way, itemgetter("device")))
-        last = next((step for step in of_way if step["stops"]), {**of_way[-1], "text": t("trace.passes")})
+        last = next((step for step in of_way if step["stops"]), of_way[-1])
         is_in_answer = last["stops"] and last["text"] in answer
-        yield {**last, "device": devices, "headers": "", "text": t("move.see_below") if is_in_answer else last["text"]}
+        yield {**last, "device": devices, "headers": "", "text": t("trace.stops") if is_in_answer else last["text"]}
 
 
 def step_state(simulation: Mapping[str, Any], step: Mapping[str, Any]) -> bool | None:

@@ -16,6 +16,7 @@ nouns:
   failure: ["# failure", "# failures"]
   finding: ["# finding", "# findings"]
   former cause: ["# former cause", "# former causes"]
+  hop: ["# hop", "# hops"]
   host: ["# host", "# hosts"]
   host pair: ["# host pair", "# host pairs"]
   message is: ["# message is", "# messages are"]
@@ -546,7 +547,7 @@ trace:
   topology: Virtual topology
   hosts: Hosts
   simulated: simulated
-  passes: passes
+  stops: stops there
   hops_seen: "{n:hop} on {hosts}"
   hops_unknown: "{n:hop} on {hosts} could not be checked"
   last_line: "{outcome} (-v and the report have the details)"
@@ -952,7 +953,7 @@ move:
   nobody: 'Whose move: nobody''s, as far as the cloud can tell'
   no_server: ['It is no VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
-  see_below: see below
+  see_above: see "{stage}" above
   also: ['Also ({party}): {text}', 'Also: {text}']
   summary: ['{move} (stage: {stage})', '{move}']
 

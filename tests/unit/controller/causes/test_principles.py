@@ -379,7 +379,7 @@ def test_clients_that_miss_one_server_are_one_card() -> None:
     clients = [connect(host, server, "timeout" if server == "z1" else "open") for host in "abc" for server in ("z1", "z2", "z3")]
     assert folded(clients) == [("server", "z1", 3)]
     [cause] = name(clients, EDGES)
-    assert cause.description.startswith("z1 is unreachable from a, b and c: ")
+    assert cause.description.startswith("z1 is unreachable from a, b and c; ")
     assert cause.certainty == "inferred"
 
 

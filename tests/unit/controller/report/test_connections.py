@@ -40,7 +40,7 @@ def compared(tmp_path: Path, before: dict[str, Any], after: dict[str, Any], *wai
 def test_a_deleted_rule_is_the_first_thing_on_the_screen_and_on_the_page(tmp_path):
     comparison = compared(tmp_path, {}, NO_POSTGRES)
     sentence = f"web1, web2 can no longer reach db1 on tcp/5432: rule {POSTGRES} of security group db is gone"
-    assert comparison_screen(comparison, 200).splitlines()[2] == f" !  {sentence}"
+    assert comparison_screen(comparison, 200).splitlines()[2] == f" !  {sentence}".replace(POSTGRES, POSTGRES[:8])
     assert comparison_screen(comparison).count(f"-e midonet_to=10.0.2.11@{uuid('port:db1')} -e midonet_service=tcp/5432") == 1
     assert "Nothing new" not in comparison_screen(comparison)
     assert sentence in (tmp_path / "after/comparison.html").read_text()

@@ -221,6 +221,8 @@ def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
     for walk, verdict in before.items():
         covering = [(change.kind.replace("opened", "gained"), change.is_uniform) for change in found.changes if covers(change, walk)]
         claimed = {kind for kind, is_uniform in covering if is_uniform}
+        in_blocks = (change for change in found.changes if any(covers(block, walk) for block in change.blocks))
+        claimed |= {change.kind.replace("opened", "gained") for change in in_blocks}
         assert claimed <= set(expected_kind(verdict, after[walk])) <= {kind for kind, _is_uniform in covering}, walk
 
 

@@ -85,7 +85,7 @@ def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):
     diagnosis = diagnose(recorded_nsdb.output_of(tree), tmp_path)
     [cause], [change] = diagnosis["causes"], diagnosis["changes"]
     assert change["text"] == f"the ingress chain of security group {change['name']} last changed {BY_HAND}"
-    assert rule.id in cause["title"] and change["text"] in cause["title"]
+    assert rule.id in cause["description"] and change["text"] in cause["description"]
     assert " ".join(screen({**diagnosis, "causes": [cause] * 2, "changes": []}).split()).count(change["text"]) == 2
     assert all("Changed in the topology in the last hour" in render(diagnosis) for render in (screen, markdown, html))
 
@@ -119,7 +119,7 @@ def test_a_malformed_node_is_the_only_thing_that_is_blamed(kind, tmp_path):
     tree[path]["text"] = "id {\n"
     diagnosis = diagnose(recorded_nsdb.output_of(tree), tmp_path)
     [named] = diagnosis["causes"]
-    assert f"{path.rpartition('/')[2]} in NSDB is cut or malformed" in named["title"]
+    assert f"{path.rpartition('/')[2]} in NSDB is cut or malformed" in named["description"]
     gaps = diagnosis["verdict"]["not_checked"]
     assert len(gaps) <= 1 and all(" 1 of " in gap["text"] and "topology.nodes" in gap["fix"] for gap in gaps)
 
@@ -129,7 +129,7 @@ def test_a_route_that_is_cut_between_two_fields_is_malformed(tmp_path):
     path = next(path for path in tree if path.startswith(f"{MODELS}/Route/"))
     tree[path]["text"] = tree[path]["text"].partition("dst_subnet")[0]
     [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
-    assert f"Route {path.rpartition('/')[2]} in NSDB is cut or malformed" in cause["title"]
+    assert f"Route {path.rpartition('/')[2]} in NSDB is cut or malformed" in cause["description"]
 
 
 @pytest.mark.parametrize(
@@ -146,7 +146,7 @@ def test_an_object_that_is_gone_while_others_refer_to_it_is_the_cause(kind, name
     named = (*topology.bridges.all(), *topology.routers.all(), *topology.neutron.security_groups.all())
     del tree[next(f"{MODELS}/{kind}/{listed.id}" for listed in named if listed.name == name)]
     [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
-    assert says in cause["title"] and "changed" not in cause["title"]
+    assert says in cause["description"] and "changed" not in cause["description"]
 
 
 def test_a_lost_route_has_the_change_of_its_port_and_not_a_later_one_of_the_router(tmp_path):
@@ -158,7 +158,7 @@ def test_a_lost_route_has_the_change_of_its_port_and_not_a_later_one_of_the_rout
     for later in (f"Router/{route.router_id}", f"Chain/{topology.routers[route.router_id].in_filters[-1]}"):
         tree[f"{MODELS}/{later}"]["mtime"] = int(time.time()) * 1000
     [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
-    assert cause["title"].endswith(f"; port 10.0.1.1 of router r-alpha last changed {BY_HAND}")
+    assert cause["description"].endswith(f"; port 10.0.1.1 of router r-alpha last changed {BY_HAND}")
 
 
 def test_a_chain_that_lists_a_lost_rule_is_a_cause(tmp_path):
@@ -166,7 +166,7 @@ def test_a_chain_that_lists_a_lost_rule_is_a_cause(tmp_path):
     rule = group_rule(tree)
     del tree[f"{MODELS}/Rule/{rule.id}"]
     [cause] = diagnose(recorded_nsdb.output_of(tree), tmp_path)["causes"]
-    assert f"lists {rule.id}, which does not exist" in cause["title"]
+    assert f"lists {rule.id}, which does not exist" in cause["description"]
 
 
 @pytest.mark.parametrize("share", [0.001, 0.1, 0.3, 0.5, 0.7])

@@ -182,7 +182,7 @@ def test_out_of_memory_the_run_is_incomplete_and_the_audit_works(tmp_path, monke
     monkeypatch.setattr(space, "Space", Mock(side_effect=DDMemoryError))
     diagnosis = pipeline.diagnose(cloud_cases.write_record({"variant": "rule-missing"}, tmp_path))
     [cause] = diagnosis["causes"]
-    assert "MidoNet lacks Neutron's rule" in cause["title"]
+    assert "MidoNet lacks Neutron's rule" in cause["description"]
     assert sum("its sets need more" in gap for gap in gaps_of(diagnosis)) == 1
 
 
@@ -236,15 +236,15 @@ def new_rule(group: str, port: int) -> dict[str, Any]:
         (
             {"neutron": [new_rule("db", 8), new_rule("db", 9)]},
             "fail",
-            "group db exist in Neutron but not in MidoNet (VMs: db1)",
+            "group db exist in Neutron but not in MidoNet; VMs: db1",
         ),
         ({"neutron": [new_rule("web", 80)]}, "warn", "rule rule-80 (ingress tcp/80 from anywhere) of security group web"),
-        (change_in_neutron("routers", uuid("router:r-beta"), admin_state_up=False), "fail", "(VMs: app1 and app2)"),
+        (change_in_neutron("routers", uuid("router:r-beta"), admin_state_up=False), "fail", "; VMs: app1 and app2"),
         (change_in_neutron("routers", uuid("router:r-beta"), status="ERROR"), "warn", "router r-beta is in state ERROR"),
         ({"neutron": [{"path": "floating_ips", "add": FREE_IN_ERROR}]}, "warn", "floating address 203.0.113.99 is in state ERROR"),
         (change_in_neutron("ports", uuid("port:web2"), allowed_address_pairs=[]), "fail", "no allowed address pairs in Neutron"),
-        (change_in_neutron("ports", uuid("port:db1"), port_security_enabled=False, security_groups=[]), "fail", "(VMs: db1)"),
-        ({"neutron": [{"path": "ports", "where": {"id": DB_INTERFACE}, "remove": True}]}, "fail", "but not in Neutron (VMs: db1)"),
+        (change_in_neutron("ports", uuid("port:db1"), port_security_enabled=False, security_groups=[]), "fail", "; VMs: db1"),
+        ({"neutron": [{"path": "ports", "where": {"id": DB_INTERFACE}, "remove": True}]}, "fail", "but not in Neutron; VMs: db1"),
     ],
     ids=[
         "two rules",
