@@ -40,7 +40,7 @@ class Cloud:
         return " ".join(ended.output.split())
 
     def locate(self, name: str, **environment: str) -> tuple[str, Record]:
-        screen = self.run("ansible-playbook", "midonet.diagnostics.locate", "-e", f"midonet_vm={name}", **environment)
+        screen = self.run("ansible-playbook", "midonet.diagnostics.locate", "-v", "-e", f"midonet_vm={name}", **environment)
         return screen, Record.open(self.shop.records()[-1])
 
 
