@@ -27,7 +27,6 @@ class FleetHost(Struct, kw_only=True):
     answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "How the host answered."] = None
     answer_reason: Annotated[str | None, "Why it did not answer completely."] = None
     missing: Annotated[list[str] | None, "Labels of the commands that did not finish."] = None
-    missed_by_peers: Annotated[int, "Hosts that could ping others but not this one."]
 
 
 class ExpectedAgent(HostEntry, kw_only=True):
@@ -53,7 +52,7 @@ class FormerIdentity(HostEntry, kw_only=True):
 
 
 @fleet_fact("hosts")
-def build_hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Built[Iterable[FleetHost]]:
+def build_hosts(fleet: Fleet) -> Built[Iterable[FleetHost]]:
     """Every host of the inventory."""
     entries = []
     for host in fleet.hosts:
@@ -63,7 +62,6 @@ def build_hosts(fleet: Fleet, missed_by_peers: Counter[str]) -> Built[Iterable[F
             answer=host.info["answer"],
             answer_reason=host.info["answer_reason"],
             missing=[with_labels(command_id) for command_id in host.info["missing"] or ()],
-            missed_by_peers=missed_by_peers[host.name],
         )
         entries.append(entry)
     return entries, about()

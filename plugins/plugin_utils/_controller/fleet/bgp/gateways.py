@@ -41,8 +41,6 @@ class BgpSummary(Struct, kw_only=True):
     working_count: Annotated[int | None, "Their number; null when only silent gateways are left to have one."] = None
     without: Annotated[list[str] | None, "Gateways without an established session."] = None
     without_count: Annotated[int | None, "Their number; null when only silent gateways are left to lack one."] = None
-    silent: Annotated[list[str] | None, "Gateways whose state is unknown."] = None
-    silent_count: Annotated[int, "Their number."]
     uses_bgp: Annotated[bool | None, "Whether any gateway has a BGP namespace or uplink."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
@@ -108,8 +106,6 @@ def _summary(gateways: list[Gateway]) -> BgpSummary:
         working_count=certain_count(len(working), is_complete=not silent),
         without=without_session,
         without_count=certain_count(len(without_session), is_complete=not silent),
-        silent=list(silent),
-        silent_count=len(silent),
         uses_bgp=any(gateway.namespaces or gateway.bgp_uplinks for gateway in gateways),
     )
     if silent:

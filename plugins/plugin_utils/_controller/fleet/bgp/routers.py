@@ -57,12 +57,7 @@ class BgpRouter(HostEntry, kw_only=True):
         "Neighbours with whom no session comes about because an AS number is not the expected one; null when sessions were not "
         "listed in detail.",
     ] = None
-    wanted_networks: Annotated[
-        list[str] | None,
-        "Networks to be announced: as NSDB says, else what all other daemons of the same AS announce; of the host's own daemon, "
-        "as it is configured; null when neither is known.",
-    ] = None
-    wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "The source of wanted_networks."] = None
+    wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "The source of the networks to announce."] = None
     missing_networks: Annotated[
         list[str] | None, "The first of them that is not announced, and all that stop at the same stage; null when that is not known."
     ] = None
@@ -295,10 +290,9 @@ def _peers_refused_for_as(host: Host, daemon: Daemon) -> list[str] | None:
 
 
 def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: announcements.Wanted | None) -> None:
-    """Fill in the networks that the daemon should announce, and those of them that it does not."""
+    """Fill in the networks that the daemon should announce and does not."""
     if wanted is None:
         return
-    router.wanted_networks = wanted.networks
     router.wanted_from = wanted.source
     stops = announcements.missing_networks(host, daemon, wanted.networks)
     if stops is not None:

@@ -66,7 +66,6 @@ class TunnelCoverage(Struct, kw_only=True):
     untested: Annotated[int | None, "Pairs without traffic, or whose flows are not known (count)."] = None
     has_test: Annotated[bool, "A connectivity test ran."]
     example: Annotated[list[str], "Two hosts of a pair that was not tested."]
-    unread: Annotated[list[str], "The first hosts whose flows are not known."]
     unread_count: Annotated[int, "Hosts whose flows are not known (count)."]
     reason: Annotated[str | None, "Why something is not known; null when nothing is missing."] = None
 
@@ -74,7 +73,6 @@ class TunnelCoverage(Struct, kw_only=True):
 _EVIDENCE = ("overlay.datapath",)
 # Entries to keep per host in addition to its sampled peers (pings.plan_probes), so that findings don't grow quadratically.
 _MAX_EXTRA_PEERS = 32
-_SHOWN_HOSTS = 3
 _BUSY_PACKETS = 100  # with fewer, a few packets at the edges of the periods distort the share that arrived
 _LEAST_TUNNELS = 3  # of one host, which rarely all have a burst at the same moment
 _LOSSLESS_RATIO = 0.9
@@ -433,7 +431,6 @@ def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: set[tuple[str, st
         tested=len(tested),
         has_test=bool(fleet.test_hosts),
         example=_first_untested_pair(zones, tested),
-        unread=[host.name for host in unread[:_SHOWN_HOSTS]],
         unread_count=len(unread),
     )
     if zones:

@@ -25,7 +25,6 @@ from ..index import Fleet
 class Overlay(Struct, kw_only=True):
     zones: Annotated[int | None, "Tunnel zones of any type."] = None
     overlay_zones: Annotated[int | None, "Tunnel zones of type gre or vxlan, which carry the overlay."] = None
-    zone_names: Annotated[list[str] | None, "Names of the overlay zones."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
@@ -65,11 +64,11 @@ _SHOWN_HOSTS = 3
 def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
     """Tunnel zones as a whole."""
     zones = fleet.topology.zones
-    names = sorted(map(zone_label, _listed_overlay_zones(fleet)))
-    may_be_truncated = not names and not fleet.knows_zones("topology.rest")
+    overlay = list(_listed_overlay_zones(fleet))
+    may_be_truncated = not overlay and not fleet.knows_zones("topology.rest")
     if not zones.was_read or may_be_truncated:
         return Overlay(reason=fleet.topology.origin.reason), about_zones(fleet)
-    return Overlay(zones=len(zones), overlay_zones=len(names), zone_names=names), about_zones(fleet)
+    return Overlay(zones=len(zones), overlay_zones=len(overlay)), about_zones(fleet)
 
 
 def about_zones(fleet: Fleet, *evidence: str) -> Entry:

@@ -12,7 +12,7 @@ An entry that is deduced from configuration carries `measured`, and the checks l
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from itertools import chain
 
@@ -51,12 +51,6 @@ def observe_traffic(
 ) -> Traffic:
     connections = chain(zookeeper_clients or (), cassandra_clients or ())
     return Traffic(fleet, pinged_pairs or (), connections, chain(tunnel_traffic or (), probed_paths or ()))
-
-
-@intermediate("missed_by_peers")
-def count_missed_pings(traffic: Traffic) -> Counter[str]:
-    """By host, how many others that can ping some peer cannot ping it."""
-    return Counter(peer for host, peer in traffic.unanswered if traffic.gets_ping_replies(host))
 
 
 class Traffic:
@@ -120,10 +114,6 @@ class Traffic:
         if zookeeper["mode"] in ("leader", "follower", "observer"):
             for port in ensemble_ports(host):
                 self._live_sessions[host.name, f"tcp/{port}"] = "the server still takes part in the ensemble"
-
-    def gets_ping_replies(self, host: str) -> bool:
-        """Whether the host can ping any of its tunnel peers."""
-        return host in self._ping_replies
 
     def clients(self, host: str, key: str) -> Collection[str]:
         """The hosts that tried to connect."""

@@ -21,7 +21,6 @@ from ..values import most_common
 class EnsembleServer(HostEntry, kw_only=True):
     my_id: Annotated[int | None, "Number in its file myid."] = None
     my_id_listed: Annotated[bool | None, "Whether its own server list has that number."] = None
-    my_id_count: Annotated[int | None, "Servers with this number, itself included."] = None
     listed: Annotated[list[str] | None, "Numbers in its server list."] = None
     voters: Annotated[int | None, "Voting servers in its list."] = None
     same_list: Annotated[bool | None, "Whether its list is the one that most servers have."] = None
@@ -113,7 +112,6 @@ def _ensemble_server(fleet: Fleet, host: Host, common: _ServerList | None, id_co
         loopback=_own_loopback_address(host),
     )
     if my_id is not None:
-        entry.my_id_count = id_counts[my_id]
         # If two servers share an ID, the one listed under it is correct.
         entry.my_id_taken = id_counts[my_id] > 1 and not _is_listed_under_own_id(fleet, host)
     if lines is None:

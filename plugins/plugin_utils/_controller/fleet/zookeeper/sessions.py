@@ -24,8 +24,7 @@ from .ensemble import NO_SERVER
 class ZookeeperSessions(Struct, kw_only=True):
     clients: Annotated[int | None, "Agents that run and can connect to a server (count)."] = None
     without: Annotated[int | None, "Those of them that have no session (count)."] = None
-    refusing: Annotated[list[str] | None, "Servers that log refused sessions."] = None
-    refusal: Annotated[str | None, "Their log message."] = None
+    refusal: Annotated[str | None, "The servers that log refused sessions, and their message."] = None
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
@@ -96,7 +95,7 @@ def _sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:
     counts = {host.name: host.nsdb["zookeeper_sessions"] for host in fleet.agents if _should_have_session(host)}
     known_counts = [count for count in counts.values() if count is not None]
     refusals = {host.name: message for host in servers if (message := _recent_refusal(host))}
-    sessions = ZookeeperSessions(clients=len(known_counts), without=known_counts.count(0), refusing=sorted(refusals))
+    sessions = ZookeeperSessions(clients=len(known_counts), without=known_counts.count(0))
     if counts and not known_counts:
         example = fleet.by_name[min(counts)]
         sessions.clients = None
