@@ -92,7 +92,7 @@ class Fleet:
 
     def unanimous(self, check: str, host: str) -> bool:
         """Whether the check failed or warned on the host and never passed there. Reaching a server that is not serving is no pass."""
-        tally = self._tally_on(check, host)
+        tally = self._tally(check).get(host)
         if tally is None or tally.failed == 0:
             return False
         if tally.passed == 0:
@@ -105,10 +105,10 @@ class Fleet:
 
     def knows(self, check: str, host: str) -> bool:
         """Whether the check has any finding for the host."""
-        return self._tally_on(check, host) is not None
+        return host in self._tally(check)
 
     def passed(self, check: str, host: str) -> bool:
-        tally = self._tally_on(check, host)
+        tally = self._tally(check).get(host)
         return tally is not None and tally.passed > 0
 
     def evaluated_hosts(self, check: str) -> list[str]:
@@ -184,6 +184,3 @@ class Fleet:
                 elif finding.status in FAILED and not is_historic(finding):
                     tally.failed += 1
         return self._tallies[check]
-
-    def _tally_on(self, check: str, host: str) -> Tally | None:
-        return self._tally(check).get(host)

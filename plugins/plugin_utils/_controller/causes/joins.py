@@ -96,10 +96,7 @@ def _pair_effect(finding: Finding, fleet: Fleet) -> list[Key]:
     peer = finding.subject.peer
     if peer and hosts == (finding.subject.host,):
         return [("between", *sorted((peer, *hosts))), ("touches", peer), ("touches", *hosts)]
-    keys: list[Key] = []
-    for host in hosts:
-        keys += [("touches", host), ("end", host)]
-    return keys
+    return [(tag, host) for host in hosts for tag in ("touches", "end")]
 
 
 def _hosts(finding: Finding, fleet: Fleet) -> list[Key]:

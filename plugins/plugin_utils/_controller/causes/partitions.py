@@ -15,7 +15,7 @@ from ..model import EVALUATED, Finding
 from ..texts import t
 from .conditions import agrees
 from .fleet import FAILED, Fleet
-from .groups import Pair, has_peer, pairs_of, without
+from .groups import Pair, has_peer, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
 
 # The minimum number of hosts per side. A single host is more likely to be faulty itself.
@@ -84,11 +84,7 @@ def isolated_hosts(fleet: Fleet) -> dict[str, Isolation]:
         return {}
     silent = {host for check in fleet.traits.having("needs_confirmation") for host in lost if fleet.failed(check, host)}
     candidates = {host: probes for host, probes in lost.items() if host not in neighbours and host not in silent}
-    return {host: _isolation(host, probes) for host, probes in candidates.items() if _count_hosts(probes) > _MIN_HOSTS}
-
-
-def _count_hosts(probes: Iterable[Finding]) -> int:
-    return len({end for probe in probes for end in (probe.subject.host, probe.subject.peer)})
+    return {host: _isolation(host, probes) for host, probes in candidates.items() if len(sorted_union(pairs_of(probes))) > _MIN_HOSTS}
 
 
 def _isolation(host: str, probes: list[Finding]) -> Isolation:

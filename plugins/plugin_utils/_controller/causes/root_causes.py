@@ -301,10 +301,7 @@ class _Analysis:
     # ---- causes
 
     def _ranked(self, groups: Sequence[FindingGroup]) -> tuple[Cause, ...]:
-        return tuple(sorted(map(self._with_unproven_flag, map(self._cause, groups)), key=self._urgency))
-
-    def _with_unproven_flag(self, cause: Cause) -> Cause:
-        return replace(cause, unproven=all(self._is_unproven(root, cause.symptoms) for root in cause.findings))
+        return tuple(sorted(map(self._cause, groups), key=self._urgency))
 
     def _cause(self, group: FindingGroup) -> Cause:
         symptoms = self._symptoms_of(group)
@@ -321,6 +318,7 @@ class _Analysis:
             remedy=titles.remedy(group, self.traits),
             folded=group.rule,
             group=group.shared,
+            unproven=all(self._is_unproven(root, symptoms) for root in group.findings),
         )
 
     def _certainty(self, group: FindingGroup, symptoms: Sequence[Symptom]) -> Certainty:

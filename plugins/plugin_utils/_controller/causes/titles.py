@@ -12,7 +12,7 @@ from ..check_files.definition import Outage, Traits
 from ..model import Finding
 from ..texts import catalogue, t
 from ..texts.clauses import split_details
-from .groups import FindingGroup, hosts_of, pairs_of
+from .groups import FindingGroup, group_by, hosts_of, pairs_of
 
 # The number of names in a title before the rest are counted.
 _MAX_NAMES = 4
@@ -111,10 +111,8 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
         return t("title.fix_datum", datum=group.shared, place=traits[first.check].configured_in, fix=first.remedy)
     if group.rule == "path":  # one pair is enough to find the fault
         return _path_sentence("path_fix", group) or group.findings[0].remedy
-    by_remedy: dict[str, list[Finding]] = {}
-    for finding in group.findings:
-        if finding.remedy:
-            by_remedy.setdefault(_without_names(finding, finding.remedy), []).append(finding)
+    with_remedy = (finding for finding in group.findings if finding.remedy)
+    by_remedy = group_by(with_remedy, lambda finding: _without_names(finding, finding.remedy))
     is_one_of_several = len(by_remedy) > 1
     sentences = [_shared_remedy(findings, is_one_of_several) for findings in list(by_remedy.values())[:_MAX_NAMES]]
     if len(by_remedy) > _MAX_NAMES:

@@ -107,7 +107,8 @@ def _remedy(fleet: Fleet, host: Host, service: Service, errors: str) -> str | No
 
 def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
     """The errors in a service's log that may explain a failure, oldest first."""
-    log = _log_of(host, service)
+    subsystem = host.facts[service]
+    log = subsystem["log"] if subsystem else None
     if log is None:
         return []
     uptime_s = host.process_age_s(*PROGRAMS[service])
@@ -140,11 +141,6 @@ def _logged_long_after(error: _LoggedError, log: Log, written_age_s: int | None)
     if error.age_s is None or not signs_of_life:
         return False
     return error.age_s - min(signs_of_life) > _MOMENT_S
-
-
-def _log_of(host: Host, service: Service) -> Log | None:
-    subsystem = host.facts[service]
-    return subsystem["log"] if subsystem else None
 
 
 def _is_error(record: Message) -> bool:

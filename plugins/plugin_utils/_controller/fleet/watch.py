@@ -136,7 +136,8 @@ def _unwatched_tunnels(fleet: Fleet, host: Host) -> Iterator[Watched]:
     watched = {series["name"] for series in host.facts["watch"] or () if series["kind"] == "tunnel"}
     for probe in _probes_of(host):
         if probe["address"] not in watched:
-            yield _unknown(host.name, fleet.test_hosts.get(probe["address"], ""), "tunnel", probe["address"], host.why("watch"))
+            peer = fleet.test_hosts.get(probe["address"], "")
+            yield Watched(host=host.name, peer=peer, kind="tunnel", name=probe["address"], reason=host.why("watch"))
 
 
 def _unknown_entries(host: Host) -> Iterator[Watched]:
@@ -144,11 +145,7 @@ def _unknown_entries(host: Host) -> Iterator[Watched]:
     for group in host.groups:
         kinds += _KINDS_OF_GROUP.get(group, ())
     for kind in dict.fromkeys(kinds):
-        yield _unknown(host.name, "", kind, "", host.why("watch"))
-
-
-def _unknown(host: str, peer: str, kind: str, name: str, reason: str) -> Watched:
-    return Watched(host=host, peer=peer, kind=kind, name=name, reason=reason)
+        yield Watched(host=host.name, peer="", kind=kind, name="", reason=host.why("watch"))
 
 
 # --- which host the lost pings have in common
@@ -233,7 +230,7 @@ def _duration_s(episode: Episode) -> float:
 def _entry(track: _Track, events: Sequence[_Track]) -> Watched:
     series = track.series
     if not series["samples"]:
-        return _unknown(track.host, track.peer, track.kind, series["name"], f"{track.label} could not be sampled")
+        return Watched(host=track.host, peer=track.peer, kind=track.kind, name=series["name"], reason=f"{track.label} could not be sampled")
     episodes = series["episodes"]
     # A stray lost ping must not hide the rhythm of the outages.
     telling = track.outages or episodes

@@ -12,6 +12,7 @@ from typing import Annotated, Literal
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
+from ...model import UUID
 from ...topology.guest_state import GuestState
 from ...topology.model import Port
 from ..builders import fleet_fact, intermediate
@@ -62,8 +63,6 @@ class BoundPort(HostEntry, kw_only=True):
     active_told: Annotated[bool | None, "Whether this API release reports it for such ports."] = None
 
 
-# An ID that lost a digit when it was copied is not a second port.
-_UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 # Devices that the agent's own services share.
 _SHARED_DEVICE = re.compile(r".*_MN_dp|veth.*")
 _BINDING_COMMAND_IDS = ("topology.rest", "topology.rest_details")
@@ -235,7 +234,7 @@ class _CloudBindings:
         self._hosts_by_port: dict[str, set[str]] = {}  # host IDs
         self._ports_by_interface: dict[tuple[str, str], set[str]] = {}  # by host ID and interface
         for _host, interface, port_id, host_id in fleet.bindings:
-            if _UUID.fullmatch(port_id):
+            if UUID.fullmatch(port_id):  # an ID that lost a digit when it was copied is not a second port
                 self._hosts_by_port.setdefault(port_id, set()).add(host_id)
                 self._ports_by_interface.setdefault((host_id, interface), set()).add(port_id)
         self._host_lists = _HostLists(fleet)
@@ -285,7 +284,7 @@ class _CloudBindings:
     def _reports_active_state(self, port_id: str) -> bool | None:
         if port_id in self._active:
             return True
-        if self._api_omits_states or not _UUID.fullmatch(port_id):
+        if self._api_omits_states or not UUID.fullmatch(port_id):
             return False
         return None
 

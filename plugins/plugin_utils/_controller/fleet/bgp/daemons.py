@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from .....module_utils._host.bgp.model import VRF_PREFIX, Peer, Session
 from .....module_utils._host.bgp.model import Router as Daemon
+from ...topology.model import group_by
 from ..hosts import Host
 from ..index import Fleet
 
@@ -63,7 +64,8 @@ def peers_of(daemon: Daemon) -> list[Peer]:
     """The peers in a daemon's summary, one for each session; empty if there is no summary."""
     peers = daemon["peers"] or []
     if not _is_run_by_agent(daemon):
-        peers = _merge_address_families(peers)
+        by_address = group_by(peers, lambda peer: peer["address"])
+        peers = [_merge_rows(families) for families in by_address.values()]
     detailed_states = {session["address"]: session["state"] for session in daemon["sessions"] or ()}
     corrected: list[Peer] = []
     for peer in peers:
@@ -74,15 +76,8 @@ def peers_of(daemon: Daemon) -> list[Peer]:
     return corrected
 
 
-def _merge_address_families(peers: list[Peer]) -> list[Peer]:
-    """One row for each session, which FRR lists once for each address family."""
-    families_by_address: dict[str, list[Peer]] = {}
-    for peer in peers:
-        families_by_address.setdefault(peer["address"], []).append(peer)
-    return [_merge_rows(families) for families in families_by_address.values()]
-
-
 def _merge_rows(families: list[Peer]) -> Peer:
+    """One row for a session, which FRR lists once for each address family."""
     counts = [received_prefixes(family) or 0 for family in families if family["state"] == "established"]
     return {
         **families[0],

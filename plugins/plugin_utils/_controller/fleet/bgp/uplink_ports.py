@@ -43,21 +43,17 @@ def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[li
     """Ports of virtual routers that the interfaces of gateways are bound to, and gateways with none; one entry with null leaves for each
     gateway when no topology was read.
     """
-    shared = fleet.shared("topology.rest")
-    return _uplink_ports(fleet, router_bindings), about(evidence=["bgp.addresses"], shared=shared)
-
-
-def _uplink_ports(fleet: Fleet, bindings: list[Binding]) -> list[UplinkPort]:
+    source = about(evidence=["bgp.addresses"], shared=fleet.shared("topology.rest"))
     gateways = fleet.in_group("gateway")
     topology = fleet.topology
     if not (topology.ports.was_read and topology.routers.was_read):
-        return [UplinkPort(host=host.name, reason=topology.origin.reason) for host in gateways]
-    router_ports = _RouterPorts(fleet, bindings)
+        return [UplinkPort(host=host.name, reason=topology.origin.reason) for host in gateways], source
+    router_ports = _RouterPorts(fleet, router_bindings)
     uplinks: list[UplinkPort] = []
     for host in gateways:
-        own_bindings = [binding for binding in bindings if binding.host == host.name and binding.purpose == "uplink"]
+        own_bindings = [binding for binding in router_bindings if binding.host == host.name and binding.purpose == "uplink"]
         uplinks += router_ports.uplinks_of(host, own_bindings)
-    return uplinks
+    return uplinks, source
 
 
 class _RouterPorts:

@@ -12,6 +12,7 @@ from typing import Annotated, NamedTuple
 
 from .....module_utils._host.underlay.ping import PingRun
 from .....module_utils._host.underlay.probes import PING_HEADERS, Path, Ping
+from ...topology.model import group_by
 from ..builders import intermediate
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
@@ -75,9 +76,7 @@ def sample(names: Sequence[str]) -> dict[str, list[str]]:
 @intermediate("probed_peers")
 def plan_probes(endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]]:
     """The tunnel peers of each host that has an endpoint, sampled within each zone."""
-    zones: dict[str | None, list[str]] = {}
-    for name, endpoint in endpoint_by_host.items():
-        zones.setdefault(endpoint.zone, []).append(name)
+    zones = group_by(endpoint_by_host, lambda name: endpoint_by_host[name].zone)
     plan: dict[str, list[str]] = {}
     for members in zones.values():
         plan.update(sample(sorted(members)))

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from operator import attrgetter
 from typing import Annotated, Literal, NamedTuple
 
@@ -355,20 +355,19 @@ def build_tunnel_balances(fleet: Fleet) -> Built[list[TunnelBalance] | None]:
         return None, about("not_applicable", "needs two samples of the tunnel ports of all agents, taken at the same time")
     sent = {name: sum(growth["tx_packets"] or 0 for growth in of_host) for name, of_host in growths.items()}
     received = {name: sum(growth["rx_packets"] or 0 for growth in of_host) for name, of_host in growths.items()}
-    return list(_balances(sent, received)), about(evidence=["overlay.datapath"])
-
-
-def _balances(sent: Mapping[str, int], received: Mapping[str, int]) -> Iterator[TunnelBalance]:
     all_sent = sum(sent.values())
     all_received = sum(received.values())
-    for host in sent:
-        yield TunnelBalance(
+    balances = [
+        TunnelBalance(
             host=host,
             sent=sent[host],
             received=received[host],
             others_sent=all_sent - sent[host],
             others_received=all_received - received[host],
         )
+        for host in sent
+    ]
+    return balances, about(evidence=["overlay.datapath"])
 
 
 def _growths(host: Host) -> list[Growth]:

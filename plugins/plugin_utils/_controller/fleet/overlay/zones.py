@@ -141,14 +141,10 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
     """Every agent host, with the hosts that it must reach and shares no tunnel zone with: those with ports of the same virtual bridge, for
     a gateway those with VMs. Of two separated groups, the one whose zones have fewer hosts is reported.
     """
-    return _zone_reachability(fleet), about(shared=fleet.shared("topology.rest"))
-
-
-def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
-    """One entry per agent host, with the required peers that share no zone with it."""
+    source = about(shared=fleet.shared("topology.rest"))
     zones_by_host = _zones_by_host(fleet)
     if zones_by_host is None:
-        return [ZoneReachability(host=host.name, reason=fleet.topology.origin.reason) for host in fleet.agents]
+        return [ZoneReachability(host=host.name, reason=fleet.topology.origin.reason) for host in fleet.agents], source
     unreachable, is_complete = _unreachable_peers(fleet, zones_by_host)
     overlay = overlay_zones(fleet)
     entries = []
@@ -166,7 +162,7 @@ def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
             entry.host_id = member.host_id if member else None
             entry.address = member.address if member else None
         entries.append(entry)
-    return entries
+    return entries, source
 
 
 def _membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None:

@@ -57,7 +57,7 @@ def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
         default_routes=count if count or not reason else None,
         default_links=links,
         default_conflict=has_conflict if has_conflict or not reason else None,
-        default_down=_down_links(host, defaults),
+        default_down=sorted({str(route["link"]) for route in defaults if _is_down(host, route)}),
         usual_gateway=None if count else usual_routes.towards(host)[1],
         default_expected=not host.is_plain_router,
         reason=reason,
@@ -91,16 +91,10 @@ def _has_conflict(defaults: list[Route]) -> bool:
     return any(len(links) > 1 for links in links_by_metric.values())
 
 
-def _down_links(host: Host, defaults: list[Route]) -> list[str]:
-    down = set()
-    for route in defaults:
-        name = route["link"]
-        if route["linkdown"] or (name and _is_down_or_missing(host, name)):
-            down.add(str(name))
-    return sorted(down)
-
-
-def _is_down_or_missing(host: Host, name: str) -> bool:
+def _is_down(host: Host, route: Route) -> bool:
+    name = route["link"]
+    if route["linkdown"] or not name:
+        return route["linkdown"]
     link = host.link(name)
     if link is None:
         return host.lacks_link(name)

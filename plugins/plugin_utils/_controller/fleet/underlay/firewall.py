@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall
 from ...network import ip
+from ...topology.model import group_by
 from ..builders import fleet_fact
 from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host
@@ -229,10 +230,7 @@ def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: l
 def _sender_classes(firewall: Firewall, senders: Mapping[str, str]) -> list[list[str]]:
     """The clients, grouped so that no rule distinguishes the addresses within a group."""
     networks = dict.fromkeys(source_networks(firewall))
-    classes: dict[tuple[bool | None, ...], list[str]] = {}
-    for client, address in senders.items():
-        memberships = tuple(ip.is_in_range(address, network) for network in networks)
-        classes.setdefault(memberships, []).append(client)
+    classes = group_by(senders, lambda client: tuple(ip.is_in_range(senders[client], network) for network in networks))
     return list(classes.values())
 
 

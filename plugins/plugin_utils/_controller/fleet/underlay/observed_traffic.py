@@ -159,7 +159,9 @@ class Traffic:
                 measured = _from_send_counters(self._tunnel_port_growth(host, key.removesuffix(" out")))
         elif clients is None:  # counters do not show who sent the packets
             measured = _from_receive_counters(self._tunnel_port_growth(host, key))
-        return measured or self._from_live_sessions(host, key)
+        if not measured and (host, key) in self._live_sessions:
+            return Measured(outcome="live", seen=self._live_sessions[host, key])
+        return measured or UNMEASURED
 
     def _from_attempts(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured | None:
         """Check the observed attempts: "fails" if any failed as the firewall predicts, else "works" if any got through, else None."""
@@ -181,11 +183,6 @@ class Traffic:
         if succeeded:
             return _works(f"{_abbreviate(succeeded)} got through")
         return None
-
-    def _from_live_sessions(self, host: str, key: str) -> Measured:
-        if (host, key) in self._live_sessions:
-            return Measured(outcome="live", seen=self._live_sessions[host, key])
-        return UNMEASURED
 
     def _results(self, host: str, key: str) -> Mapping[str, str]:
         """How traffic ended, by client; for outgoing traffic, by server."""

@@ -44,14 +44,7 @@ class FirstPacket(NamedTuple):
         return FirstPacket(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
 
 
-class _Range(NamedTuple):
-    """Ports, including both ends."""
-
-    first: int
-    last: int
-
-
-_EPHEMERAL_PORTS = _Range(32768, 60999)
+_EPHEMERAL_PORTS = range(32768, 61000)
 
 
 def rule_matches(rule: Rule, packet: FirstPacket) -> bool | None:
@@ -162,7 +155,7 @@ def _match_source_port(value: str, packet: FirstPacket) -> bool | None:
     first, last = _port_range(value)
     if packet.port is None or last < _FIRST_UNPRIVILEGED_PORT:
         return False
-    if first <= _EPHEMERAL_PORTS.first and last >= _EPHEMERAL_PORTS.last:
+    if first <= _EPHEMERAL_PORTS[0] and last >= _EPHEMERAL_PORTS[-1]:
         return True
     return None
 

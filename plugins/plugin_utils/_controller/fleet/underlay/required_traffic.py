@@ -73,16 +73,10 @@ def networks_of(host: Host) -> Iterator[tuple[str, str]]:
 
 def tunnel_services(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> Iterator[RequiredTraffic]:
     """The tunnel packets that an agent receives and sends. peers: the hosts that it probes."""
-    if host.name in endpoints:
-        yield from _both_ways(_zone_tunnel(fleet, host, endpoints, peers))
-        return
-    for tunnel in _guessed_tunnels(fleet, host):
-        yield from _both_ways(tunnel)
-
-
-def _both_ways(received: RequiredTraffic) -> tuple[RequiredTraffic, RequiredTraffic]:
-    sent = RequiredTraffic(received.name, received.packet.reversed(), doubt=received.doubt)
-    return received, sent
+    incoming = [_zone_tunnel(fleet, host, endpoints, peers)] if host.name in endpoints else _guessed_tunnels(fleet, host)
+    for received in incoming:
+        yield received
+        yield RequiredTraffic(received.name, received.packet.reversed(), doubt=received.doubt)
 
 
 def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> RequiredTraffic:

@@ -148,20 +148,13 @@ class PrefixTable:
         for mask, by_start in self._by_mask:
             next_hops = by_start.get(number & mask)
             if next_hops:
-                return _prefer_link(next_hops, link)
+                return next((route for route in next_hops if link and route["link"] == link), next_hops[0])
         return None
 
 
 def _share_traffic(route: Route, other: Route) -> bool:
     """Whether two routes to one destination are next hops of the same multipath route."""
     return route["multipath"] and other["multipath"] and route["metric"] == other["metric"]
-
-
-def _prefer_link(next_hops: list[Route], link: str) -> Route:
-    for route in next_hops:
-        if link and route["link"] == link:
-            return route
-    return next_hops[0]
 
 
 _MOST_ROUTES = 200  # a host that speaks BGP may have a full table

@@ -173,11 +173,8 @@ def _reported_state(host: Host) -> EnsembleState:
 
 
 def _servers_with_sessions(fleet: Fleet) -> set[str]:
-    servers = set()
-    for host in fleet.hosts:
-        for session in host.nsdb["sessions"] or ():
-            servers.add(fleet.named(ip.host_of(session["server"])))
-    return servers
+    sessions = (session for host in fleet.hosts for session in host.nsdb["sessions"] or ())
+    return {fleet.named(ip.host_of(session["server"])) for session in sessions}
 
 
 def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: int) -> EnsembleState | None:
