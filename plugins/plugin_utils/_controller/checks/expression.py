@@ -22,6 +22,7 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 
 from ..schema import did_you_mean
+from ..three_valued import all_of, any_of
 from .errors import ExpressionError
 from .schema import Shape
 
@@ -509,18 +510,6 @@ def _loop(source: Closure, variable: str, filters: list[Closure], test: Closure)
     return run
 
 
-def _any(results: list[Any]) -> bool | None:
-    if True in results:
-        return True
-    return None if None in results else False
-
-
-def _all(results: list[Any]) -> bool | None:
-    if False in results:
-        return False
-    return None if None in results else True
-
-
 def _count(results: list[Any]) -> int | None:
     return None if None in results else results.count(True)
 
@@ -534,8 +523,8 @@ _FUNCTIONS: dict[str, tuple[int, Callable[[ast.Call, Scope], Typed]]] = {
     "min": (2, partial(_extreme, min)),
     "max": (2, partial(_extreme, max)),
     "startswith": (2, _startswith),
-    "any": (1, partial(_over_list, _any, _BOOLEAN)),
-    "all": (1, partial(_over_list, _all, _BOOLEAN)),
+    "any": (1, partial(_over_list, any_of, _BOOLEAN)),
+    "all": (1, partial(_over_list, all_of, _BOOLEAN)),
     "count": (1, partial(_over_list, _count, _NUMBER)),
 }
 

@@ -11,12 +11,11 @@ from ....module_utils._host.collector.command import is_word
 from ..network.ip import host_of, is_everywhere
 from .agent import metadata
 from .builders import fleet_fact
-from .entry import Built, about
+from .entry import Built, RoundTwo, about
 from .hosts import Host
 from .index import Fleet
 from .overlay import pings
 from .overlay.tunnels import Endpoint
-from .round_two import RoundTwo
 from .underlay import reachability
 from .underlay.routing import egress
 from .zookeeper.ensemble import election_address, other_voters

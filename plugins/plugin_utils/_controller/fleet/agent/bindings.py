@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
 from ...model import UUID
+from ...three_valued import all_of
 from ...topology.guest_state import GuestState
 from ...topology.model import Port
 from ..builders import fleet_fact, intermediate
@@ -20,7 +21,6 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
-from ..underlay.three_valued import all_of
 from .guests import Guests, shows_all_guests
 from .transits import Transits
 

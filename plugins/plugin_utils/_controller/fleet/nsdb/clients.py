@@ -10,10 +10,9 @@ from typing import Annotated, Literal, cast
 
 from ...network.ip import host_of
 from ..builders import fleet_fact
-from ..entry import Built, PairEntry, about
+from ..entry import NO_SECOND_ROUND, Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..round_two import NO_SECOND_ROUND
 from ..stages import listens_elsewhere
 
 _Service = Literal["zookeeper", "cassandra"]

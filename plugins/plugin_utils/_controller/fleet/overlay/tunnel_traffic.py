@@ -19,14 +19,13 @@ from typing import Annotated, NamedTuple
 from msgspec import Struct
 
 from .....module_utils._host.overlay.tunnels import Growth, Peer
+from ...three_valued import any_of
 from ..agent.guests import shows_all_guests, stopped_taps
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath
-from ..entry import Built, Entry, about
+from ..entry import NO_SECOND_ROUND, Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..round_two import NO_SECOND_ROUND
-from ..underlay.three_valued import any_of
 from .tunnel_timing import Period, Timing, period_of
 from .tunnels import Endpoint
 

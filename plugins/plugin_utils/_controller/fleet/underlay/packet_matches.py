@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from .....module_utils._host.underlay.packet_filter import Match, Rule
 from ...network import ip
-from .three_valued import all_of, any_of, negate
+from ...three_valued import all_of, any_of, negate
 
 CONCATENATION = " . "  # joins the fields and the values of an nftables match on several fields at once
 _ALL_BITS = 0xFFFFFFFF

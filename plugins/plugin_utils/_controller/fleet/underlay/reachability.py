@@ -13,11 +13,10 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.probes import PING_HEADERS, ServerPing
 from ...network import ip
 from ..builders import fleet_fact
-from ..entry import Built, PairEntry, about
+from ..entry import NO_SECOND_ROUND, Built, PairEntry, RoundTwo, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.pings import TunnelPair
-from ..round_two import NO_SECOND_ROUND, RoundTwo
 from .observed_traffic import Traffic
 from .packet_filter import Stopped, stopped_pings
 from .routing import egress

@@ -12,8 +12,8 @@ from typing import NamedTuple
 from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
 from ...network import ip
+from ...three_valued import all_of, negate
 from ..hosts import Host
-from .three_valued import all_of, negate
 
 UNKNOWN_TABLES = "routing rules refer to unknown tables"
 # Words of a rule that do not restrict which packets it matches.

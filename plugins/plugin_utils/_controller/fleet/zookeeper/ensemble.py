@@ -12,10 +12,9 @@ from .....module_utils._host.zookeeper.four_letter_words import Mode
 from .....module_utils._host.zookeeper.zoo_cfg import Server
 from ...network import ip
 from ..builders import fleet_fact
-from ..entry import Built, HostEntry, about
+from ..entry import NO_SECOND_ROUND, Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..round_two import NO_SECOND_ROUND
 from .config import configured_servers, count_voters, own_line
 
 

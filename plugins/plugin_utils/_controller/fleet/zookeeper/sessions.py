@@ -12,11 +12,10 @@ from msgspec import Struct
 from .....module_utils._host.services.log_summary import Signature
 from ...network import ip
 from ..builders import fleet_fact
-from ..entry import Built, HostEntry, about
+from ..entry import NO_SECOND_ROUND, Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..log_meanings import remedy_for
-from ..round_two import NO_SECOND_ROUND
 from .config import configured_servers
 from .ensemble import NO_SERVER
 
