@@ -59,7 +59,7 @@ class BgpRouter(HostEntry, kw_only=True):
     ] = None
     wanted_from: Annotated[Literal["nsdb", "gateways", "configuration"] | None, "The source of the networks to announce."] = None
     missing_networks: Annotated[
-        list[str] | None, "The first of them that is not announced, and all that stop at the same stage; null when that is not known."
+        list[str] | None, "The first network that it fails to announce, and all that stop at the same stage; null if that is unknown."
     ] = None
     outward: Annotated[Stop | None, "Where they stop; null if none does."] = None
     inward: Annotated[Stop | None, "Where the default route stops; null if it does not."] = None
