@@ -25,7 +25,6 @@ from ..index import Fleet
 class Overlay(Struct, kw_only=True):
     zones: Annotated[int | None, "Tunnel zones of any type."] = None
     overlay_zones: Annotated[int | None, "Tunnel zones of type gre or vxlan, which carry the overlay."] = None
-    zone_names: Annotated[list[str] | None, "Names of the overlay zones."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
@@ -65,11 +64,11 @@ _SHOWN_HOSTS = 3
 def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
     """Tunnel zones as a whole."""
     zones = fleet.topology.zones
-    names = sorted(map(zone_label, _listed_overlay_zones(fleet)))
-    may_be_truncated = not names and not fleet.knows_zones("topology.rest")
+    overlay = list(_listed_overlay_zones(fleet))
+    may_be_truncated = not overlay and not fleet.knows_zones("topology.rest")
     if not zones.was_read or may_be_truncated:
         return Overlay(reason=fleet.topology.origin.reason), about_zones(fleet)
-    return Overlay(zones=len(zones), overlay_zones=len(names), zone_names=names), about_zones(fleet)
+    return Overlay(zones=len(zones), overlay_zones=len(overlay)), about_zones(fleet)
 
 
 def about_zones(fleet: Fleet, *evidence: str) -> Entry:
@@ -142,14 +141,10 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
     """Every agent host, with the hosts that it must reach and shares no tunnel zone with: those with ports of the same virtual bridge, for
     a gateway those with VMs. Of two separated groups, the one whose zones have fewer hosts is reported.
     """
-    return _zone_reachability(fleet), about(shared=fleet.shared("topology.rest"))
-
-
-def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
-    """One entry per agent host, with the required peers that share no zone with it."""
+    source = about(shared=fleet.shared("topology.rest"))
     zones_by_host = _zones_by_host(fleet)
     if zones_by_host is None:
-        return [ZoneReachability(host=host.name, reason=fleet.topology.origin.reason) for host in fleet.agents]
+        return [ZoneReachability(host=host.name, reason=fleet.topology.origin.reason) for host in fleet.agents], source
     unreachable, is_complete = _unreachable_peers(fleet, zones_by_host)
     overlay = overlay_zones(fleet)
     entries = []
@@ -167,7 +162,7 @@ def _zone_reachability(fleet: Fleet) -> list[ZoneReachability]:
             entry.host_id = member.host_id if member else None
             entry.address = member.address if member else None
         entries.append(entry)
-    return entries
+    return entries, source
 
 
 def _membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None:

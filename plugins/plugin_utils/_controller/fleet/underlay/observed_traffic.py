@@ -12,7 +12,7 @@ An entry that is deduced from configuration carries `measured`, and the checks l
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from itertools import chain
 
@@ -51,12 +51,6 @@ def observe_traffic(
 ) -> Traffic:
     connections = chain(zookeeper_clients or (), cassandra_clients or ())
     return Traffic(fleet, pinged_pairs or (), connections, chain(tunnel_traffic or (), probed_paths or ()))
-
-
-@intermediate("missed_by_peers")
-def count_missed_pings(traffic: Traffic) -> Counter[str]:
-    """By host, how many others that can ping some peer cannot ping it."""
-    return Counter(peer for host, peer in traffic.unanswered if traffic.gets_ping_replies(host))
 
 
 class Traffic:
@@ -121,10 +115,6 @@ class Traffic:
             for port in ensemble_ports(host):
                 self._live_sessions[host.name, f"tcp/{port}"] = "the server still takes part in the ensemble"
 
-    def gets_ping_replies(self, host: str) -> bool:
-        """Whether the host can ping any of its tunnel peers."""
-        return host in self._ping_replies
-
     def clients(self, host: str, key: str) -> Collection[str]:
         """The hosts that tried to connect."""
         return self._incoming.get((host, key), {})
@@ -169,7 +159,9 @@ class Traffic:
                 measured = _from_send_counters(self._tunnel_port_growth(host, key.removesuffix(" out")))
         elif clients is None:  # counters do not show who sent the packets
             measured = _from_receive_counters(self._tunnel_port_growth(host, key))
-        return measured or self._from_live_sessions(host, key)
+        if not measured and (host, key) in self._live_sessions:
+            return Measured(outcome="live", seen=self._live_sessions[host, key])
+        return measured or UNMEASURED
 
     def _from_attempts(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured | None:
         """Check the observed attempts: "fails" if any failed as the firewall predicts, else "works" if any got through, else None."""
@@ -191,11 +183,6 @@ class Traffic:
         if succeeded:
             return _works(f"{_abbreviate(succeeded)} got through")
         return None
-
-    def _from_live_sessions(self, host: str, key: str) -> Measured:
-        if (host, key) in self._live_sessions:
-            return Measured(outcome="live", seen=self._live_sessions[host, key])
-        return UNMEASURED
 
     def _results(self, host: str, key: str) -> Mapping[str, str]:
         """How traffic ended, by client; for outgoing traffic, by server."""

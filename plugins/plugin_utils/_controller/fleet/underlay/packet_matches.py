@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from .....module_utils._host.underlay.packet_filter import Match, Rule
 from ...network import ip
-from .three_valued import all_of, any_of, negate
+from ...three_valued import all_of, any_of, negate
 
 CONCATENATION = " . "  # joins the fields and the values of an nftables match on several fields at once
 _ALL_BITS = 0xFFFFFFFF
@@ -44,14 +44,7 @@ class FirstPacket(NamedTuple):
         return FirstPacket(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
 
 
-class _Range(NamedTuple):
-    """Ports, including both ends."""
-
-    first: int
-    last: int
-
-
-_EPHEMERAL_PORTS = _Range(32768, 60999)
+_EPHEMERAL_PORTS = range(32768, 61000)
 
 
 def rule_matches(rule: Rule, packet: FirstPacket) -> bool | None:
@@ -162,7 +155,7 @@ def _match_source_port(value: str, packet: FirstPacket) -> bool | None:
     first, last = _port_range(value)
     if packet.port is None or last < _FIRST_UNPRIVILEGED_PORT:
         return False
-    if first <= _EPHEMERAL_PORTS.first and last >= _EPHEMERAL_PORTS.last:
+    if first <= _EPHEMERAL_PORTS[0] and last >= _EPHEMERAL_PORTS[-1]:
         return True
     return None
 

@@ -12,10 +12,9 @@ from .....module_utils._host.zookeeper.four_letter_words import Mode
 from .....module_utils._host.zookeeper.zoo_cfg import Server
 from ...network import ip
 from ..builders import fleet_fact
-from ..entry import Built, HostEntry, about
+from ..entry import NO_SECOND_ROUND, Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..round_two import NO_SECOND_ROUND
 from .config import configured_servers, count_voters, own_line
 
 
@@ -173,11 +172,8 @@ def _reported_state(host: Host) -> EnsembleState:
 
 
 def _servers_with_sessions(fleet: Fleet) -> set[str]:
-    servers = set()
-    for host in fleet.hosts:
-        for session in host.nsdb["sessions"] or ():
-            servers.add(fleet.named(ip.host_of(session["server"])))
-    return servers
+    sessions = (session for host in fleet.hosts for session in host.nsdb["sessions"] or ())
+    return {fleet.named(ip.host_of(session["server"])) for session in sessions}
 
 
 def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: int) -> EnsembleState | None:

@@ -12,11 +12,10 @@ from msgspec import Struct
 from .....module_utils._host.services.log_summary import Signature
 from ...network import ip
 from ..builders import fleet_fact
-from ..entry import Built, HostEntry, about
+from ..entry import NO_SECOND_ROUND, Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..log_meanings import remedy_for
-from ..round_two import NO_SECOND_ROUND
 from .config import configured_servers
 from .ensemble import NO_SERVER
 
@@ -24,8 +23,7 @@ from .ensemble import NO_SERVER
 class ZookeeperSessions(Struct, kw_only=True):
     clients: Annotated[int | None, "Agents that run and can connect to a server (count)."] = None
     without: Annotated[int | None, "Those of them that have no session (count)."] = None
-    refusing: Annotated[list[str] | None, "Servers that log refused sessions."] = None
-    refusal: Annotated[str | None, "Their log message."] = None
+    refusal: Annotated[str | None, "The servers that log refused sessions, and their message."] = None
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
@@ -96,7 +94,7 @@ def _sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:
     counts = {host.name: host.nsdb["zookeeper_sessions"] for host in fleet.agents if _should_have_session(host)}
     known_counts = [count for count in counts.values() if count is not None]
     refusals = {host.name: message for host in servers if (message := _recent_refusal(host))}
-    sessions = ZookeeperSessions(clients=len(known_counts), without=known_counts.count(0), refusing=sorted(refusals))
+    sessions = ZookeeperSessions(clients=len(known_counts), without=known_counts.count(0))
     if counts and not known_counts:
         example = fleet.by_name[min(counts)]
         sessions.clients = None
