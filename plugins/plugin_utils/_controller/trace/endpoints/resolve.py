@@ -254,9 +254,7 @@ def describe_port(vm: ResolvedEndpoint) -> str:
 
 def _security_group_names(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
     """The names of a VM's security groups; the UUID where a name is unknown."""
-    names = {}
-    for side in (topology.neutron, _neutron_objects(topology)):
-        names.update(_names_by_id(side.security_groups))
+    names = _names_by_id(topology.neutron.security_groups | _neutron_objects(topology).security_groups)
     return [names.get(group, group) for group in vm["security_groups"] or ()]
 
 
