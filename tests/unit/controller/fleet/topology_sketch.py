@@ -36,7 +36,7 @@ _NEUTRON = {
     "security_groups": model.SecurityGroup,
     "security_group_rules": model.GroupRule,
 }
-_NESTED = {"routes": model.HostRoute, "options": model.DhcpOption}
+_NESTED = {"routes": model.devices.HostRoute, "options": model.devices.DhcpOption}
 
 
 def built(sketch: Sketch | Topology, unread: Collection[str] = (), is_whole: bool = False) -> Topology:

@@ -13,22 +13,7 @@ topology  all of these together; gaps: what was not read of it
 from __future__ import annotations
 
 from .chains import Chain, Condition, Group, NatTarget, Rule
-from .devices import (
-    ArpEntry,
-    BgpNetwork,
-    BgpPeer,
-    BgpSession,
-    Bridge,
-    Device,
-    DhcpOption,
-    HostRoute,
-    Lease,
-    MacEntry,
-    Port,
-    Route,
-    Router,
-    Subnet,
-)
+from .devices import ArpEntry, BgpNetwork, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .hosts import Binding, Host, Interface, Vtep, Zone, ZoneMember
 from .listing import Catalog, Listing, NotRead, NotSimulated, group_by
 from .neutron import (
@@ -54,7 +39,6 @@ __all__ = [
     "ArpEntry",
     "BgpNetwork",
     "BgpPeer",
-    "BgpSession",
     "Binding",
     "Bridge",
     "BrokenObject",
@@ -64,13 +48,11 @@ __all__ = [
     "Condition",
     "Container",
     "Device",
-    "DhcpOption",
     "Directory",
     "FloatingAddress",
     "Group",
     "GroupRule",
     "Host",
-    "HostRoute",
     "Interface",
     "Lease",
     "Listing",
