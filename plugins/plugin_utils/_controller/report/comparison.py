@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Compare two records: new, remaining and fixed causes, and other changes.
 
-The result is a Comparison (types.py). A failure that can no longer be checked is not reported as fixed.
+The result is comparison.json. A failure that can no longer be checked is not reported as fixed.
 PRIVATE to the collection: may change without notice.
 """
 
@@ -286,7 +286,7 @@ def _has_become_warning(change: Mapping[str, Any]) -> bool:
 
 
 def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _Pair], is_later: bool) -> dict[str, Any]:
-    """A cause as a CauseChange. known: one of its findings is a problem in the other record too. judged: that record checked them all."""
+    """A cause's entry. known: one of its findings is a problem in the other record too. judged: that record checked them all."""
     roots = [pairs[key] for key in map(entry_key, cause["findings"]) if key in pairs]
     counterparts = [pair.before if is_later else pair.after for pair in roots]
     # A cause is only fixed if all of its findings were checked again.

@@ -18,8 +18,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     Material,
     diagnosis,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from comparison_format import Comparison
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from report_cases import HOSTS, broken_fleet, finding, healthy_fleet
