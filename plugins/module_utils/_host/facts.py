@@ -27,7 +27,7 @@ from .api.server import Api
 from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .connectivity.results import Connectivity
-from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, not_collected, with_detail
+from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, with_detail
 from .nsdb.client import Nsdb
 from .overlay.datapath import Datapath, Upcalls
 from .overlay.flow_sample import FlowSample
@@ -131,19 +131,6 @@ class HostFacts(TypedDict):
 
 # Importing the types above has declared their builders.
 SUBSYSTEMS = {name: DECLARED_SUBSYSTEMS[name] for name in HostFacts.__annotations__ if name != "about"}
-
-__all__ = [
-    "SUBSYSTEMS",
-    "About",
-    "Evidence",
-    "HostFacts",
-    "Missing",
-    "NotApplicable",
-    "build",
-    "build_each",
-    "build_subsystem",
-    "not_collected",
-]
 
 
 def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:

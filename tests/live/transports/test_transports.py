@@ -55,7 +55,7 @@ class ActionModule(ActionBase):
         said = {}
         try:
             answer = Transport(self, task_vars).run(items, {}, float(self._task.args.get("deadline", 20)))
-            said = dict(complete=answer.complete, reason=answer.reason, clock=answer.clock, noise=answer.noise,
+            said = dict(complete=answer.complete, reason=answer.reason, clock=answer.clock,
                         outputs={o.item[5:]: [o.state, o.exit_code, o.stdout, o.stderr, o.reason] for o in answer.outputs})
         except (TransportError, UserError) as error:
             said = dict(error=type(error).__name__, reason=str(error))
@@ -296,10 +296,8 @@ def test_commands_that_hang_keep_to_the_deadline(controller):
     assert answer["complete"]
 
 
-def test_delegation_and_refusals(controller):
+def test_delegation(controller):
     assert controller.ask(Question(task={"delegate_to": "other"}))["outputs"]["who"][2] == "root\n"
-    answer = controller.ask(Question(), ANSIBLE_DEBUG="1")
-    assert answer["error"] == "UserError" and "ANSIBLE_DEBUG" in answer["reason"]
 
 
 def test_a_login_shell_that_talks(controller):

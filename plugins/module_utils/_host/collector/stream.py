@@ -20,7 +20,6 @@ from .command import Command, Output, State
 # Prefix of the reason when the remote shell exits without running the collector.
 NOT_RUN = "the remote shell did not run the collector"
 
-_NOISE_LIMIT = 2000
 # Reaching the size limit causes SIGPIPE, which is not a failure.
 _SIGPIPE = 141
 # What follows the nonce in a marker: its kind and its fields.
@@ -35,10 +34,8 @@ class Answer:
     outputs       one for each command, in their order
     complete      the collector finished; only commands that missed the deadline are absent
     reason        why it is incomplete, or empty
-    noise         text outside the frames (login banners, sudo messages), cut to 2,000 characters
     host_epoch_s  the host's clock when the collector began, seconds since 1970, None when not known
     generation    "legacy", "v5" or None
-    duration_ms   how long the collector ran, by the host's own count
 
     host_epoch_error_s is the margin of error of host_epoch_s, and after_hello_ms how long the first call ran after reading the clock.
     """
@@ -46,11 +43,9 @@ class Answer:
     outputs: list[Output] = field(default_factory=list)
     complete: bool = False
     reason: str = ""
-    noise: str = ""
     host_epoch_s: float | None = None
     host_epoch_error_s: float = 0.0
     generation: str | None = None
-    duration_ms: int | None = None
     after_hello_ms: int | None = None
     clock: Mapping[str, float] | None = None
 
@@ -90,17 +85,15 @@ class _Frames:
 
 
 class _Stream:
-    """A stream, sorted into the frames of each command and the noise between them."""
+    """A stream, sorted into the frames of each command. Text between them is ignored."""
 
     def __init__(self, data: bytes, marker_prefix: bytes) -> None:
         self.frames: dict[int, _Frames] = {}
-        self.noise: list[bytes] = []
         self.hello: list[bytes] = []
         self.calls = 0
         self.call_durations_ms: list[int] = []
         markers = list(_markers(data, marker_prefix))
         starts = [*(marker.start for marker in markers), len(data)]
-        self.noise.append(data[: starts[0]])
         for marker, next_start in zip(markers, starts[1:]):
             self._read(marker, data[marker.end : next_start])
 
@@ -130,28 +123,23 @@ class _Stream:
             self.call_durations_ms.append(number)
         elif number is not None:
             self._read_frame(self.frames.setdefault(number, _Frames()), marker, content)
-            return
-        self.noise.append(content)
 
     def _read_frame(self, frames: _Frames, marker: _Marker, content: bytes) -> None:
         if marker.kind == "out":
             frames.offset_ms = _integer(marker.fields, 1)
             frames.limit_ms = _integer(marker.fields, 2)
             frames.stdout = content
-            return
-        if marker.kind == "err" and not frames.ended:
+        elif marker.kind == "err" and not frames.ended:
             frames.exit_code = _integer(marker.fields, 1)
             frames.duration_ms = _integer(marker.fields, 2)
             frames.stderr = content
-            return
-        if marker.kind == "end":
+        elif marker.kind == "end":
             frames.abandoned = frames.abandoned or marker.fields[1:] == [b"abandoned"]
             frames.ended = True
         elif marker.kind == "skip":
             frames.skip_reason = _why_skipped(_integer(marker.fields, 1))
         elif marker.kind == "left":
             frames.left_out = True
-        self.noise.append(content)
 
 
 def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None) -> Answer:
@@ -174,23 +162,18 @@ def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: in
         if not frames.left_out:
             outputs.append(_output(command, round, frames, stream.why_incomplete, epoch))
 
-    duration_ms = None
     after_hello_ms = None
     if stream.call_durations_ms:
-        duration_ms = sum(stream.call_durations_ms)
         hello_ms = _integer(stream.hello, 3) or 0
         after_hello_ms = max(0, stream.call_durations_ms[0] - hello_ms)
 
-    noise = b"\n".join(part.strip() for part in stream.noise if part.strip())
     return Answer(
         outputs=outputs,
         complete=stream.complete,
         reason=stream.why_incomplete,
-        noise=_text(noise)[:_NOISE_LIMIT],
         host_epoch_s=epoch,
         host_epoch_error_s=epoch_error,
         generation=_generation(_field(stream.hello, 2)),
-        duration_ms=duration_ms,
         after_hello_ms=after_hello_ms,
     )
 

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Numbers as the tools print them.
 
-Java prints the kernel's unsigned fields as signed. 8-bit and 16-bit values are converted back. 32-bit and 64-bit values are kept,
-because a counter above 2^63 is indistinguishable from a corrupt one. Each function raises ValueError for invalid input.
+Java prints the kernel's unsigned fields as signed. 8-bit and 16-bit values are converted back. 32-bit values are kept.
+Each function raises ValueError for invalid input.
 """
 
 from __future__ import annotations
@@ -66,11 +66,6 @@ def unsigned16(text: str) -> int:
 def signed32(text: str) -> int:
     """A 32-bit number as printed."""
     return _ranged(text, -0x80000000, 0xFFFFFFFF)
-
-
-def signed64(text: str) -> int:
-    """A 64-bit number as printed."""
-    return _ranged(text, -0x8000000000000000, 0xFFFFFFFFFFFFFFFF)
 
 
 def mac(text: str) -> str:

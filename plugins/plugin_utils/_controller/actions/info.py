@@ -19,7 +19,7 @@ from ansible.errors import AnsibleError
 
 from ....module_utils._host import facts as host_facts
 from ....module_utils._host.collector.command import Command, Output
-from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS
+from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS, Missing, not_collected
 from ....module_utils._host.facts import About, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..fleet.underlay.routing import PrefixTable
@@ -166,8 +166,8 @@ def _server_params(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str,
             return listed
     for reason in facts["about"]["agent"]["reason"].split("; "):
         if reason.startswith("agent.config"):
-            raise host_facts.Missing(f"no servers to test: {reason}")
-    raise host_facts.Missing("no servers to test: the MidoNet configuration lists none")
+            raise Missing(f"no servers to test: {reason}")
+    raise Missing("no servers to test: the MidoNet configuration lists none")
 
 
 def _ping_params(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -177,7 +177,7 @@ def _ping_params(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, An
         raise UserError("ping_info: peers is empty")
     source = _parse_address("source", arguments["source"]) if arguments.get("source") else _source_address(facts, peers[0])
     if source is None:
-        raise host_facts.Missing(f"this host has no usable route to {peers[0]}, or no source address for it")
+        raise Missing(f"this host has no usable route to {peers[0]}, or no source address for it")
     payload_bytes = arguments.get("payload_bytes") or _full_size_payload(facts, source)
     params: dict[str, Any] = {"tunnel_address": source, "tunnel_peers": peers}
     if payload_bytes:
@@ -335,7 +335,7 @@ def host_facts_of(
         if params:
             run.ask_second_round(params)
             facts = run.build_facts(answer)
-    except host_facts.Missing as missing:
+    except Missing as missing:
         why_no_second_round = str(missing)
     for name in query.subsystems:
         about = facts["about"][name]
@@ -460,7 +460,7 @@ def commands_of(query: InfoQuery) -> set[str]:
 
 def _ignore_left_out(about: About, left_out: tuple[str, ...]) -> About:
     """`about` as if these commands did not exist: the module left them out on purpose."""
-    expected_reasons = {host_facts.not_collected(command_id) for command_id in left_out}
+    expected_reasons = {not_collected(command_id) for command_id in left_out}
     reasons = [reason for reason in about["reason"].split("; ") if reason not in expected_reasons]
     state = about["state"]
     if state == "partial" and not any(reasons) and not about["unread"]:

@@ -20,13 +20,12 @@ from dataclasses import dataclass, replace
 from types import FrameType, TracebackType
 from typing import Any
 
-from ansible import constants as C
 from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailure, AnsibleError
 
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import Command, Params
 from ....module_utils._host.collector.stream import NOT_RUN, Answer, decode
-from .errors import UserError, printable
+from .errors import printable
 
 # Extra time after the host deadline for connecting, privilege escalation and transfer.
 GRACE_S = 5.0
@@ -91,9 +90,8 @@ class Transport:
 
         token_key   the pseudonym key; only ever sent on standard input
         The answer has `clock`: {skew_s, skew_error_s}, the host's clock minus the controller's, in seconds.
-        Raises NotReached, HostSlow (also HostFailed); UserError for a task that cannot be run so.
+        Raises NotReached, HostSlow (also HostFailed).
         """
-        self._refuse_unsupported()
         nonce = secrets.token_hex(16)
         with self._hidden_from_logs(), self._alarm(deadline_s):
             if self._supports_stdin():
@@ -102,12 +100,6 @@ class Transport:
                 if reply is not None:
                     return self._decode([reply], nonce, commands, round_number)
             return self._run_as_arguments(commands, nonce, params, deadline_s, round_number)
-
-    def _refuse_unsupported(self) -> None:
-        if C.DEFAULT_DEBUG:
-            raise UserError("ANSIBLE_DEBUG prints all host output, including secrets: unset it, or replay a record")
-        if getattr(self._action._task, "async_val", 0):
-            raise UserError("async cannot be used here: output is read from the open connection")
 
     def _supports_stdin(self) -> bool:
         connection = self._action._connection

@@ -7,11 +7,9 @@ import time
 from types import SimpleNamespace
 
 import pytest
-from ansible import constants as C
 from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailure, AnsibleError
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import transport
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import (
     HostFailed,
     HostSlow,
@@ -26,7 +24,7 @@ ITEMS += [Command("a.three", "a", "x", {"any": ": " + "y" * 20000 + "; printf '\
 class Action:
     """As much of an action plugin as the transport uses. `call` answers instead of a host; by default this machine's sh does."""
 
-    def __init__(self, call=None, become=None, has_pipelining=True, timeout=0, async_val=0):
+    def __init__(self, call=None, become=None, has_pipelining=True, timeout=0):
         self.context = SimpleNamespace(no_log=False)
         self.options = {"pipelining": False}
         self._connection = SimpleNamespace(
@@ -38,7 +36,7 @@ class Action:
             close=lambda: None,
         )
         self._play_context = self.context
-        self._task = SimpleNamespace(timeout=timeout, async_val=async_val)
+        self._task = SimpleNamespace(timeout=timeout)
         self.call = call or self.shell
         self.calls = []
 
@@ -192,11 +190,3 @@ def test_the_alarm(monkeypatch):
         ask(Action(call), 0.3)
     assert time.monotonic() - began < 10
     assert started[0].poll() is not None, "its process was ended"
-
-
-def test_what_is_refused(monkeypatch):
-    with pytest.raises(UserError, match="async"):
-        ask(Action(async_val=10))
-    monkeypatch.setattr(C, "DEFAULT_DEBUG", True)
-    with pytest.raises(UserError, match="ANSIBLE_DEBUG"):
-        ask(Action())

@@ -83,7 +83,7 @@ def test_what_ends_well(shell):
         ],
         shell,
     )
-    assert run.answer.complete and run.answer.reason == "" and run.answer.noise == "" and run.noise == ""
+    assert run.answer.complete and run.answer.reason == "" and run.noise == ""
     out = run.outputs
     assert out["out"].stdout == "hello\nit's\n" and out["out"].state == "ok" and out["out"].exit_code == 0
     assert out["no_newline"].stdout == "abc"
@@ -468,7 +468,6 @@ def test_the_argument_form(shell, tmp_path):
         answer = decode(said, "ab" * 16, items)
         assert answer.complete and answer.outputs[0].stdout == "it's ~ \\midolman 2\n"
         assert answer.outputs[1].stdout.encode("utf-8", "surrogateescape") == bytes(range(256)) and answer.outputs[1].stderr == "e\n"
-        assert "motd" in answer.noise
 
 
 def test_no_java_without_memory(tmp_path):

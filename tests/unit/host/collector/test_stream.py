@@ -30,8 +30,8 @@ WHOLE = HELLO + one(0, "first\n") + one(1, "second", "warn\n", 3) + one(2, "") +
 
 def test_a_whole_stream():
     answer = decode(WHOLE, NONCE, ITEMS, round=2)
-    assert (answer.complete, answer.reason, answer.noise, answer.generation) == (True, "", "", "v5")
-    assert (answer.host_epoch_s, answer.host_epoch_error_s, answer.duration_ms, answer.after_hello_ms) == (1795360794.5, 0.0, 120, 110)
+    assert (answer.complete, answer.reason, answer.generation) == (True, "", "v5")
+    assert (answer.host_epoch_s, answer.host_epoch_error_s, answer.after_hello_ms) == (1795360794.5, 0.0, 110)
     first, second, third = answer.outputs
     assert (first.item, first.round, first.state, first.stdout, first.started) == ("a.one", 2, "ok", "first\n", "2026-11-22T15:19:54Z")
     assert (second.state, second.exit_code, second.stdout, second.stderr, second.reason) == ("failed", 3, "second", "warn\n", "warn")
@@ -43,8 +43,7 @@ def test_noise_and_carriage_returns():
     answer = decode(text, NONCE, ITEMS)
     assert answer.complete
     assert answer.outputs[1].exit_code == 3 and answer.outputs[1].stdout == "second"
-    assert "Welcome!" in answer.noise and "Connection closed." in answer.noise
-    assert len(decode("x" * 1_000_000 + WHOLE, NONCE, ITEMS).noise) <= 2000
+    assert decode("x" * 1_000_000 + WHOLE, NONCE, ITEMS).complete
 
 
 def test_other_nonces_are_text():
@@ -93,7 +92,7 @@ def test_several_streams():
     first = HELLO + one(0, "first\n") + mark("bye", 100)
     second = HELLO + one(1, "second") + one(2, "third") + mark("bye", 200)
     answer = decode(first + second, NONCE, ITEMS)
-    assert answer.complete and answer.duration_ms == 300 and [output.state for output in answer.outputs] == ["ok"] * 3
+    assert answer.complete and [output.state for output in answer.outputs] == ["ok"] * 3
     broken = decode(first + second[:80], NONCE, ITEMS)
     assert not broken.complete and broken.outputs[0].state == "ok"
 

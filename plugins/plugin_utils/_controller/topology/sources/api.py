@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
 from .....module_utils._host.api.rest import NOT_FOUND, Responses, read_objects
-from .....module_utils._host.facts import Evidence
+from .....module_utils._host.evidence import Evidence
 from .....module_utils._host.parsing.json_text import get_str
 from ..model import (
     ArpEntry,

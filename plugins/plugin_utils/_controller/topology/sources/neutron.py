@@ -15,8 +15,7 @@ from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
 from .....module_utils._host.api import http_response, rest
-from .....module_utils._host.evidence import Output
-from .....module_utils._host.facts import Evidence
+from .....module_utils._host.evidence import Evidence, Output
 from .....module_utils._host.parsing.parsed import OK
 from .....module_utils._host.parsing.sections import sections
 from .....module_utils._host.topology import neutron_list

@@ -10,7 +10,7 @@ from contextlib import suppress
 from functools import cache
 
 from .....module_utils._host.connectivity.own_objects import has_test_id
-from .....module_utils._host.facts import Evidence
+from .....module_utils._host.evidence import Evidence
 from .....module_utils._host.parsing.json_text import get_int, get_str
 from .....module_utils._host.topology import nsdb_nodes
 from ..model import BrokenObject, Change, Origin, Reading, Rule, Topology
