@@ -300,10 +300,10 @@ def test_a_report_that_breaks_spares_the_others(record: Record, monkeypatch: pyt
 
 
 def test_a_full_disk_keeps_nothing_from_the_screen(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
-    def full(*_path: str) -> None:
+    def full(*_path: str, data: bytes) -> None:
         raise OSError(errno.ENOSPC, "No space left on device")
 
-    monkeypatch.setattr(record.files, "writing", full)
+    monkeypatch.setattr(record.files, "write", full)
     assert ("underlay.resource.disk", "zk1") in roots(pipeline.diagnose(record))
 
 
@@ -314,11 +314,11 @@ def test_errors_while_asking_are_told(record: Record) -> None:
 
 
 def test_a_record_that_cannot_be_written_can_be_evaluated(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:
-    def refuse(*path):
+    def refuse(*path, data):
         raise PermissionError(13, "Permission denied")
 
     read_only = Record.open(record.path)
-    monkeypatch.setattr(read_only.files, "writing", refuse)
+    monkeypatch.setattr(read_only.files, "write", refuse)
     assert any(one.status == "fail" for one in pipeline.evaluate(read_only, "underlay"))
     assert not (record.path / "findings").exists()
 

@@ -25,6 +25,7 @@ from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import nsdb_journal, script, sources
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.stream import Answer
+from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
@@ -68,8 +69,6 @@ _SAMPLE_GAP_S = 2
 # Ansible's strings are of subclasses that msgspec cannot encode.
 _SOURCES = {source: source for source in get_args(readers.Source)}
 
-# The states of a command that ran to its end.
-_FINISHED = ("ok", "failed")
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
 
@@ -85,7 +84,7 @@ class HostAnswer:
 
     def count_finished(self) -> int:
         """How many commands ran to their end."""
-        return sum(output.state in _FINISHED for output in self.outputs)
+        return sum(output.state in FINISHED for output in self.outputs)
 
 
 @dataclass(frozen=True)
@@ -484,7 +483,7 @@ def ask(
 def unanswered(outputs: Iterable[Output]) -> str:
     """List the unfinished commands in one line; empty if all finished."""
     outputs = list(outputs)
-    unfinished = [output for output in outputs if output.state not in _FINISHED]
+    unfinished = [output for output in outputs if output.state not in FINISHED]
     if not unfinished:
         return ""
     unfinished.sort(key=lambda output: (output.state == "not_run", output.item))  # those that started come first

@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
+
+from netaddr import EUI, AddrFormatError, NotRegisteredError
 
 from ..record.manifest import Criteria
 from ..record.record import Record, RecordError
@@ -20,7 +23,6 @@ from . import common, display, lookup
 from . import options as public
 from .base import FleetAction
 from .errors import UserError, one_line
-from .makers import with_makers
 from .options import Options
 from .record_dir import prune
 from .settings import is_in_worker
@@ -158,3 +160,27 @@ def summary(diagnosis: Mapping[str, Any]) -> str:
     if verdict["outcome"] == UNEXPLAINED:
         return t("verdict.line_unexplained", n=len(diagnosis["unexplained"])) + scope
     return t("outcome.healthy") + scope
+
+
+def with_makers(diagnosis: dict[str, Any]) -> dict[str, Any]:
+    """The diagnosis with the maker after each unknown card ("00:1b:21:3c:4d:5e (Intel)")."""
+    cards = _unknown_cards(diagnosis)
+    if not cards:
+        return diagnosis
+    # The address may appear in any text of a cause, so it is replaced in their JSON.
+    causes_json = json.dumps(diagnosis["causes"])
+    for card in cards:
+        try:
+            maker = str(EUI(card).oui.registration().org)
+        except (AddrFormatError, NotRegisteredError):
+            continue
+        escaped_maker = json.dumps(maker)[1:-1]
+        causes_json = causes_json.replace(card, f"{card} ({escaped_maker})")
+    return {**diagnosis, "causes": json.loads(causes_json)}
+
+
+def _unknown_cards(diagnosis: dict[str, Any]) -> list[str]:
+    """The MAC addresses that the causes' findings report as `card`."""
+    findings = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
+    cards = [finding["values"].get("card") for finding in findings]
+    return sorted({card for card in cards if card})

@@ -60,9 +60,9 @@ class ActionModule(FleetAction):
 
     def _for_verdict(self, record: Record, role: str, findings: Iterable[Finding], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """The findings of a role that is used alone, and what else decides which hosts fail."""
-        checks = pipeline.checks_for(record)
-        self._note_checks_of_other_roles(checks, role)
-        needed_for = {check.id: check.definition.report.needed_for for check in checks}
+        rules = Rules.of(record, same_run=True)
+        self._note_checks_of_other_roles(rules.checks, role)
+        needed_for = {check.id: check.definition.report.needed_for for check in rules.checks}
         inventory = Inventory(task_vars, public.read(public.GroupOptions, task_vars, self.template))
         groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
         how_to_ask = _how_to_ask(inventory, record.hosts(), groups)
@@ -71,7 +71,6 @@ class ActionModule(FleetAction):
         asked = {group: record.hosts_in(group) for group in groups}
         left_out = {group: inventory.left_out(hosts, [group]) for group, hosts in asked.items() if hosts}
         unvouched = pipeline.unvouched_members(record, left_out)
-        rules = Rules.of(record, same_run=True)
         return {
             "findings": entries,
             "members": asked,

@@ -202,7 +202,7 @@ class ActionModule(FleetAction):
         diagnosis, underlay = pipeline.diagnose_for_trace(record)
         verdict = unless_in_flux(verdict, endpoints, diagnosis["in_flux"])
         verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
-        firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for finding in _findings_of(causes))
+        firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for cause in causes for finding in cause["findings"])
         if not firewall_is_a_cause:
             attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
             firewall_findings = underlay.not_quiet(_FIREWALL_CHECK)
@@ -292,9 +292,7 @@ def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
 
 def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
     """What the opt-in tools saw, how many flows were replayed, and why Neutron was not compared with MidoNet if it was not."""
-    notes = []
-    for host, results in tool_results.items():
-        notes += [(f"{host} {tool}", text) for tool, text in results.lines]
+    notes = [(f"{host} {tool}", text) for host, results in tool_results.items() for tool, text in results.lines]
     notes += [("flows", note["message"]) for note in diagnosis["notes"] if note["check"] == _REPLAY_CHECK]
     for unknown in diagnosis["unknown"]:
         if unknown["checks"] == [NEUTRON_SYNC_CHECK]:
@@ -374,11 +372,6 @@ def _flow_search_params(ends: Sequence[_Ports], attachments: Sequence[Attachment
 def _search_terms(ports: _Ports) -> list[str]:
     addresses = chain.from_iterable((*port["addresses"], *port["floating"], port["mac"]) for port in ports)
     return [address for address in addresses if address and is_word(address)]
-
-
-def _findings_of(groups: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """All findings of these causes, warnings or symptoms."""
-    return [finding for group in groups for finding in group["findings"]]
 
 
 def _result(record: Record, diagnosis: Mapping[str, Any], outcome: str, summary: str, options: Options, **more: Any) -> dict[str, Any]:

@@ -46,7 +46,7 @@ class Derived(Generic[T]):
         # msgspec's own JSON refuses the surrogates that stand for bytes of evidence which are not UTF-8.
         body = f'"results": {json.dumps(msgspec.to_builtins(value), separators=(",", ":"))}}}\n'
         with contextlib.suppress(RecordError):  # a read-only record can still be analysed
-            self._record.write_stream(f"findings/{self._file}", [self._head(body), "\n", body])
+            self._record.write_text(f"findings/{self._file}", f"{self._head(body)}\n{body}")
             return True
         return False
 

@@ -14,7 +14,7 @@ import stat
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import IO, TypeVar
+from typing import TypeVar
 
 T = TypeVar("T")
 
@@ -65,12 +65,6 @@ class Directory:
 
     def write(self, *path: str, data: bytes) -> None:
         """Atomically write a file with mode 0600."""
-        with self.writing(*path) as stream:
-            stream.write(data)
-
-    @contextmanager
-    def writing(self, *path: str) -> Iterator[IO[bytes]]:
-        """Like write(), as a stream; if the block is left by an exception, nothing was written."""
         handle = self._open(path[:-1], create=True)
         try:
             name = _checked_name(path[-1])
@@ -78,7 +72,7 @@ class Directory:
             file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600, dir_fd=handle)
             try:
                 with os.fdopen(file, "wb") as stream:
-                    yield stream
+                    stream.write(data)
                 os.rename(temporary, name, src_dir_fd=handle, dst_dir_fd=handle)
             except BaseException:
                 os.unlink(temporary, dir_fd=handle)

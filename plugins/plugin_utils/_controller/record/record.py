@@ -404,14 +404,8 @@ class Record:
 
     def write_text(self, name: str, content: str) -> None:
         """Atomically write a text file."""
-        self.write_stream(name, [content])
-
-    def write_stream(self, name: str, parts: Iterable[str]) -> None:
-        """Atomically write a text file from an iterable. Nothing is written if the iterable raises."""
         try:
-            with self.files.writing(*name.split("/")) as stream:
-                for part in parts:
-                    stream.write(_encode(part))
+            self.files.write(*name.split("/"), data=_encode(content))
         except OSError as error:
             raise RecordError(f"{self.path / name} cannot be written: {_describe_error(error)}") from error
 

@@ -140,7 +140,7 @@ def _format_section(output: Output) -> str:
         words.append(f"rc={output.exit_code}")
     words.append(f"ms={output.duration_ms}")
     if output.started:
-        words.append(f"at={_one_word(output.started)}")
+        words.append(f"at={_BLANKS.sub('_', output.started)}")
     if output.truncated:
         words.append("truncated")
     if output.stdout and not output.stdout.endswith("\n"):
@@ -164,10 +164,6 @@ def _escape_content(content: str) -> str:
 def _unescaped(content: str) -> str:
     may_be_escaped = "\\" in content and "\\====" in content  # one character is found much faster than five
     return _ESCAPED.sub(r"\1", content) if may_be_escaped else content
-
-
-def _one_word(text: str) -> str:
-    return _BLANKS.sub("_", text)
 
 
 def _escape_line(text: str) -> str:

@@ -1,9 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Commands to paste: to prove a cause, and to confirm its fix. PRIVATE to the collection: may change without notice."""
+"""Lines to paste: to prove a cause, confirm its fix, or waive a message. PRIVATE to the collection: may change without notice."""
 
 from __future__ import annotations
 
+import datetime
 import json
 import re
 import shlex
@@ -13,7 +14,8 @@ from typing import Any
 
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..check_files.definition import Proof
-from ..model import PLACEHOLDER
+from ..model import PLACEHOLDER, Finding
+from ..texts import t
 from ..topology.model import group_by
 from .check_details import CheckDetails
 from .containers import command_for
@@ -28,6 +30,10 @@ _TEMPLATE = re.compile(r"\{[{%#]|#jinja2")
 _PLAYBOOK = re.compile(r"(ansible-playbook midonet\.diagnostics\.(?:repair|trace))(?: -i INVENTORY)?(?= -e )")
 _HOST = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
+
+_WAIVER_TERM = datetime.timedelta(days=90)
+# The name comes from a host. What YAML, a pattern, a template or a terminal would interpret becomes the wildcard for one character.
+_UNSAFE_IN_WAIVER = re.compile(r"[^A-Za-z0-9 #_.,:;=()+-]")
 
 # Ansible's connection options, by their internal names.
 ANSIBLE_OPTIONS = {
@@ -180,3 +186,10 @@ def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
         values["payload"] = values["full_size_bytes"] - PING_HEADERS
     needed = {name: str(values.get(name) or "") for name in PLACEHOLDER.findall(command)}
     return PLACEHOLDER.sub(lambda field: needed[field[1]], command) if all(map(_WORD.fullmatch, needed.values())) else ""
+
+
+def waiver_for(finding: Finding, today: datetime.date) -> str:
+    """One line of a file of waivers, which covers this message on all hosts for 90 days, unless it becomes a fault."""
+    subject = _UNSAFE_IN_WAIVER.sub("?", finding.subject.name)
+    until = min(today, datetime.date.max - _WAIVER_TERM) + _WAIVER_TERM
+    return f'- {{check: {finding.check}, subject: "{subject}", status: warn, reason: {t("message.reason")}, until: {until}}}'

@@ -19,7 +19,7 @@ from ..topology.model import group_by
 from . import verdict
 from .account import hurt_ports
 from .check_details import CheckDetails
-from .confirm import look_for, on_hosts, prove, rerun, trace
+from .confirm import look_for, on_hosts, prove, rerun, trace, waiver_for
 from .entries import excused_hosts, finding_key, fix_with_former_value
 from .functions import Functions
 from .material import HostSummary, Material
@@ -47,7 +47,6 @@ from .types import (
     Verdict,
     WarningGroup,
 )
-from .waiver import waiver_for
 
 FORMAT = 2
 
@@ -266,13 +265,9 @@ def _host_names(findings: Iterable[Finding]) -> list[str]:
 
 
 def _in_order(findings: Iterable[Finding]) -> list[Finding]:
-    by_check = defaultdict(list)  # sorted one by one, because the keys of all would take more memory than the findings
-    for finding in findings:
-        by_check[LAYERS.index(finding.layer), finding.check].append(finding)
-    ordered = []
-    for check in sorted(by_check):
-        ordered += sorted(by_check[check], key=_subject_order)
-    return ordered
+    # Sorted check by check, because the keys of all would take more memory than the findings.
+    by_check = group_by(findings, lambda finding: (LAYERS.index(finding.layer), finding.check))
+    return [finding for check in sorted(by_check) for finding in sorted(by_check[check], key=_subject_order)]
 
 
 def _subject_order(finding: Finding) -> tuple[str, ...]:

@@ -11,12 +11,12 @@ import base64
 import hashlib
 import json
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, partial
 from itertools import groupby
 from operator import itemgetter
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 from urllib.parse import quote as url_quote
 
 import jinja2
@@ -27,7 +27,6 @@ from ..texts import catalogue, count, t
 from . import pictures, timeline, verdict
 from .account import hosts_at_fault
 from .check_details import CheckDetails
-from .drawing import Drawing
 from .entries import age_of, context_lines, entry_key, impact_of, symptoms_of
 from .hurt_projects import HurtProjects
 from .path_screen import Notes, described, step_state
@@ -43,14 +42,6 @@ _LIST = 100  # lines per list
 _LINES = 2000  # in all lists together, and again in all host sections
 _HOSTS = 500  # hosts with a section of their own
 _FINDINGS_PER_HOST = 20
-
-
-class Row(NamedTuple):
-    """A line of locate's page. status: pass, warn, fail or unknown; any other gets no sign."""
-
-    label: str
-    status: str
-    text: str
 
 
 def html(
@@ -109,19 +100,6 @@ def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes
     ways = {way: (_boxes(steps, way, "device"), _boxes(path["hops"], way, "host")) for way in ("there", "back")}
     described_ends = [(end["asked"], described(end)) for end in ends]
     return render("path", CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes)
-
-
-def locate_html(
-    title: str, date: str, answer: Row, sections: Sequence[tuple[str, Sequence[Row]]], drawing: Drawing | None, chosen: Collection[str]
-) -> str:
-    """The result of locate as a complete HTML document.
-
-    date      when the evidence was collected, in ISO 8601
-    answer    the verdict as its label, and what to do as its text, with commands in backticks
-    sections  a heading, which may be empty, and its rows
-    chosen    UUIDs of the ports to highlight in the drawing
-    """
-    return render("locate", CheckDetails(), title=title, date=date, answer=answer, sections=sections, drawing=drawing, chosen=chosen)
 
 
 def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tuple[str, list[Mapping[str, Any]]]]:

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from ..model import STATUSES, Finding, Status
 from ..texts import t, term
+from ..topology.model import group_by
 from .account import hosts_at_fault
 from .check_details import CheckDetails
 from .entries import silent_hosts, symptoms_of
@@ -213,15 +214,11 @@ def _worst_ends(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]
 
 
 def _cells(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> dict[tuple[str, str], Cell]:
-    senders: dict[tuple[str, str], dict[str, list[str]]] = {}
-    for (host, peer), state in states.items():
-        by_state = senders.setdefault((end_of[host], end_of[peer]), {})
-        by_state.setdefault(state, []).append(host)
     cells = {}
-    for ends, by_state in senders.items():
-        worst = min(by_state, key=TUNNEL_STATES.index)
-        total = sum(map(len, by_state.values()))
-        cells[ends] = Cell(worst, min(by_state[worst]), len(by_state[worst]), total)
+    for ends, pairs in group_by(states, lambda pair: (end_of[pair[0]], end_of[pair[1]])).items():
+        worst = min((states[pair] for pair in pairs), key=TUNNEL_STATES.index)
+        senders = [host for host, peer in pairs if states[host, peer] == worst]
+        cells[ends] = Cell(worst, min(senders), len(senders), len(pairs))
     return cells
 
 

@@ -5,16 +5,25 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..texts import t
 from ..topology.model import Topology
+from .check_details import CheckDetails
 from .drawing import Drawings
-from .html import Row, locate_html
+from .html import render
 from .path_screen import Notes, described, reason
 
 _SIGN_OF_STATUS = {"broken": "fail", "suspect": "warn", "warning": "warn", "unknown": "unknown", "unconfirmed": "unknown", "works": "pass"}
 _SIGN_OF_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"}
+
+
+class Row(NamedTuple):
+    """A line of locate's page. status: pass, warn, fail or unknown; any other gets no sign."""
+
+    label: str
+    status: str
+    text: str
 
 
 def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str, of_past: Notes = ()) -> str:
@@ -27,7 +36,10 @@ def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict:
         sections.append((t("past.title"), [Row(when, "", text) for when, text in of_past]))
     first = ports[0]
     drawing = Drawings(topology, _broken(ports)).of(first["project"]) if first["kind"] == "vm" and first["port"] else None
-    return locate_html(first["asked"], date, answer, sections, drawing, [port["port"] for port in ports])
+    chosen = [port["port"] for port in ports]  # highlighted in the drawing
+    return render(
+        "locate", CheckDetails(), title=first["asked"], date=date, answer=answer, sections=sections, drawing=drawing, chosen=chosen
+    )
 
 
 def _rows(port: Mapping[str, Any]) -> list[Row]:

@@ -26,7 +26,6 @@ from typing import Any, NamedTuple
 from ....module_utils._host.connectivity.results import is_answered
 from ....module_utils._host.facts import SUBSYSTEMS
 from .. import fleet
-from ..checks import Check
 from ..connectivity import plan as connectivity
 from ..fleet import coverage, providers, watch
 from ..fleet.agent import processing
@@ -144,11 +143,6 @@ def unvouched_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> 
     return {group: hosts for group, hosts in by_group.items() if hosts}
 
 
-def checks_for(record: Record) -> Sequence[Check]:
-    """The collection's checks and the operator's own, each with the role that evaluates it for this record."""
-    return Rules.of(record, same_run=True).checks
-
-
 def every_finding(record: Record) -> dict[str, CheckResults]:
     """The results of all roles, with a finding for each subject that passed, too."""
     return results_by_role(record, roles_of(record), Rules.of(record), every=True)
@@ -165,7 +159,7 @@ def diagnose(record: Record) -> dict[str, Any]:
         if len(record.hosts()) <= _INDENTED_HOSTS:
             record.write_json("diagnosis.json", result)
         else:
-            record.write_stream("diagnosis.json", [json.dumps(result, sort_keys=True, separators=(",", ":")), "\n"])
+            record.write_text("diagnosis.json", json.dumps(result, sort_keys=True, separators=(",", ":")) + "\n")
     return result
 
 

@@ -58,7 +58,7 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     errors = []
     for name, render in renderers.items():
         try:
-            record.write_stream(name, [render()])
+            record.write_text(name, render())
         except RecordError:
             raise
         except Exception as error:

@@ -114,10 +114,7 @@ class Rules:
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
         """The checks that these roles evaluate, role by role."""
-        checks: list[Check] = []
-        for role in wanted_roles:
-            checks += [check for check in self.checks if role_of(check) == role]
-        return checks
+        return [check for role in wanted_roles for check in self.checks if role_of(check) == role]
 
 
 @lru_cache(maxsize=1)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.makers import with_makers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.diagnose import with_makers
 
 CARD = "00:1b:21:3c:4d:5e"
 

@@ -11,9 +11,11 @@ from pathlib import Path
 
 import cloud_cases
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.drawing import Drawing, Drawings, Node
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import Row, locate_html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.hurt_projects import hurt_projects
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.server_page import Row
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
@@ -31,7 +33,9 @@ def outline(node: Node) -> str:
 
 
 def page_of(drawing: Drawing, *chosen: str) -> str:
-    return locate_html("title", "", Row("verdict", "pass", ""), [], drawing, chosen)
+    return render(
+        "locate", CheckDetails(), title="title", date="", answer=Row("verdict", "pass", ""), sections=[], drawing=drawing, chosen=chosen
+    )
 
 
 def test_a_project_is_drawn_with_its_way_out_and_without_its_neighbours():
