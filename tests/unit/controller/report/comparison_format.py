@@ -62,6 +62,7 @@ class FindingChange(TypedDict):
 
 class CauseChange(TypedDict):
     title: str
+    details: list[str]
     certainty: str
     remedy: str
     explains: Annotated[int, "How many other findings it explains."]
