@@ -255,7 +255,7 @@ checks:
       breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
       merges_healthy: true
       proof:
-        run: grep -sh -e WARN -e ERROR /var/log/midonet-cluster/*r.log /var/log/tomcat*/mido*.log | tail -n 20
+        run: grep -sh -e WARN -e ERROR /var/log/midonet-cluster/m*.log /var/log/tomcat*/mido*.log | tail -n 20
         look_for: the same message, again and again
         output: api.log
         line: '{message}'

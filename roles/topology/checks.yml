@@ -236,7 +236,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: addresses of deleted ports
-      proof: {module: 'topology_info -a id={nodes}', output: topology.nsdb, line: ip_addr_ports}
+      proof: {module: topology_info -a query=topology.address_groups, output: topology.nsdb, line: ip_addr_ports}
 
   - id: topology.promises
     asserts: >-

@@ -438,7 +438,7 @@ def redact(answer: HostAnswer, commands: list[Command], options: HostOptions) ->
 
 def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Command]:
     """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
-    kept = [command for command in commands if command.id not in playbook.skipped_commands]
+    kept = [command for command in commands if not command.id.startswith(playbook.skipped_commands)]
     changes = playbook.changed_commands
     adapted = [replace(command, **changes[command.id]) if command.id in changes else command for command in kept]
     if playbook.question:

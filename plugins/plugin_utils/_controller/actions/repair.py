@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import json
 import shutil
+import warnings
 from collections.abc import Mapping, Sequence
 from functools import partial
 from http import HTTPStatus
 from typing import Any
 
 from ..inventory.client import ApiError
-from ..inventory.login import log_in_to_keystone
+from ..inventory.login import ask_openstack
 from ..report.plain import plain
 from ..run import repair
 from ..run.facts import LoadedFacts
@@ -52,8 +53,8 @@ class ActionModule(BaseAction):
         midonet = api_access.log_in()
         if zones != {zone.get("id") for zone in midonet.objects("/tunnel_zones", "TunnelZone-v1")}:
             raise ApiError(t("repair.other_cloud", url=midonet.url))
-        region, _token = log_in_to_keystone(chosen_cloud(), _TIMEOUT_S)
-        neutron = partial(_ask_neutron, region)
+        openstack = ask_openstack(chosen_cloud(), _TIMEOUT_S, "logging in", lambda connection: connection)
+        neutron = partial(_ask_neutron, openstack)
         for request, body in repair.prepare(requests, neutron):
             self.note(f"{request.method} /{request.path}", "neutron" if request.is_for_neutron else "midonet")
             if body and self._task.diff:
@@ -67,9 +68,11 @@ class ActionModule(BaseAction):
         self.note(t("repair.checked" if self._task.check_mode else "repair.done", n=len(requests)), "repair")
 
 
-def _ask_neutron(region: Any, method: str, path: str, body: object) -> Any:
+def _ask_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
     try:
-        response = region.get_session_client("network").request(f"/{path}", method, json=body, raise_exc=False)
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")  # openstacksdk's would reach the screen
+            response = openstack.network.request(f"/{path}", method, json=body, raise_exc=False)
         if response.status_code == HTTPStatus.OK:
             return response.json()
     except Exception as error:  # its text may quote a token

@@ -28,7 +28,7 @@ class Playbook:
     is_role: bool = False  # one role in the user's own playbook, without a report
     reads_only_topology: bool = False
     fetches: str = ""  # a pattern for the files that it needs from midonet_handover
-    # On a host that is cut off, each of these commands would run into its timeout.
+    # The starts of the IDs of commands that it can do without, and that are slow, at least on a host that is cut off.
     skipped_commands: tuple[str, ...] = ()
     changed_commands: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
 
@@ -47,13 +47,19 @@ class Playbook:
         return self.asks_fleet and not self.is_role
 
 
+_NOT_FOR_REPAIR = (
+    "agent.files", "agent.hosts", "agent.log", "agent.meters", "agent.metrics", "agent.settings", "agent.tracers", "agent.watchdog_log",
+    "api.keystone", "api.log", "bgp.", "cassandra.", "overlay.", "underlay.filesystems", "underlay.firewall", "underlay.kernel",
+    "underlay.link_settings", "underlay.names", "underlay.resources", "underlay.security", "underlay.time_daemon", "zookeeper.log",
+)  # fmt: skip
+
 PLAYBOOKS = (
     Playbook("troubleshoot", options=("connectivity",), collects=True, shows_progress=True, shows_early_causes=True),
     Playbook("smoke", options=("connectivity", "wait"), collects=True, shows_progress=True, is_brief=True),
     Playbook("watch", options=("connectivity", "minutes"), collects=True, shows_progress=True, watches=True),
     Playbook("recheck", options=("connectivity", "minutes"), shows_progress=True),
     Playbook("analyse"),
-    Playbook("repair", options=("repair", "object"), diagnoses=False, shows_progress=True),
+    Playbook("repair", options=("repair", "object"), diagnoses=False, shows_progress=True, skipped_commands=_NOT_FOR_REPAIR),
     Playbook("compare", options=("since",), reads_only_topology=True),
     Playbook("plan", is_dry_run=True),
     Playbook("role", is_role=True),

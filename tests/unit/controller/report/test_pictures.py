@@ -165,11 +165,10 @@ def test_a_binding_is_proved_by_its_port(check: str) -> None:
 @pytest.mark.parametrize(
     ("group", "ending"), [("g1", "topology_info -a id=g1"), ("g1; reboot", "topology_info -v"), ("", "topology_info -v")]
 )
-def test_a_proof_can_use_a_field_that_no_message_reads(group: str, ending: str) -> None:
-    problem = {"kind": "leftover", "name": "n", "key": "k", "problem": "p", "fix": "f", "vm_ports": ["v"], "vms": "v", "nodes": group}
-    checks = [check for check in collection_checks() if check.id == "topology.sg.leftovers"]
+def test_a_module_gets_only_a_plain_word_as_its_argument(group: str, ending: str) -> None:
+    problem = {"kind": "not_made", "name": "n", "key": group, "problem": "p", "fix": "f", "vm_ports": ["v"], "vms": "v"}
+    checks = [check for check in collection_checks() if check.id == "topology.translation"]
     found = evaluate(checks, [], {"topology_problems": [problem], "about": {}})
-    found[0].status = "fail"
     (command,) = proofs(entries(*found), {"api": "api1"}, {})
     assert command.endswith(ending)
 

@@ -32,3 +32,10 @@ def test_the_subject_of_each_real_fault_shows_it():
 def test_a_side_that_lacks_the_object_differs_from_one_that_was_not_read():
     assert sides_of(recorded_cloud.topology(), "unknown") == {"midonet": {}, "midonets_copy": [], "neutron": None}
     assert set(sides_of(Topology(), "unknown").values()) == {None}
+
+
+def test_a_port_is_shown_with_its_hosts_name():
+    topology = recorded_cloud.topology_of({path: body for path, body in recorded_cloud.listings().items() if "/hosts/" not in path})
+    port = topology.ports[recorded_cloud.uuid("port:web1")]
+    [binding] = sides_of(topology, port.id)["midonet"]["bindings"]
+    assert binding.startswith(f"{port.interface} on {topology.hosts[port.host_id].name}:")

@@ -58,8 +58,8 @@ def _chains(topology: Topology, uuid: str) -> dict[str, list[str]]:
 
 
 def _bindings(topology: Topology, port_id: str) -> list[str]:
-    """The hosts' own bindings of the port, and of any other port on its interface."""
-    bindings = topology.host_bindings.known
+    """The bindings of the port, and of any other port on its interface. Up to 2015.06, hosts have lists of their own."""
+    bindings = topology.host_bindings.known or topology.bindings.known
     places = {(one.host_id, one.interface) for one in bindings if one.port_id == port_id}
     there = [one for one in bindings if (one.host_id, one.interface) in places]
     return [f"{one.interface} on {topology.hosts.resolve(one.host_id).name}: port {one.port_id}" for one in there]

@@ -49,7 +49,7 @@ class DeletedPorts:
         text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(kept)})"
         heirs = names.listing(dict.fromkeys(f"{names.port(topology, heir.port)} now has {heir.address}" for heir in self._heirs))
         effect = f"{heirs}, without being a member" if heirs else "a port that gets one will count as a member"
-        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [], nodes=[min(self._unwanted)])
+        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [])
 
     def faults(self, engine: Engine, guests: Guests) -> Iterator[Problem]:
         """A fault for each suspicious holder of a leftover address that reaches more than it would after the clean-up."""
