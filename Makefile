@@ -66,10 +66,10 @@ help-all: ## list all targets: also single linters, benchmarks and the lab
 
 setup: .venv/.run records/demo ## create .venv with the pinned packages, link this tree as a collection in .build, and unpack the demo's records
 
-records/demo: | .venv/.run
+records/demo: tools/real_records.py | .venv/.run
 	@.venv/bin/python tools/real_records.py --unpack-demo
 
-demo: setup ## diagnose the recorded fleet in inventories/demo (no root, no SSH, no network)
+demo: setup ## diagnose a recording of a real cloud with two faults (no root, no SSH, no network)
 	@tools/demo.sh $(ARGS)
 
 INVENTORY ?= inventories/cloud.midonet.yml

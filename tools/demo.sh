@@ -3,7 +3,7 @@
 # with 0 for that, and with 1 for everything else.
 set -u
 
-.venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i inventories/demo "$@"
+.venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i inventories/real.yml -b "$@"
 code=$?
 case $code in
 2)

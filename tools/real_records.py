@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import subprocess
 import sys
 import tarfile
@@ -15,7 +16,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[1]
 # The records of the README's examples, by their name in records/demo.
-DEMO = {"broken": "cloud-migration-half-done", "before": "cloud-healthy", "after": "cloud-changed-1"}
+DEMO = {"broken": "demo-broken", "before": "demo-healthy", "after": "demo-after-change"}
 
 
 @dataclass(frozen=True)
@@ -57,6 +58,7 @@ def real_records() -> dict[str, RealRecord]:
 def unpack_demo(directory: Path) -> None:
     records = real_records()
     for name, recorded in DEMO.items():
+        shutil.rmtree(directory / name, ignore_errors=True)
         records[recorded].unpack(directory).rename(directory / name)
 
 

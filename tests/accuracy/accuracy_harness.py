@@ -189,7 +189,7 @@ def reported() -> dict[str, dict[str, Any]]:
 def grade(case: Case) -> str:
     """How well one fault of reported.yml is diagnosed.
 
-    named   the only cause is on the faulty host, and its title has the true cause
+    named   the only cause is on the faulty host, and its title or details have the true cause
     listed  the first cause is on that host, and it or the lines that set the host apart have the true cause
     host    the first cause is on that host
     """
@@ -202,7 +202,7 @@ def grade(case: Case) -> str:
     causes = _diagnosed(made, 0.0)[0]["causes"]
     if not causes or not all(host.name in (one["subject"]["host"], one["subject"]["peer"]) for one in causes[0]["findings"]):
         return "missed"
-    lines = [causes[0]["title"], *(one["text"] for one in causes[0]["differences"])]
+    lines = [causes[0]["description"], *(one["text"] for one in causes[0]["differences"])]
     found = [re.search(entry["says"], line, re.IGNORECASE) for line in lines]
     return "named" if found[0] and len(causes) == 1 else "listed" if any(found) else "host"
 

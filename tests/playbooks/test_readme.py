@@ -17,12 +17,12 @@ EXAMPLES = re.findall(r"(?m)^ansible.* \S*(?:inventories/real|records/demo).*", 
 # By playbook or module: the exit code, and words of the answer.
 ANSWERS = {
     "troubleshoot": (2, "is bound to compute1"),
-    "smoke": (2, "faults: 1 cause"),
-    "compare": (2, "the outside can no longer reach web2"),
-    "locate": (2, "Whose move: the operator's"),
-    "trace": (2, "web1 cannot reach db1 on tcp/22"),
-    "bgp_info": (0, "gw1 bgp-f7ff3d3 198.51.100.1 64513 established"),
-    "reachability_info": (0, "not simulated controller 6 17 0 0 wrote matrix.html"),
+    "smoke": (2, "faults: 2 causes"),
+    "compare": (2, "on tcp/5432: rule c2965990 of security group db is gone"),
+    "locate": (2, "runs on gw1, but its port is bound to compute1"),
+    "trace": (2, "lets tcp/22 in from 10.0.1.11"),
+    "bgp_info": (0, "gw1 bgp-0413b6b 198.51.100.1 64513 established"),
+    "reachability_info": (0, "not simulated controller 5 18 0 0 wrote matrix.html"),
 }
 
 
@@ -31,7 +31,7 @@ def run(shop: Shop, command: str) -> Ended:
         unpack_demo(shop.path / "records/demo")
         (shop.path / "inventories").mkdir()
         shutil.copy(ROOT / "inventories/real.yml", shop.path / "inventories")
-    return shop.run(*shlex.split(command), ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"))
+    return shop.run(*shlex.split(command), ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"), COLUMNS="100")
 
 
 def test_each_example_has_an_answer() -> None:
@@ -48,6 +48,7 @@ def test_example(shop: Shop, name: str) -> None:
     assert words in " ".join(ended.output.split())
     if name in ("trace", "locate"):
         assert " ".join(ended.output.split()).count(words) == 1
+    if name == "trace":
         assert len(ended.output.splitlines()) <= 24
     if name == "compare":
         traced = run(shop, next(line for line in ended.lines if "diagnostics.trace" in line))

@@ -62,7 +62,7 @@ def test_every_record_has_a_truth() -> None:
 
 def replay_a_drift(shop: Shop) -> None:
     record = RECORDS["cloud-changed-while-cluster-down"].unpack(shop.path)
-    inventory = (ROOT / "inventories/real.yml").read_text()
+    inventory = (ROOT / "inventories/real.yml").read_text().replace("    cassandra: {hosts: {controller: {}}}\n", "")
     (shop.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
 
 

@@ -29,7 +29,7 @@ _STAGE_MARKS = {
 _VERDICT_STYLES = {"healthy": "green", "faults": "red", "incomplete": "yellow"}
 _ARROWS = {"there": "→", "back": "←"}
 _CAUSES = 2
-_MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
+_MAIN_ATTRIBUTES = ("owner", "address", "is", "host")
 
 Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
@@ -71,12 +71,12 @@ def path_screen(
     if path["simulation"]:
         _simulation(page, path["simulation"], path["answer"])
     _hops(page, path["hops"])
-    page.blank()
     _notes(page, notes)
+    page.blank()
     lead, style = _OUTCOME[path["outcome"]]
     page.put(lead, plain(path["answer"]), style)
     for cause in causes[:_CAUSES]:
-        page.put(f"    {t('trace.because')} ", plain(cause["title"]))
+        page.put(f"    {t('trace.because')} ", plain("; ".join([cause["title"], *cause["details"]])))
     fix = next((cause["remedy"] for cause in causes if cause["remedy"]), path["fix"])
     page.fix(fix)
     return page.text()

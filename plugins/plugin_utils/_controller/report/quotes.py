@@ -14,7 +14,7 @@ from typing import Any
 import msgspec
 
 from ..check_files.definition import Proof
-from ..model import PLACEHOLDER
+from ..model import PLACEHOLDER, UUID
 from .check_details import CheckDetails
 from .entries import proof_values
 from .plain import plain, shorten, with_short_ids
@@ -25,6 +25,8 @@ Quote = Callable[[str, str], tuple[str, str]]
 _STATE_FIELD = re.compile("name|host_?id|interface_?name|admin_?state_?up", re.IGNORECASE)
 _WITHOUT_JSON = str.maketrans("{}", "()", '"')
 _PRESENT = re.compile("^### (?!history)")
+_HOSTS = re.compile(" Host$")
+_NAME_AND_ID = re.compile(r'\{"name":"([^"]+)"[^{}]*"at":\["([^"]+)"\]')
 _PLACES = 3  # outputs searched per finding
 _MARKED = 6
 _KEY_LINES = 3
@@ -75,6 +77,7 @@ def _objects(output: str, wanted: re.Pattern[str] | None) -> Iterator[str]:
                 if part not in (None, "") and (_STATE_FIELD.fullmatch(name) or is_wanted({name: part})):
                     yield f"{'id' if name == 'at' else name} {json.dumps(part, ensure_ascii=False).translate(_WITHOUT_JSON)}"
 
+    host_names = {uuid: name for name, uuid in _NAME_AND_ID.findall(_sections(output, _HOSTS))}
     section = ""
     for line in output.splitlines():
         if line.startswith("### "):
@@ -82,7 +85,8 @@ def _objects(output: str, wanted: re.Pattern[str] | None) -> Iterator[str]:
         elif wanted is None or wanted.search(line):
             with contextlib.suppress(ValueError, msgspec.DecodeError, RecursionError):
                 for entry in filter(is_wanted, msgspec.json.decode(line, type=list[dict[str, Any]])):
-                    yield shorten(with_short_ids(plain(f"{section}: {' · '.join(fields_of(entry))}")), _LONGEST_LINE)
+                    text = UUID.sub(lambda uuid: host_names.get(uuid[0], uuid[0]), " · ".join(fields_of(entry)))
+                    yield shorten(with_short_ids(plain(f"{section}: {text}")), _LONGEST_LINE)
 
 
 def _where_to_look(finding: Mapping[str, Any], details: CheckDetails) -> tuple[Proof, list[tuple[str, str]]]:

@@ -113,8 +113,6 @@ class _Screen(Page):
 
     def _full_cause(self, cause: Mapping[str, Any], most_facts: int) -> None:
         self._title(cause, keep_certainty=True)
-        for detail in cause["details"]:
-            self.put("      ", plain(detail), most=_DETAIL_LINES)
         facts = self._facts(cause)
         for fact in facts[:most_facts]:
             self._fact(fact)
@@ -203,7 +201,7 @@ class _Screen(Page):
         self.fix(cause["remedy"])
 
     def _title(self, cause: Mapping[str, Any], keep_certainty: bool) -> None:
-        """Add a cause's number, title and certainty. The certainty is dropped if it does not fit, unless keep_certainty is set."""
+        """Add a cause's number, title, certainty and details. Without keep_certainty, the certainty is dropped if it does not fit."""
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
         room = self.width - 4
@@ -216,6 +214,8 @@ class _Screen(Page):
         self.line(f" {cause['number']:<2} ", lines[0], style, right=certainty)
         for line in lines[1:]:
             self.line("    ", line, style)
+        for detail in cause["details"]:
+            self.put("      ", plain(detail), most=_DETAIL_LINES)
 
     def _facts(self, cause: Mapping[str, Any]) -> list[_Fact]:
         """The cause's findings. Identical messages share a line."""

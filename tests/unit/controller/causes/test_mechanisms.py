@@ -68,7 +68,7 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
         inject.apply(fleet, change, {**fleet.hosts, "A": fleet.hosts[host]}, random.Random(1))
     write(world(fleet), path / "record")
     [cause] = pipeline.diagnose(Record.open(path / "record"))["causes"]
-    assert host in cause["title"]
+    assert host in cause["description"]
     assert cause["certainty"] != "possible"
     return dict(cause)
 
@@ -112,7 +112,7 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
     ],
 )
 def test_the_cause_stands_alone(host: str, changes: Changes, title: str, tmp_path: Path) -> None:
-    assert title in only_cause(host, changes, tmp_path)["title"]
+    assert title in only_cause(host, changes, tmp_path)["description"]
 
 
 def test_a_file_that_the_server_cannot_read_is_listed_first(tmp_path: Path) -> None:

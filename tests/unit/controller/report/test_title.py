@@ -68,3 +68,9 @@ def test_nova_names_the_affected_servers_that_no_host_has_named(tmp_path, monkey
     [cause] = pipeline.diagnose(record)["causes"]
     assert cause["title"] == '"acme/billing" runs on gw1, but its port is bound to compute1'
     assert cause["impact"]["projects"][0]["name"] == "acme"
+
+
+def test_evidence_from_the_topology_is_a_few_fields_with_names(tmp_path):
+    record = Record.open(real_records()["demo-broken"].unpack(tmp_path))
+    pipeline.render(record, pipeline.diagnose(record))
+    assert "<samp>Port: host_id compute1 · interface_name tap9a56d4f9-e1 · admin_state_up true" in record.read_text("report.html")
