@@ -43,7 +43,7 @@ options:
   kind:
     description: The kind of run; V(role) for a role used alone, V(plan) to print what would be run.
     type: str
-    choices: [troubleshoot, smoke, watch, split, gather, merge, plan, role, locate, trace, compare]
+    choices: [troubleshoot, smoke, watch, split, gather, merge, plan, role, locate, trace, compare, repair]
     default: troubleshoot
   roles:
     description: The roles whose checks are evaluated. By default, the run's options decide.

@@ -46,11 +46,14 @@ def _details(check: dict[str, Any]) -> Iterator[str]:
     if effects:
         yield "- **Can explain** " + ", ".join(map(_link, sorted(effects)))
     remedy = check.get("remedy")
-    if isinstance(remedy, list):
-        yield "- **Fix**, the first that applies:"
-        yield from (f"  - {_variant(variant)}" for variant in remedy)
-    elif remedy:
-        yield f"- **Fix:** {_prose(remedy)}"
+    by_status = remedy if isinstance(remedy, dict) else {"": remedy}
+    for status, variants in by_status.items():
+        label = f"Fix ({status})" if status else "Fix"
+        if isinstance(variants, list):
+            yield f"- **{label}**, the first that applies:"
+            yield from (f"  - {_variant(variant)}" for variant in variants)
+        elif variants:
+            yield f"- **{label}:** {_prose(variants)}"
 
 
 def _variant(variant: str | dict[str, str]) -> str:

@@ -37,6 +37,8 @@ class _Comparison(Page):
         self._head(compared)
         connections = compared["connections"]
         self._connections(connections["changes"])
+        if connections["counts"]:
+            self.fix(t("connections.fix"))
         causes = compared["causes"]
         self._causes(" +  ", "new", causes["new"], "red")
         self._causes(" =  ", "still", causes["still"], "yellow")

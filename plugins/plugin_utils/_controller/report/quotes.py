@@ -46,11 +46,11 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
     unmarked = []
     for host, command_id in sources[:_PLACES]:
         file, output = quote(host, command_id)
-        output = _sections(output, section_pattern)
+        section = _sections(output, section_pattern)
         if command_id.startswith("topology."):
-            lines = _excerpt_of_topology(_sections(output, _PRESENT) or output, line_pattern)
+            lines = _excerpt_of_topology(_sections(section, _PRESENT) or section, line_pattern, _sections(output, _HOSTS))
         else:
-            lines = _excerpt(output, line_pattern)
+            lines = _excerpt(section, line_pattern)
         if not lines:
             continue
         quotation = {"host": host, "item": command_id, "file": file, "lines": lines}
@@ -60,12 +60,13 @@ def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -
     return unmarked[:1]
 
 
-def _excerpt_of_topology(output: str, wanted: re.Pattern[str] | None) -> list[dict[str, Any]]:
-    lines = [{"text": text, "marked": wanted is not None} for text in islice(_objects(output, wanted), _MARKED)]
+def _excerpt_of_topology(output: str, wanted: re.Pattern[str] | None, hosts: str) -> list[dict[str, Any]]:
+    host_names = {uuid: name for name, uuid in _NAME_AND_ID.findall(hosts)}
+    lines = [{"text": text, "marked": wanted is not None} for text in islice(_objects(output, wanted, host_names), _MARKED)]
     return lines or _excerpt(output, wanted)
 
 
-def _objects(output: str, wanted: re.Pattern[str] | None) -> Iterator[str]:
+def _objects(output: str, wanted: re.Pattern[str] | None, host_names: Mapping[str, str]) -> Iterator[str]:
     """A line for each wanted object in the JSON lists of NSDB or the API. It has the object's state, and the fields that match."""
 
     def is_wanted(value: object) -> bool:
@@ -77,7 +78,6 @@ def _objects(output: str, wanted: re.Pattern[str] | None) -> Iterator[str]:
                 if part not in (None, "") and (_STATE_FIELD.fullmatch(name) or is_wanted({name: part})):
                     yield f"{'id' if name == 'at' else name} {json.dumps(part, ensure_ascii=False).translate(_WITHOUT_JSON)}"
 
-    host_names = {uuid: name for name, uuid in _NAME_AND_ID.findall(_sections(output, _HOSTS))}
     section = ""
     for line in output.splitlines():
         if line.startswith("### "):

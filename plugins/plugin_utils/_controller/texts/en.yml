@@ -32,6 +32,7 @@ nouns:
   network: ["# network", "# networks"]
   floating IP: ["# floating IP", "# floating IPs"]
   other: ["# other", "# others"]
+  request: ["# request", "# requests"]
   other kind: ["# other kind", "# other kinds"]
   other reason: ["# other reason", "# other reasons"]
   server: ["# server", "# servers"]
@@ -1218,6 +1219,9 @@ connections:
   lost_some: "some of the connections from {sources} to {destinations} on {services} are lost"
   gained_some: "some connections from {sources} to {destinations} on {services} are new"
   others: likewise for other connections
+  fix: >-
+    If these changes were not intended, undo them; each trace command shows where its connection now ends.
+    To accept what tenants change through Neutron, add `-e midonet_accept_neutron_changes=true`.
   unknown: "whether {sources} can reach {destinations} on {services} can no longer be simulated"
   and_more: ["{some} and {n} more", "{some}"]
   waived: "waived until {until}: {reason}"

@@ -9,9 +9,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Literal, NamedTuple
 
+from ...network.ip import PRIVATE_NETWORKS
 from ..explain import names
 from ..guests import Guest
 from ..model import group_by
+from ..simulation.values import Prefix
 from ..symbolic import OUTSIDE, Connections, Space
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
 from .attribution import Part
@@ -153,17 +155,23 @@ class Describer:
 
     def _equivalence_classes(self, by_sender: dict[Guest | None, Connections]) -> dict[Connections, list[NamedEndpoint]]:
         """The sources by what has changed for them."""
-        client = self._space.client
+        from_outside = by_sender.get(None)
+        if from_outside:
+            return dict(self._classes_outside(from_outside))
         classes = defaultdict(list)
-        for guest, connections in by_sender.items():
-            if guest:
-                classes[connections].append(NamedEndpoint.of_guest(guest))
-                continue
-            for changed in client.partition((connections & self._outside_clients) or connections):
-                with_at_least_that = ~self._space.clients_of(changed - connections)
-                [ranges] = client.partition(with_at_least_that).values()
-                classes[changed].append(NamedEndpoint.of_addresses(self._wording.addresses(client, ranges, self._outside_clients)))
+        for guest in filter(None, by_sender):
+            classes[by_sender[guest]].append(NamedEndpoint.of_guest(guest))
         return classes
+
+    def _classes_outside(self, connections: Connections) -> Iterator[tuple[Connections, list[NamedEndpoint]]]:
+        """Private addresses are left out, unless only they are concerned: rules for them are mostly meant for VMs."""
+        space, client = self._space, self._space.client
+        internet = self._outside_clients - space.union(client.within(Prefix(prefix)) for prefix in PRIVATE_NETWORKS)
+        for changed in client.partition((connections & internet) or connections):
+            with_at_least_that = ~space.clients_of(changed - connections)
+            [ranges] = client.partition(with_at_least_that).values()
+            addresses = self._wording.addresses(client, ranges, internet if connections & internet else self._outside_clients)
+            yield changed, [NamedEndpoint.of_addresses(addresses, everywhere="the internet")]
 
     def _blocks(self, classes: dict[Connections, list[NamedEndpoint]]) -> list[Block]:
         sources_of: dict[NamedEndpoint, list[NamedEndpoint]] = defaultdict(list)
