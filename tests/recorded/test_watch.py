@@ -28,7 +28,7 @@ def records(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Record]:
 
 def roots(diagnosis: dict[str, Any]) -> dict[tuple[str, str], str]:
     """The title of each cause, by the check and host of its first finding."""
-    return {(cause["findings"][0]["check"], cause["findings"][0]["subject"]["host"]): cause["title"] for cause in diagnosis["causes"]}
+    return {(cause["findings"][0]["check"], cause["findings"][0]["subject"]["host"]): cause["description"] for cause in diagnosis["causes"]}
 
 
 def test_a_healthy_cloud_stays_healthy(records: dict[str, Record]) -> None:

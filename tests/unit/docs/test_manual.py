@@ -59,3 +59,8 @@ def test_exactly_the_modules_of_our_playbooks_are_marked_internal() -> None:
 
 def test_a_computed_fix_is_not_shown_as_a_bare_placeholder() -> None:
     assert re.findall(r"(?m)\*\*Fix:\*\* \S+\}\.?$", "\n".join(checks.sections())) == []
+
+
+def test_a_check_shows_the_fix_of_each_status() -> None:
+    page = "\n".join(checks.sections())
+    assert "**Fix (fail)" in page and "'fail'" not in page.partition("### zookeeper.quorum\n")[2].partition("###")[0]

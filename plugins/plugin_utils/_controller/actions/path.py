@@ -206,8 +206,7 @@ class ActionModule(FleetAction):
         diagnosis, underlay = pipeline.diagnose_for_trace(record)
         verdict = unless_in_flux(verdict, endpoints, diagnosis["in_flux"])
         verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
-        firewall_is_a_cause = any(finding["check"] == _FIREWALL_CHECK for cause in causes for finding in cause["findings"])
-        if not firewall_is_a_cause:
+        if not _blames_firewall(causes):
             attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
             firewall_findings = underlay.not_quiet(_FIREWALL_CHECK)
             verdict = add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
@@ -223,6 +222,10 @@ class ActionModule(FleetAction):
         self._write_report(record, "trace.html", path_html(endpoints, path, causes, notes))
         summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
         return _result(record, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary, options, path=path)
+
+
+def _blames_firewall(causes: Iterable[Mapping[str, Any]]) -> bool:
+    return any(finding["check"] == _FIREWALL_CHECK for cause in causes for finding in cause["findings"])
 
 
 def _page(options: Options) -> Page:

@@ -107,8 +107,7 @@ def _remedy(fleet: Fleet, host: Host, service: Service, errors: str) -> str | No
 
 def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
     """The errors in a service's log that may explain a failure, oldest first."""
-    subsystem = host.facts[service]
-    log = subsystem["log"] if subsystem else None
+    log = _log_of(host, service)
     if log is None:
         return []
     uptime_s = host.process_age_s(*PROGRAMS[service])
@@ -141,6 +140,11 @@ def _logged_long_after(error: _LoggedError, log: Log, written_age_s: int | None)
     if error.age_s is None or not signs_of_life:
         return False
     return error.age_s - min(signs_of_life) > _MOMENT_S
+
+
+def _log_of(host: Host, service: Service) -> Log | None:
+    subsystem = host.facts[service]
+    return subsystem["log"] if subsystem else None
 
 
 def _is_error(record: Message) -> bool:
