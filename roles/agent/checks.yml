@@ -906,7 +906,7 @@ checks:
         changes: {signature: [zookeeper_refuses]}
       merges_healthy: true
       proof:
-        run: grep -sh -e WARN -e ERROR /var/log/mido*/minions.log /var/log/mido*/midolman.log | tail
+        run: grep -she WARN -e ERROR /var/log/midolman/minions.log /var/log/midolman/midolman.log | tail
         look_for: the same message, again and again
         output: agent.log
         line: '{message}'
