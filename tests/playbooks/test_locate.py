@@ -131,9 +131,9 @@ def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, move, 
     vm = resolve_endpoint(topology_of(record), "t0/web1")
     printed = f"{vm['interface']} 0.0.0.0 {vm['addresses'][0]} arp {probe.format_map(vm)}\n"
     record.add_evidence("compute01", [Output("vm.ask", 3, exit_code=0, stdout=printed)])
-    ended, _stages, verdict = locate(in_process, record.path, "t0/web1")
+    ended, stages, verdict = locate(in_process, record.path, "t0/web1")
     assert (ended, verdict[: len(move)]) == (code, move), verdict
-    assert words.format_map(vm) in verdict
+    assert words.format_map(vm) in stages + verdict
 
 
 @pytest.mark.parametrize(

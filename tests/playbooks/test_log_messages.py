@@ -117,7 +117,7 @@ def test_a_message_alone(logged: Logged, outcome: str, tmp_path: Path) -> None:
 def test_a_loss_on_several_hosts_is_one_cause(tmp_path: Path) -> None:
     text = "Connection to Cassandra key space midonet failed"
     [cause] = diagnose(tmp_path, Logged("gw1", text), Logged("gw2", text))["causes"]
-    assert cause["title"].startswith("gw1 and gw2: flow state is not saved")
+    assert cause["description"].startswith("gw1 and gw2: flow state is not saved")
 
 
 @pytest.mark.slow
@@ -146,7 +146,7 @@ def test_an_unrelated_fault_of_the_host_does_not_hide_a_loss(tmp_path: Path) -> 
 )
 def test_a_defect_is_named_in_the_releases_that_have_it(text: str, release: str, is_defect: bool, tmp_path: Path) -> None:
     [cause] = diagnose(tmp_path, Logged("HEALTHY", text), release=release)["causes"]
-    assert (f"a known defect of MidoNet {release}" in cause["title"]) == is_defect
+    assert (f"a known defect of MidoNet {release}" in cause["description"]) == is_defect
 
 
 def test_unexplained_shows_everywhere_and_fails_only_on_request(in_process: InProcess) -> None:

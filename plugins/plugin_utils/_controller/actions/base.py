@@ -113,6 +113,11 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         """Print one labelled line."""
         self.say(f"{t(f'word.{label}'):<7} {text}")
 
+    @property
+    def loader(self) -> Any:
+        """Ansible's file loader."""
+        return self._loader
+
 
 class FleetAction(BaseAction):
     """An action in a fleet run. A crash is logged to the record and reported at the end, and the run continues."""

@@ -84,7 +84,7 @@ class Settings:
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
         self._action = action
         self._vars = task_vars
-        self.extra_vars: dict[str, Any] = load_extra_vars(action._loader)
+        self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
         self._default_limits = load_limits(layers.role_files("defaults", "main.yml"))
         public.refuse_unknown(self.extra_vars, self._default_limits)
         self.options = public.read(Options, task_vars, action.template)

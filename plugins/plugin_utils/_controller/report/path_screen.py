@@ -29,7 +29,7 @@ _STAGE_MARKS = {
 _VERDICT_STYLES = {"healthy": "green", "faults": "red", "incomplete": "yellow"}
 _ARROWS = {"there": "→", "back": "←"}
 _CAUSES = 2
-_MAIN_ATTRIBUTES = ("owner", "address", "is", "host")
+_MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
 
 Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 

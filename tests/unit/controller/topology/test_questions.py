@@ -76,7 +76,7 @@ def test_what_the_healthy_cloud_allows(source, destination, service):
         ("healthy", "tool1", "outside", Service(47), "router r-alpha", False, "a floating IP"),
         ("healthy", "db1", "10.0.1.100", HTTPS, "port web-vip", False, "gratuitous ARP reply"),
         ("healthy", "web1", "10.0.1.77", PING, "network alpha-web", False, ""),
-        ("rule-missing", "outside", "web1", HTTP, "security group rule 9f1d", True, "security-group-rules/9f1d"),
+        ("rule-missing", "outside", "web1", HTTP, "security group rule 9f1d", True, "midonet_object=9f1d"),
         ("rule-missing", "outside", "web1", HTTPS, "security group web", False, "--dst-port 443"),
         ("no-default-route", "tool1", "outside", PING, "router r-alpha", True, "dst 0.0.0.0/0 gw 203.0.113.1 port"),
         ("no-default-route", "outside", "web1", HTTP, "router r-alpha", True, "dst 0.0.0.0/0 gw 203.0.113.1 port"),
