@@ -152,7 +152,7 @@ checks:
     skip_when: not works_both_ways
     skip_reason: the tunnel is not known to work in both directions
     fails_when: len(unanswered) > 0
-    message: "{unanswered} got no answer in the tunnel between {host} and {peer}, which carries other test packets"
+    message: the tunnel loses {unanswered}; it carries other test packets between {host} and {peer}
     remedy: >-
       Look for a firewall between {host} and {peer} that inspects what is inside tunnels, and read the agents' logs. If only TCP fails, check the
       tunnel offloads of their network cards (ethtool -k).
