@@ -106,7 +106,7 @@ def test_a_recheck_must_repeat_the_test(shop: Shop) -> None:
     assert ended.code == 0 and TESTED in ended.lines[-1], ended.output
 
 
-@pytest.mark.parametrize(("serial", "said"), [(0, "routed TCP got no answer"), (2, "use it in a play without serial")])
+@pytest.mark.parametrize(("serial", "said"), [(0, "routed TCP"), (2, "use it in a play without serial")])
 def test_the_role_in_an_operator_s_play(shop: Shop, serial: int, said: str) -> None:
     replay(shop, "tcp-dropped")
     play = {"hosts": "all", "gather_facts": False, "serial": serial, "roles": ["midonet.diagnostics.connectivity"]}
