@@ -2,6 +2,7 @@
 minor_changes:
   - In a cloud of 200 ports or more, a run reuses the proofs of the run before for VMs that no change can have touched, and says for how many.
   - A cause has a short title with names or short IDs. Logs, history and VMs are in ``details``, and the former title is in ``description``.
-  - trace and locate print their answer once, and the path in short. ``-v`` and the report have every step; the quiet callback prints task results from ``-vv`` on.
+  - trace and locate print their answer once, and the path in short. ``-v`` and the report have every step.
+  - The quiet callback prints task results from ``-vv`` on.
   - compare prints only statements that hold for all that they name, and its trace commands name the record.
   - A run with an OpenStack login asks Nova for the names of affected servers that no host has named.
