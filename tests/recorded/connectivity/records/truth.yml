@@ -39,7 +39,7 @@ connectivity-tcp-dropped:
   vars: *with_its_waivers
   exit: 2
   causes: [connectivity.tunnel.protocols compute1, connectivity.tunnel.protocols compute2, connectivity.tunnel.protocols gw1]
-  says: [between gw1 and 2 other hosts, 1 cause]
+  says: ["gw1: the tunnel loses bridged TCP", 1 cause]
 connectivity-output-thread-hung:
   truth: the agent on compute1 keeps its session, but its thread that writes to the datapath is suspended
   vars: *with_its_waivers
