@@ -37,10 +37,9 @@ def flaws_of_fix(fix: str) -> Iterator[str]:
 
 def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
     """Of all titles, proofs and fixes in a diagnosis."""
-    found: list[str] = []
+    titles = (entry["title"] for entry in (*diagnosis["causes"], *diagnosis["warnings"]))
+    found = [f"no short title: {title}" for title in titles if len(title) > LONGEST_TITLE or _WHOLE_ID_OR_CUT.search(title)]
     for cause in diagnosis["causes"]:
-        if len(cause["title"]) > LONGEST_TITLE or _WHOLE_ID_OR_CUT.search(cause["title"]):
-            found.append(f"no short title: {cause['title']}")
         for proof in cause["prove"]:
             found += flaws_of_proof(proof, cause["findings"][0]["check"])
     for entry in (*diagnosis["causes"], *diagnosis["warnings"], *diagnosis["unexplained"]):

@@ -3,6 +3,10 @@
 # with 0 for that, and with 1 for everything else.
 set -u
 
+if [ -d .cache/manual/html ]; then
+    export MIDONET_MANUAL_URL="${MIDONET_MANUAL_URL:-file://$PWD/.cache/manual/html}"
+fi
+
 .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i inventories/real.yml -b "$@"
 code=$?
 case $code in

@@ -43,6 +43,7 @@ SAMPLE_ARGUMENTS = {"ping_info": {"peers": ["172.16.2.44"]}}
 sys.path.insert(0, str(ROOT / ".build"))
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts as host_facts  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api.rest import RETIRED  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, midonet_facts  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of  # noqa: E402
@@ -270,7 +271,7 @@ def files() -> dict[Path, str]:
     found: dict[Path, str] = {}
     for name, query in info.QUERIES.items():
         path = PLUGINS / "modules" / f"{name}.py"
-        commands = ", ".join(f"C({one})" for one in sorted(info.commands_of(query)))
+        commands = ", ".join(f"C({one})" for one in sorted(info.commands_of(query)) if one not in RETIRED)
         note = textwrap.fill(f"  - Runs the commands {commands}.", 136, subsequent_indent="    ")
         text = _between(path, 'RETURN = r"""\n', '"""\n', dump(name, returned(name)))
         found[path] = re.sub(r"  - Runs the commands .*(\n    .*)*", note, text)

@@ -18,8 +18,7 @@ description:
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
-  - Runs the commands C(agent.host_id), C(api.http), C(overlay.datapath), C(topology.machines), C(topology.nsdb), C(topology.rest),
-    C(topology.way), C(underlay.ip_link).
+  - Runs the commands C(agent.host_id), C(api.http), C(overlay.datapath), C(topology.nsdb), C(topology.rest), C(underlay.ip_link).
 seealso:
   - module: midonet.diagnostics.datapath_info
   - module: midonet.diagnostics.topology_info

@@ -28,8 +28,8 @@ options:
     description: Like O(id) for a port, but faster. It does not ask Neutron, and reads only the port's part of NSDB on MidoNet 5.
     type: str
 notes:
-  - Runs the commands C(api.http), C(topology.host_bindings), C(topology.machines), C(topology.neutron), C(topology.neutron_copy),
-    C(topology.nsdb), C(topology.rest), C(topology.rest_details), C(topology.rules), C(topology.subnets), C(topology.way).
+  - Runs the commands C(api.http), C(topology.host_bindings), C(topology.neutron), C(topology.neutron_copy), C(topology.nsdb),
+    C(topology.rest), C(topology.rest_details), C(topology.rules), C(topology.subnets).
 seealso:
   - module: midonet.diagnostics.tunnel_zone_info
   - module: midonet.diagnostics.host_bindings_info

@@ -16,7 +16,7 @@ description:
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
-  - Runs the commands C(api.http), C(topology.machines), C(topology.nsdb), C(topology.rest), C(topology.way).
+  - Runs the commands C(api.http), C(topology.nsdb), C(topology.rest).
 seealso:
   - module: midonet.diagnostics.topology_info
   - module: midonet.diagnostics.midonet_facts

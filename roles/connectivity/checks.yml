@@ -279,7 +279,7 @@ checks:
       needed_for: [outside]
       shows: {outside: test packets}
       proof: {module: topology_info, group: api}
-      impact: gateway
+      impact: outside
     causes:
       effect: true
 

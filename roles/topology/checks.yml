@@ -401,7 +401,9 @@ checks:
     warns_when: expired_s > 0
     info_when: expired_s <= 0
     message:
-      warn: "a connectivity test that was cut short left its router, bridges and chain in MidoNet ({name}-…); they expired {expired_s:duration} ago"
+      warn: >-
+        a connectivity test that was cut short left its router, bridges and chain in MidoNet; their names begin with {name}, and they expired
+        {expired_s:duration} ago
       info: "another connectivity test is running, or was cut short ({name}-…); its objects expire in {abs(expired_s):duration}"
     remedy: The next run of midonet.diagnostics.connectivity removes them once they have expired. They carry no traffic of VMs.
     report:

@@ -544,8 +544,8 @@ checks:
         - traffic from {from_address} to {to_address} is limited to {path_mtu} bytes; tunnels need {full_size_bytes}
         - "{full_size_bytes}-byte packets from {from_address} to {to_address} are lost, while small ones get through"
       warn: >-
-        only {full_size.received} of {full_size.sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered, compared with
-        {received} of {ping.sent} small ones
+        only {full_size.received} of {full_size.sent} {full_size_bytes}-byte pings from {from_address} to {to_address} were answered;
+        {received} of {ping.sent} small ones were
     remedy: >-
       Find the switch, router or interface between {host} and {peer} that does not pass {full_size_bytes} bytes, and raise its MTU.
     report:
@@ -651,6 +651,7 @@ checks:
     subject: {kind: address, name: address, peer: peer, key: key}
     fails_when: holders > 1
     message:
+      - "{address} is on {host} ({link}), but {card} also answers for it; that card was made by {maker}"
       - "{address} is on {host} ({link}), but {card} also answers for it"
       - "{address} is on {host} ({link}) and on {others}"
     remedy:

@@ -56,7 +56,7 @@ checks:
       - when: party == 'tenant'
         text: "{server} {text}; this is up to its tenant"
       - "{server} {text}"
-    remedy: "{fix}"
+    remedy: "{fix:remedy}"
     report:
       label: servers down or cut off
       volatile: [outcome, party, server, text, fix]

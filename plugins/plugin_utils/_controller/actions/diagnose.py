@@ -4,11 +4,8 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
-
-from netaddr import EUI, AddrFormatError, NotRegisteredError
 
 from ..record.manifest import Criteria
 from ..record.record import Record, RecordError
@@ -43,7 +40,7 @@ class ActionModule(FleetAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(Options, task_vars, self.template)
         record = common.open_record(arguments.get("record"))
-        diagnosis = with_makers(self._diagnose(record, options, is_replay=bool(task_vars.get("midonet_replay"))))
+        diagnosis = self._diagnose(record, options, is_replay=bool(task_vars.get("midonet_replay")))
         stored_report = f"{options.handover}/report.html" if options.handover else ""
         is_short_lived = is_in_worker() and not options.record_dir
         own_report = "" if is_short_lived else display.short_path(record.path / "report.html")
@@ -160,27 +157,3 @@ def summary(diagnosis: Mapping[str, Any]) -> str:
     if verdict["outcome"] == UNEXPLAINED:
         return t("verdict.line_unexplained", n=len(diagnosis["unexplained"])) + scope
     return t("outcome.healthy") + scope
-
-
-def with_makers(diagnosis: dict[str, Any]) -> dict[str, Any]:
-    """The diagnosis with the maker after each unknown card ("00:1b:21:3c:4d:5e (Intel)")."""
-    cards = _unknown_cards(diagnosis)
-    if not cards:
-        return diagnosis
-    # The address may appear in any text of a cause, so it is replaced in their JSON.
-    causes_json = json.dumps(diagnosis["causes"])
-    for card in cards:
-        try:
-            maker = str(EUI(card).oui.registration().org)
-        except (AddrFormatError, NotRegisteredError):
-            continue
-        escaped_maker = json.dumps(maker)[1:-1]
-        causes_json = causes_json.replace(card, f"{card} ({escaped_maker})")
-    return {**diagnosis, "causes": json.loads(causes_json)}
-
-
-def _unknown_cards(diagnosis: dict[str, Any]) -> list[str]:
-    """The MAC addresses that the causes' findings report as `card`."""
-    findings = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
-    cards = [finding["values"].get("card") for finding in findings]
-    return sorted({card for card in cards if card})

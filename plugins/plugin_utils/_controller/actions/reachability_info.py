@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible.utils.display import Display
+from ansible.utils.vars import load_extra_vars
 
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
@@ -31,6 +32,7 @@ from .base import BaseAction, InfoAction
 from .errors import UserError, internal_error_result
 from .info import InfoQuery, QueryFacts, host_facts_of, validated
 from .query import Query, documented
+from .settings import command_line_options
 
 ARGUMENTS = {
     "questions": {
@@ -79,7 +81,9 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
     if topology is None or not topology.ports.was_read:
         raise UserError(f"no virtual ports could be read ({facts['about']['topology']['reason']})")
     if arguments["questions"] is None:
-        return {"matrix": _whole_matrix(topology, arguments["dest"], facts["started"])}
+        record = public.read_one("midonet_record", task_vars, action.template)
+        given = command_line_options(load_extra_vars(action.loader)) | ({"midonet_record": record} if record else {})
+        return {"matrix": _whole_matrix(topology, arguments["dest"], facts["started"], given)}
     asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
     decider = Decider(topology)
     return {"questions": [_answered(topology, decider, entry) for entry in asked]}
@@ -113,7 +117,7 @@ def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: S
 
 
 @without_garbage_collection()
-def _whole_matrix(topology: Topology, dest: str | None, date: str) -> access.Matrix:
+def _whole_matrix(topology: Topology, dest: str | None, date: str, given: Mapping[str, Any]) -> access.Matrix:
     """Compute who can reach whom, and write it to the directory `dest` if one is given. Raises UserError if either fails."""
     try:
         matrix = access.matrix(topology)
@@ -121,7 +125,8 @@ def _whole_matrix(topology: Topology, dest: str | None, date: str) -> access.Mat
         raise UserError(str(error)) from None
     if dest is None:
         return matrix
-    texts = {"matrix.json": json.dumps(matrix), "matrix.csv": matrix_csv(matrix), "matrix.html": matrix_html(topology, matrix, date)}
+    page = matrix_html(topology, matrix, date, given)
+    texts = {"matrix.json": json.dumps(matrix), "matrix.csv": matrix_csv(matrix), "matrix.html": page}
     try:
         Path(dest).mkdir(mode=0o700, parents=True, exist_ok=True)
         for name, text in texts.items():

@@ -11,7 +11,7 @@ from ..check_files import ByCheck
 from ..check_files.definition import Outage, Traits
 from ..model import Finding
 from ..texts import catalogue, t
-from ..texts.clauses import split_details
+from ..texts.clauses import mentions, split_details, without_names
 from .groups import FindingGroup, group_by, hosts_of, pairs_of
 
 # The number of names in a title before the rest are counted.
@@ -68,7 +68,7 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
     if group.rule == "message":
         other_names = len({finding.subject.name for finding in group.findings}) - 1
         return t("title.more", title=f"{listed(group.hosts)}: {message}", n=other_names)
-    if all(_mentions(message, host) for host in group.hosts):
+    if all(mentions(message, host) for host in group.hosts):
         return message
     return f"{_hosts_and_shared(group)}: {message}"
 
@@ -136,7 +136,7 @@ def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
     if is_one_of_several or len(findings) > 1:
         text = re.sub(r"(?<=[\w`)])$", ".", text)  # another sentence may follow
     hosts = sorted(hosts_of(findings) - {""})
-    unmentioned = [host for host in hosts if not _mentions(text, host)]
+    unmentioned = [host for host in hosts if not mentions(text, host)]
     if all(finding.remedy == first.remedy for finding in findings):
         where = listed(unmentioned) if is_one_of_several else ""
         return t("title.fix_on", hosts=where, fix=text)
@@ -162,9 +162,7 @@ def _without_names(finding: Finding, text: str) -> str:
     others = finding.values.get("others")
     if isinstance(others, list):
         names.update(name for name in others if isinstance(name, str))
-    for name in sorted(filter(None, names), key=lambda name: (-len(name), name)):
-        text = re.sub(_whole_word(name), "…", text)
-    return text
+    return without_names(text, names)
 
 
 def listed(names: Sequence[str]) -> str:
@@ -176,24 +174,15 @@ def listed(names: Sequence[str]) -> str:
     return "".join(names)
 
 
-def _mentions(text: str, word: str) -> bool:
-    """Whether `text` contains `word` as a whole word (compute10 does not contain compute1)."""
-    return re.search(_whole_word(word), text) is not None
-
-
-def _whole_word(word: str) -> str:
-    return rf"(?<![\w.-]){re.escape(word)}(?![\w-]|\.\w)"
-
-
 def _with_host(finding: Finding, host: str = "") -> str:
     """A finding's message, prefixed with its host unless it already names it."""
     subject = finding.subject
     message = _statement_of(finding)
     where = host or subject.host
-    if not where or _mentions(message, where):
+    if not where or mentions(message, where):
         return message
     is_pair = not host and subject.peer not in ("", where)
-    if is_pair and not _mentions(message, subject.peer):
+    if is_pair and not mentions(message, subject.peer):
         return t("title.pair", host=where, peer=subject.peer, message=message)
     return f"{where}: {message}"
 

@@ -171,7 +171,7 @@ class Reporting(Strict, frozen=True):
 
     label: Text = ""  # a short name for its failures, such as "full disks"
     proof: Proof = Proof()
-    impact: Literal["host", "server", "gateway"] = "host"  # decides which VMs a failure affects
+    impact: Literal["host", "server", "gateway", "outside"] = "host"  # decides which VMs a failure affects
     needed_for: list[Function] = []  # the functions of the cloud that are unknown where it could not be checked
     breaks: list[Function] | dict[Function, AllowedValues] | None = None  # by default, those that need it
     redundant: bool = False  # its subjects stand in for each other: it breaks nothing while one of them works

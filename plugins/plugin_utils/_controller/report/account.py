@@ -120,6 +120,8 @@ class Account:
         for failure in (failure for failure in failures if self._scope(failure) != "server"):
             if self._scope(failure) == "gateway":
                 gateways.add(failure.subject.host)
+            elif self._scope(failure) == "outside":
+                hurt += self._with_way_out
             elif (named := self._named_by(failure)) is not None:
                 hurt += named
             else:

@@ -109,6 +109,12 @@ def with_record(command: str, record: Path) -> str:
     return command and f"{command} -e {shlex.quote(_extra_variable('midonet_record', str(path)))}"
 
 
+def trace_options(given: Mapping[str, Any]) -> str:
+    """The options with which a trace reads what a module has read: the same record, or the same hosts."""
+    login, options = as_given({**given, "subset": None})
+    return options if given.get("midonet_record") else f"{login} {options}".rstrip()
+
+
 def trace(login: str) -> str:
     """The command that follows the traffic between two virtual machines."""
     return f"ansible-playbook midonet.diagnostics.trace {login} -e midonet_from=ADDRESS -e midonet_to=ADDRESS"

@@ -64,7 +64,7 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
     _adopt_warnings(material.causes, index)
     _drop_waived_symptoms(material, index)
     _drop_messages(material, index)
-    failed_causes, warned_causes = _causes(material, index)
+    failed_causes = _causes(material, index)
     if reordered:
         failed_causes = [{**cause, "number": number} for number, cause in enumerate(reordered, start=1)]
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
@@ -94,7 +94,7 @@ def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Di
         "asserts": dict(sorted(material.asserts.items())),
         "causes": failed_causes,
         "unconfirmed": list(map(finding_dict, _in_order(material.unconfirmed))),
-        "warnings": _warnings(index, warned_causes, material.causes),
+        "warnings": _warnings(index, material),
         "unexplained": [{**_message(message), "waiver": waiver_for(message[0], material.today)} for message in material.unexplained],
         "waived": list(map(finding_dict, index.waived)),
         "waived_causes": [_cause(cause, material) for cause in material.waived],
@@ -336,15 +336,14 @@ def _without(findings: Sequence[Finding], others: Iterable[Finding]) -> list[Fin
     return [finding for finding in findings if finding_key(finding) in remaining]
 
 
-def _causes(material: Material, index: _FindingIndex) -> tuple[list[NumberedCause], list[CauseEntry]]:
-    """Causes that failed, and those that only warn; a failure that no cause covers becomes a cause of its own."""
+def _causes(material: Material, index: _FindingIndex) -> list[NumberedCause]:
+    """The causes that failed. A failure that no cause covers becomes a cause of its own."""
     shown = _not_waived(material.causes)
     failed = [cause for cause in shown if cause.fails]
-    warned = [_cause(cause, material) for cause in shown if not cause.fails]
     covered = chain(material.unconfirmed, _symptoms_of(shown), _roots_of(shown))
     uncovered = _without(index.of("fail"), covered)
     failed += [Cause(f"{finding.subject}: {finding.message}", (finding,), remedy=finding.remedy) for finding in uncovered]
-    return _numbered(failed, material), warned
+    return _numbered(failed, material)
 
 
 def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause]:
@@ -475,28 +474,31 @@ def _symptom_group(check: str, symptoms: Sequence[Symptom]) -> SymptomGroup:
 # ---- warnings, what is not known, the verdict
 
 
-def _warnings(index: _FindingIndex, warned: Sequence[CauseEntry], causes: Sequence[Cause]) -> list[WarningGroup]:
+def _warnings(index: _FindingIndex, material: Material) -> list[WarningGroup]:
     """One entry per check that warned, without the warnings that a cause explains."""
-    shown = _not_waived(causes)
+    shown = _not_waived(material.causes)
     explained = chain(_symptoms_of(shown), _roots_of(cause for cause in shown if cause.fails))
-    titles: dict[str, list[str]] = defaultdict(list)
-    for cause in warned:
-        titles[cause["findings"][0]["check"]].append("; ".join([cause["title"], *cause["details"]]))
-    remedies = {cause["findings"][0]["check"]: cause["remedy"] for cause in warned if cause["differences"]}
+    warned = group_by((cause for cause in shown if not cause.fails), lambda cause: cause.findings[0].check)
     by_check = group_by(_without(index.of("warn"), explained), lambda warning: warning.check)
-    groups: list[WarningGroup] = [
-        {
-            "check": check,
-            "layer": warnings[0].layer,
-            "title": _warning_title(warnings, titles[check]),
-            "count": len(warnings),
-            "hosts": _host_names(warnings),
-            "remedy": remedies.get(check, warnings[0].remedy),
-            "findings": list(map(finding_dict, warnings)),
-        }
-        for check, warnings in by_check.items()
-    ]
+    groups = (_warning_group(warnings, warned.get(check, ()), material) for check, warnings in by_check.items())
     return sorted(groups, key=_warning_rank)
+
+
+def _warning_group(warnings: Sequence[Finding], causes: Sequence[Cause], material: Material) -> WarningGroup:
+    """warnings: of one check. causes: those that the analysis made of them."""
+    first = warnings[0]
+    summary = Cause(_warning_summary(warnings, causes), causes[0].findings if causes else (first,))
+    title, *details = title_and_details(summary, material.account.by_port)
+    return {
+        "check": first.check,
+        "layer": first.layer,
+        "title": title,
+        "details": details,
+        "count": len(warnings),
+        "hosts": _host_names(warnings),
+        "remedy": next((cause.remedy for cause in reversed(causes) if cause.differences), first.remedy),
+        "findings": list(map(finding_dict, warnings)),
+    }
 
 
 def _warning_rank(group: WarningGroup) -> tuple[bool, int, str]:
@@ -505,13 +507,13 @@ def _warning_rank(group: WarningGroup) -> tuple[bool, int, str]:
     return not is_about_virtual_port, LAYERS.index(group["layer"]), group["check"]
 
 
-def _warning_title(warnings: Sequence[Finding], titles: Sequence[str]) -> str:
+def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> str:
     """Summarise a check's warnings: their shared message, or a count and an example."""
-    if len(titles) == 1:
-        return titles[0]
+    if len(causes) == 1:
+        return causes[0].description
     message = warnings[0].message
     if any(warning.message != message for warning in warnings):
-        return t("cause.similar", n=len(warnings), example=titles[0] if titles else message)
+        return t("cause.similar", n=len(warnings), example=causes[0].description if causes else message)
     hosts = _host_names(warnings)
     if all(host in message for host in hosts):
         return message

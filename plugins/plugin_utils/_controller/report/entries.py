@@ -16,7 +16,7 @@ from ..topology.model.history import as_datetime
 from .plain import moment, plain
 from .types import RecentChange
 
-_MOST_PROJECTS = 2
+_MOST_PROJECTS = 3
 
 FindingKey = tuple[str, Subject]
 
@@ -110,12 +110,12 @@ def age_of(cause: Mapping[str, Any]) -> str:
 
 
 def impact_of(cause: Mapping[str, Any]) -> str:
-    """One line about the VMs that a cause affects, or that it only costs capacity; empty if neither is known."""
+    """One line about the VMs that a cause affects, or that it only costs capacity, or that neither is known."""
     impact = cause["impact"]
     if impact["only_capacity"]:
         return "; ".join([t("cause.no_impact"), *impact["left"]])
     if not impact["vm_count"]:
-        return ""
+        return t("cause.impact_unknown")
     counts = t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])
     return t("cause.impact_whose", impact=counts, whose=plain(_whose(impact)))
 

@@ -16,7 +16,7 @@ from . import verdict
 from .account import blamed_hosts, count_servers
 from .entries import entry_key, finding_key, findings_of
 from .material import Material
-from .plain import listed, natural_order
+from .plain import hosts, listed, natural_order
 from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
 
 # The groups that a function needs besides its own hosts.
@@ -72,10 +72,12 @@ class Functions:
         bad_news = self._broken(function) or self._unknown(function)
         assessment = bad_news or self._seen_working(function) or self._absent(function) or self._configured(function)
         waived = len(self._breaking(function, self._waived))
+        idle = set() if bad_news else self._failing_hosts(function)
+        detail = t("function_detail.except_idle", hosts=hosts(idle, 2), detail=assessment.detail)
         return FunctionStatus(
             name=function,
             state=assessment.state,
-            detail=t("function_detail.waived", detail=assessment.detail, n=waived),
+            detail=t("function_detail.waived", detail=detail, n=waived),
             fix=assessment.fix,
             hosts=natural_order(assessment.hosts),
             host_count=len(self._hosts[function]),
@@ -99,6 +101,10 @@ class Functions:
         detail = t("function_detail.causes" if numbers[1:] else "function_detail.cause", where=where, numbers=named)
         return _Assessment("broken", detail, {failure.subject.host for failure in failures} - {""}, causes=numbers)
 
+    def _failing_hosts(self, function: Function) -> set[str]:
+        """The hosts on which the function fails, whether or not a VM depends on it there."""
+        return blamed_hosts(failure.subject for failure in self._breaking(function, self._findings.get("fail", ())))
+
     def _with_victims(self, function: Function, failures: list[Finding]) -> list[Finding]:
         """The failures that may cost a VM the function. All count if the run is not limited and every providing host fails."""
         if blamed_hosts(failure.subject for failure in failures) >= self._hosts[function] and not self._material.run.is_limited:
@@ -106,7 +112,7 @@ class Functions:
 
         def has_victim(failure: Finding) -> bool:
             subject = failure.subject
-            if not subject.host or self._details[failure.check].impact == "server":  # its clients cannot avoid it
+            if not subject.host or self._details[failure.check].impact in ("server", "outside"):  # no VM can avoid it
                 return True
             ends = (subject.host, subject.peer) if subject.kind == "pair" and subject.peer else (subject.host,)
             return subject.kind == "port" or all(self._account.provides(host, function) for host in ends)
@@ -194,6 +200,7 @@ class Functions:
         # Traffic through the gateways as a whole does not tell which of them carried it.
         of_hosts = (check for check in shown_by if self._details[check].impact == "host")
         seen_on = self._hosts[function].intersection(host for check in of_hosts for host in self._material.passed_on[check])
+        seen_on -= self._failing_hosts(function)
         pairs = self._material.tested_pairs if function == "tunnels" else 0
         detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)
         return _Assessment("seen_working", detail, seen_on)

@@ -10,6 +10,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import os
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, partial
@@ -84,6 +85,7 @@ def html(
         timeline=timeline.drawing(diagnosis.get("timeline", ())),
         projects=projects,
         link=link,
+        manual=os.environ.get("MIDONET_MANUAL_URL", "").rstrip("/"),
         most=min(_LIST, 1 + _LINES // (1 + lists)),
     )
 

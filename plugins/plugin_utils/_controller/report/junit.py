@@ -47,6 +47,7 @@ class _Case:
 
     counts: Counter[str] = field(default_factory=Counter)
     lines: dict[str, list[str]] = field(default_factory=dict)
+    title: str = ""  # of the first cause that has one of its findings as a root
 
     def add(self, kind: str, line: str, number: int = 1) -> None:
         self.counts[kind] += number
@@ -83,7 +84,8 @@ def _suites(
     diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount]
 ) -> dict[str, dict[tuple[str, str], _Case]]:
     """The cases by layer, and by check and role."""
-    causes = _causes_of_symptoms(diagnosis)
+    roots = {entry_key(root): cause["title"] for cause in diagnosis["causes"] for root in cause["findings"]}
+    causes = {key: title for key, title in cause_titles(diagnosis).items() if key not in roots}
     doubts = _doubts(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
@@ -93,6 +95,7 @@ def _suites(
     for finding in findings:
         role = roles.get(finding.subject.host, "fleet")
         case = suites[finding.layer][finding.check, role]
+        case.title = case.title or roots.get(finding_key(finding), "")
         kind = None if finding.waiver else _KINDS.get(finding.status)
         if kind == "warned" and finding_key(finding) in unexplained:
             case.add("unexplained", f"{finding.subject.host}: {finding.message}")
@@ -114,12 +117,6 @@ def _function_outcome(function: FunctionStatus) -> str:
     if function["required"] or function["state"] == "broken":
         return "failed"
     return {"configured": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
-
-
-def _causes_of_symptoms(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
-    """Map each symptom to the title of its cause."""
-    roots = {entry_key(root) for cause in diagnosis["causes"] for root in cause["findings"]}
-    return {key: title for key, title in cause_titles(diagnosis).items() if key not in roots}
 
 
 def _doubts(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
@@ -175,7 +172,8 @@ def _test_case(check: str, class_name: str, case: _Case) -> TestCase:
     if element is SystemOut:
         test_case.system_out = "\n".join([share, *lines])
         return test_case
-    result = element(share + lines[0])
+    summary = plain(case.title) if kind == "failed" and case.title else lines[0]
+    result = element(share + summary)
     result.text = "\n".join(lines)
     test_case.append(result)
     return test_case

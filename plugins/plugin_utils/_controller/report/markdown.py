@@ -93,8 +93,7 @@ def _cause(cause: Mapping[str, Any], quote: Quote | None, details: CheckDetails)
     yield from (t("ticket.log", title=_text(message["title"])) for message in cause["quotes"][:_MESSAGES])
     if age := age_of(cause):
         yield _text(age)
-    if impact := impact_of(cause):
-        yield t("ticket.impact", impact=_text(impact))
+    yield t("ticket.impact", impact=_text(impact_of(cause)))
     at_fault = hosts_at_fault(cause)
     if at_fault:
         yield t("ticket.hosts", hosts=_text(hosts(at_fault, 12)))

@@ -15,6 +15,7 @@ from ..topology.access import Matrix
 from ..topology.model import Topology
 from ..topology.model.gaps import gaps
 from .check_details import CheckDetails
+from .confirm import trace_options
 from .drawing import Drawing, Drawings, Mark, Node
 from .html import render
 from .plain import natural, plain
@@ -43,14 +44,14 @@ class _End(TypedDict):
     marks: list[Mark]
 
 
-def matrix_html(topology: Topology, matrix: Matrix, date: str) -> str:
-    """A complete HTML document. date: when the topology was read, in ISO 8601."""
+def matrix_html(topology: Topology, matrix: Matrix, date: str, given: Mapping[str, Any]) -> str:
+    """A complete HTML document. date: when the topology was read, in ISO 8601. given: the command line's options, for its commands."""
     cloud = Drawings(topology, _unloadable_devices(topology))
     drawings = list(map(cloud.of, cloud.projects()))
     projects = [_project(topology, drawing) for drawing in drawings]
     projects.sort(key=lambda project: (not project["broken"], natural(project["title"])))
     blocks = {
-        "index": {"projects": projects, "ends": _ends(topology, matrix, drawings)},
+        "index": {"projects": projects, "ends": _ends(topology, matrix, drawings), "traceOptions": trace_options(given)},
         "open": {
             "destinations": _destinations(matrix, ["from_outside"]),
             "not_outside": matrix["not_outside"],

@@ -9,13 +9,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from operator import attrgetter, itemgetter
 from typing import Any, NamedTuple
 
 from rich.cells import cell_len
 
 from ..record.playbooks import playbook_named
 from ..texts import t
-from ..texts.clauses import split_details
+from ..texts.clauses import split_details, without_names
+from ..topology.model import group_by
 from .check_details import CheckDetails
 from .entries import age_of, changes_touching, context_lines, impact_of, silent_hosts
 from .page import Page
@@ -88,7 +90,7 @@ class _Screen(Page):
             failures = sum(cause["explains"]["findings"] for cause in rest)
             self.blank()
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
-        self._changes(_worth_a_line(changes_touching(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())), causes[:_FULL_CAUSES]))
+        self._changes(_untold_changes(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())))
         if not playbook_named(diagnosis["kind"]).is_role:  # a single role checks hardly any of the functions
             self._functions(diagnosis["functions"], most_lines=1 if causes else 2)
         self.blank()
@@ -114,8 +116,10 @@ class _Screen(Page):
     def _full_cause(self, cause: Mapping[str, Any], most_facts: int) -> None:
         self._title(cause, keep_certainty=True)
         facts = self._facts(cause)
-        for fact in facts[:most_facts]:
-            self._fact(fact)
+        for first, *others in group_by(facts[:most_facts], attrgetter("check")).values():
+            self._fact(first)
+            for fact in others:
+                self._fact(fact._replace(check=""))
         self.more("      ", facts[most_facts:], text_key="screen.more_facts")
         for suspect in cause["may_follow_from"][:_SUSPECTS]:
             self.put("    ?   ", perhaps_from(suspect, self._details), "yellow", most=2)
@@ -189,8 +193,7 @@ class _Screen(Page):
             self.line("", plain(message["waiver"]))  # not indented, so that it fits into an existing list
 
     def _impact(self, cause: Mapping[str, Any], most_lines: int = 3) -> None:
-        if line := "; ".join(filter(None, (age_of(cause), impact_of(cause)))):
-            self.put("    ", line, most=most_lines)
+        self.put("    ", "; ".join(filter(None, (age_of(cause), impact_of(cause)))), most=most_lines)
 
     def _advice(self, cause: Mapping[str, Any]) -> None:
         """Add the command that proves the cause, and the fix. They are never shortened, however many causes there are."""
@@ -218,17 +221,15 @@ class _Screen(Page):
             self.put("      ", plain(detail), most=_DETAIL_LINES)
 
     def _facts(self, cause: Mapping[str, Any]) -> list[_Fact]:
-        """The cause's findings. Identical messages share a line."""
-        description = plain(cause["description"])
-        by_message: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
-        for finding in cause["findings"]:
-            by_message.setdefault((plain(finding["message"]), finding["check"]), []).append(finding["subject"])
+        """The cause's findings. Identical messages share a line, and one that repeats the title with other names is left out."""
+        quoted = (root for root in cause["findings"] if all(clause in cause["description"] for clause in split_details(root["message"])))
+        patterns_in_title = set(map(_message_pattern, quoted))
         facts = []
-        for (message, check), subjects in by_message.items():
-            is_in_title = all(clause in description for clause in split_details(message))
-            fact = _Fact(self._subjects_text(subjects, is_in_title), "" if is_in_title else message, check)
-            if fact.where or fact.message:  # a fact about the whole fleet may be all in the title
-                facts.append(fact)
+        for (message, check), roots in group_by(cause["findings"], itemgetter("message", "check")).items():
+            is_in_title = _message_pattern(roots[0]) in patterns_in_title
+            where = self._subjects_text([root["subject"] for root in roots], is_in_title)
+            if where or not is_in_title:  # a fact about the whole fleet may be all in the title
+                facts.append(_Fact(where, "" if is_in_title else plain(message), check))
         return facts
 
     def _subjects_text(self, subjects: Sequence[Mapping[str, Any]], is_in_title: bool) -> str:
@@ -293,7 +294,7 @@ class _Screen(Page):
         unread = diagnosis["coverage"]["unread"]
         if unread:
             self.put(" ?  ", t("coverage.unread", problem=plain(unread[0]), more=len(unread) - 1), "yellow", most=2)
-        self._warnings(diagnosis["warnings"], most_lines=1 if diagnosis["causes"] else _WARNING_LINES)
+        self._warnings(diagnosis["warnings"], with_details=not diagnosis["causes"])
         if diagnosis["causes"] and diagnosis["unexplained"]:
             first, *others = diagnosis["unexplained"]
             self.put(" ~  ", t("screen.unexplained", title=plain(first["title"]), more=len(others)), most=_WARNING_LINES)
@@ -335,11 +336,13 @@ class _Screen(Page):
             checks = set().union(*(group["checks"] for group in omitted))
             self.put(" ?  ", t("screen.more_unknown", checks=len(checks), hosts=len(names), n=len(omitted)), "yellow", most=1)
 
-    def _warnings(self, warnings: Sequence[Mapping[str, Any]], most_lines: int) -> None:
+    def _warnings(self, warnings: Sequence[Mapping[str, Any]], with_details: bool) -> None:
         for warning in warnings[:_WARNINGS]:
             text = plain(warning["title"])
             right = warning["check"] if cell_len(text) + len(warning["check"]) + 6 <= self.width else ""
-            self.put(" ~  ", text, most=most_lines, right=right)
+            self.put(" ~  ", text, most=_WARNING_LINES if with_details else 2, right=right)
+            if with_details and warning["details"]:
+                self.put("      ", plain("; ".join(warning["details"])), most=_WARNING_LINES)
         self.more(" ~  ", warnings[_WARNINGS:], text_key="screen.more_warnings")
 
     def _foot(self, diagnosis: Mapping[str, Any], report: str) -> None:
@@ -350,14 +353,15 @@ class _Screen(Page):
             self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
 
 
-def _worth_a_line(changes: Sequence[Mapping[str, Any]], shown_causes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Of the log's many events, only those that took something away or concern an agent, unless a cause has just told them."""
-    told = {plain(root["values"].get("changed")) for cause in shown_causes for root in cause["findings"][:1]}
+def _message_pattern(finding: Mapping[str, Any]) -> str:
+    return without_names(finding["message"], (finding["subject"][part] for part in ("host", "peer", "name")))
 
-    def is_news(change: Mapping[str, Any]) -> bool:
-        return bool(change["former"] or change["kind"] == "host") and plain(change["text"]) not in told
 
-    return [change for change in changes if not change.get("time") or is_news(change)]
+def _untold_changes(causes: Sequence[Mapping[str, Any]], changes: Sequence[Any]) -> list[Mapping[str, Any]]:
+    """The changes around the causes that do not name their own. Of the log's many events, only losses and those about agents count."""
+    without_change = (cause for cause in causes if not cause["findings"][0]["values"].get("changed"))
+    touching = changes_touching(without_change, changes)
+    return [change for change in touching if not change.get("time") or change["former"] or change["kind"] == "host"]
 
 
 def _symptom_count(cause: Mapping[str, Any]) -> str:

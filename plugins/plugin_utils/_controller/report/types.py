@@ -268,6 +268,7 @@ class WarningGroup(TypedDict):
     check: Annotated[str, "ID of the check."]
     layer: Annotated[Layer, "The layer of the check."]
     title: Annotated[str, "A one-line summary."]
+    details: Annotated[list[str], "What the title leaves out, such as logs, history and lists of VMs."]
     count: Annotated[int, "Number of findings."]
     hosts: Annotated[list[str], "The affected hosts."]
     remedy: Annotated[str, "What to do; may be empty."]

@@ -18,6 +18,7 @@ from ..causes.twins.failures import Reader
 from ..causes.twins.settings import Sections, lasting_settings
 from ..model import Cause, Finding
 from ..record.record import Record, RecordError
+from ..texts import t
 from .host_facts import facts_of
 from .rules import Rules
 
@@ -51,7 +52,9 @@ def with_differences(
     for position, cause in enumerate(result[:_COMPARED_CAUSES]):
         suspects = [host for host in firewall_rules.suspected_hosts(cause, effects) if host in groups]
         remarks = firewall_rules.remarks(suspects, groups, firewall_facts)
-        result[position] = replace(cause, differences=cause.differences + remarks)
+        is_between_hosts = all(root.subject.peer for root in cause.findings)
+        remedy = t("cause.rule_first", host=remarks[0].host, fix=cause.remedy) if remarks and is_between_hosts else cause.remedy
+        result[position] = replace(cause, differences=cause.differences + remarks, remedy=remedy)
     return tuple(result)
 
 

@@ -30,6 +30,22 @@ def without_parentheses(statement: str) -> str:
     return "".join(char for char, mask in zip(statement, kept, strict=True) if mask != _MASK)
 
 
+def without_names(text: str, names: Iterable[str]) -> str:
+    """`text` with an ellipsis for each name, so that it can be compared with the same text about another subject."""
+    for name in sorted(filter(None, names), key=lambda name: (-len(name), name)):
+        text = re.sub(_whole_word(name), "…", text)
+    return text
+
+
+def mentions(text: str, word: str) -> bool:
+    """Whether `text` contains `word` as a whole word (compute10 does not contain compute1)."""
+    return re.search(_whole_word(word), text) is not None
+
+
+def _whole_word(word: str) -> str:
+    return rf"(?<![\w.-]){re.escape(word)}(?![\w-]|\.\w)"
+
+
 def _masked(text: str, quotations: Iterable[str] = ()) -> str:
     """A text of the same length, without the punctuation inside quotations and parentheses."""
     for quotation in quotations:

@@ -150,6 +150,7 @@ cause:
     - "affects {vms:VM} on {networks:network}, with {floating:floating IP}"
     - "affects {vms:VM} on {networks:network}"
   no_impact: no VM is affected
+  impact_unknown: which VMs it affects, if any, is not known
   impact_whose: ["{impact}: {whose}", "{impact}"]
   impact_project: "{n} of {project}"
   impact_projects: ["{listed}, and those of {more:more project} (affected.csv)", "{listed}"]
@@ -157,6 +158,7 @@ cause:
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
   candidate: "may be the cause, on {host}: {difference}"
   remark: "on {host}: {difference}"
+  rule_first: "Check first whether the firewall rules that only {host} has are to blame. {fix}"
   unique_rule: "an {tool} rule that {n} other hosts don't have: {rule}"
   unchecked: "may be a symptom of something {gap}"
   unlinked:
@@ -277,6 +279,7 @@ function_detail:
   seen: ["by {means}, {where}; {pairs:host pair} tested", "by {means}, {where}", "by {means}"]
   cause: ["{where}: cause {numbers}", "cause {numbers}"]
   causes: ["{where}: causes {numbers}", "causes {numbers}"]
+  except_idle: ["except on {hosts}, where no VM depends on it", "{detail}"]
   waived: ["{detail}; {n:failure} waived", "{detail}"]
   layers: "it needs more layers: {layers}"
   no_hosts: no host of this run provides it
@@ -288,7 +291,7 @@ function_quiet:
   outside: the traffic on the uplinks was not measured
   dhcp: no request was sent
   metadata: no request was sent
-  changes: only the connectivity test makes one
+  changes: no test port was created
 function_absent:
   tunnels: the cloud has a single agent
   outside: no virtual router has an uplink
@@ -963,7 +966,7 @@ stage_text:
   stuck: '{state}, without progress for {time}'
   shelved: the port is not bound and no host has the server, so it is probably shelved
   guest: the server {state}
-  no_guest: no guest of libvirt is known on this port
+  no_guest: libvirt shows no guest for this port on the host that it is bound to
   libvirt_unread: 'libvirt''s state could not be read: {reason}'
   no_host: ['{host} was not queried or did not answer', its host was not queried or did not answer]
   no_session: the agent on {host} has no session with NSDB

@@ -187,7 +187,10 @@ def guest_state(libvirt: Libvirt | None, port: GuestPort) -> GuestState | None:
         outcome = "unknown"
         text += "; whether it runs on {unseen} was not checked"
     words = _words(libvirt, domain, interface, port)
-    return GuestState(name, outcome, party, text.format_map(words), remedy.format_map(words).strip(), domain)
+    remedy = remedy.format_map(words).strip()
+    if "`" in "".join(map(str, (domain["name"], domain["uuid"], domain["reason"], libvirt["version"], port))):
+        remedy = remedy.replace("`", "'")  # a value from a host must not start a command
+    return GuestState(name, outcome, party, text.format_map(words), remedy, domain)
 
 
 def _find(libvirt: Libvirt, port: GuestPort) -> tuple[Domain | None, Interface | None]:

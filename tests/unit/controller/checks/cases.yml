@@ -94,7 +94,9 @@
 - {check: underlay.addr.unique, host: c1, item: underlay.ip_addr, expect: fail, says: c2, replace: ["inet 172.16.0.11/24", "inet 172.16.0.12/24"]}
 - {check: underlay.addr.unique, host: c1, item: underlay.ip_link, name: "52:54:00:00:03:0c", expect: fail, note: hardware address, says: c2, replace: ["52:54:00:00:03:0b", "52:54:00:00:03:0c"]}
 - {check: underlay.addr.unique, host: c1, item: underlay.ip_neigh, at: c2, name: 172.16.0.12, expect: fail, note: a device outside the fleet,
-   says: "00:1b:21:3c:4d:5e also answers", replace: ["52:54:00:00:03:0c STALE", "00:1b:21:3c:4d:5e REACHABLE"]}
+   says: "4d:5e also answers for it; that card was made by Intel", replace: ["52:54:00:00:03:0c STALE", "00:1b:21:3c:4d:5e REACHABLE"]}
+- {check: underlay.addr.unique, host: c1, item: underlay.ip_neigh, at: c2, name: 172.16.0.12, expect: fail, note: no registered maker,
+   says: "02:00:00:00:00:01 also answers", replace: ["52:54:00:00:03:0c STALE", "02:00:00:00:00:01 REACHABLE"]}
 - {check: underlay.addr.unique, host: c1, item: underlay.ip_neigh, at: c2, name: 172.16.0.12, expect: pass, note: a card that was replaced,
    replace: ["52:54:00:00:03:0c STALE", "00:1b:21:3c:4d:5e STALE"]}
 - {check: underlay.addr.unique, host: c1, item: underlay.ip_neigh, at: c2, name: 172.16.0.12, expect: pass, note: proxy ARP,

@@ -39,6 +39,10 @@ def test_a_broken_gateway_hurts_the_vms_with_a_way_out() -> None:
     assert hurt_by(finding(CARRIER, "gateway1", name="eth0", kind="link")) == ["web1", "db1"]
 
 
+def test_a_failed_test_of_the_way_out_hurts_its_users_whichever_host_sent_it() -> None:
+    assert hurt_by(finding("connectivity.gateway.outside", "compute9")) == ["web1", "db1"]
+
+
 def test_an_unbound_vm_is_hurt_only_by_a_fault_of_its_own_port() -> None:
     of_fleet = finding(CARRIER, "", kind="fleet")
     assert hurt_by(of_fleet) == ["web1", "web2", "db1"]

@@ -136,6 +136,11 @@ def test_a_check_s_id_leads_to_its_row_and_its_place_in_the_manual() -> None:
     assert "reference/checks.html#underlay.resource.disk" in row
 
 
+def test_a_check_links_to_the_operator_s_copy_of_the_manual(monkeypatch) -> None:
+    monkeypatch.setenv("MIDONET_MANUAL_URL", "https://docs.example.org/")
+    assert 'href="https://docs.example.org/reference/checks.html#underlay.resource.disk"' in html(diagnosis(broken_fleet()))
+
+
 def test_it_quotes_what_proves_a_finding() -> None:
     text = html(diagnosis(broken_fleet()), quote)
     assert "<mark>/dev/sdb1 10G 10G 0 100% /var/lib/zookeeper</mark>" in text

@@ -70,3 +70,10 @@ def test_any_words(text: str, raw: bytes) -> None:
     ]
     root = parsed(Material(hosts=[], findings=found, tool_errors=[words]))
     assert (root.get("errors"), root.get("failures")) == ("1", "1")
+
+
+def test_a_failure_s_message_is_the_title_of_its_cause() -> None:
+    cause = diagnosis(broken_fleet())["causes"][0]
+    failure = parsed(broken_fleet()).find(f".//testcase[@name='{cause['findings'][0]['check']}']/failure")
+    assert failure.get("message").endswith(cause["title"])
+    assert cause["findings"][0]["message"] in failure.text

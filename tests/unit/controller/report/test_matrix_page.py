@@ -29,6 +29,7 @@ from ..topology.symbolic.test_agreement import CLOUDS, WHOLE_CLOUD, whole_cloud
 
 pytestmark = pytest.mark.skipif(not (CHROMIUM and DRIVER), reason="Chromium or its driver is not installed")
 
+LOGIN = {"inventory": ["hosts.ini"], "become": True}
 HOSTILE = '</script><img src=x onerror=alert(1)>"{{7*7}}' + "W" * 200
 # The rows of each port's two lists, in the words that the page shows.
 READ_ROWS = """
@@ -36,7 +37,7 @@ const matrix = new Matrix(await unpack("matrix-data"));
 const rows = (connection) => connection.services.map((service) => ({
   sender: connection.from.id, client: connection.from.text, receiver: connection.to.id, server: connection.to.text,
   result: connection.result, service: serviceText(service),
-  command: traceCommand(connection, service, ends.get(connection.to.id).addresses),
+  command: traceCommand(connection, service, ends.get(connection.to.id).addresses, traceOptions),
 }));
 return JSON.stringify(["to", "from"].map((way) => [...ends.keys()].flatMap((id) => matrix[way](id)).flatMap(rows)));
 """
@@ -50,7 +51,7 @@ def started_browser() -> Iterator[Browser]:
 
 def open_page(browser: Browser, topology: Topology, folder: Path) -> None:
     page = folder / "matrix.html"
-    page.write_text(matrix_html(topology, access.matrix(topology), "2026-11-22T03:14:15Z"), "utf-8")
+    page.write_text(matrix_html(topology, access.matrix(topology), "2026-11-22T03:14:15Z", LOGIN), "utf-8")
     browser.get(page.as_uri())
     browser.one("#view[aria-busy=false]")
 
@@ -90,7 +91,7 @@ def test_search_choose_and_follow_a_link_on_a_phone(browser, tmp_path):
     browser.one("#outgoing input").send_keys("10.0.2.11 tcp/5432")
     browser.find_element("xpath", "//*[@id='outgoing']//button[.='tcp/5432']").click()
     options = f"-e midonet_from=10.0.1.11@{shop} -e midonet_to=10.0.2.11@{database} -e midonet_service=tcp/5432"
-    assert browser.texts("code") == [f"ansible-playbook midonet.diagnostics.trace {options}"]
+    assert browser.texts("code") == [f"ansible-playbook midonet.diagnostics.trace -i hosts.ini --become {options}"]
 
     browser.one(f"#outgoing a[href$='{database}']").click()
     browser.one(f".chosen[href$='{database}']")

@@ -44,3 +44,9 @@ def test_a_repair_gets_only_the_options_that_reach_the_hosts():
     given = {"inventory": ["a.ini"], "become": True, "subset": "gw1", "remote_user": "`x`", "midonet_api_group": "ctl", "midonet_wait": 9}
     for playbook in ("ansible-playbook midonet.diagnostics.repair", "ansible-playbook midonet.diagnostics.trace"):
         assert confirm.with_login(f"{playbook} -e a=b", given) == f"{playbook} -i a.ini --become -e midonet_api_group=ctl -e a=b"
+
+
+def test_the_matrix_s_trace_reads_the_same_source():
+    given = {"inventory": ["my hosts.ini"], "become": True, "subset": "api1"}
+    assert confirm.trace_options(given) == "-i 'my hosts.ini' --become"
+    assert confirm.trace_options({**given, "midonet_record": "records/a"}) == "-e midonet_record=records/a"

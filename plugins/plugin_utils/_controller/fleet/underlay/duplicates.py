@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, NamedTuple
 
+from netaddr import EUI, AddrFormatError, NotRegisteredError
+
 from .....module_utils._host.underlay.ip_neigh import Neighbour
 from ...network import ip
 from ..builders import fleet_fact, intermediate
@@ -23,6 +25,7 @@ class HeldAddress(PairEntry, kw_only=True):
     holders: Annotated[int | None, "Hosts and unknown devices that have it, this one included."] = None
     others: Annotated[list[str] | None, "The other hosts that have it."] = None
     card: Annotated[str | None, "Hardware address that answers for it and is no network card of the fleet."] = None
+    maker: Annotated[str | None, "The company to which that hardware address is registered."] = None
 
 
 class Identity(HostEntry, kw_only=True):
@@ -151,7 +154,15 @@ def _held_address(name: str, link: str, address: str, others: list[str], foreign
         holders=1 + len(others) + foreign_devices,
         others=others,
         card=foreign_mac,
+        maker=foreign_mac and _maker_of(foreign_mac),
     )
+
+
+def _maker_of(mac: str) -> str | None:
+    try:
+        return str(EUI(mac).oui.registration().org)
+    except (AddrFormatError, NotRegisteredError):
+        return None
 
 
 def _users_of_repeated_macs(fleet: Fleet) -> Iterator[tuple[str, list[_Assignment]]]:

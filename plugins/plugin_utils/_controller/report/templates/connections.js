@@ -224,10 +224,11 @@ function merged(connections) {
 }
 
 // As trace_command() of topology/reachability writes it. ownAddresses: the fixed and floating ones of the receiver.
-function traceCommand({ from, to }, service, ownAddresses) {
+// runOptions: the inventory and login, or the record, quoted for the shell.
+function traceCommand({ from, to }, service, ownAddresses, runOptions) {
   const spelled = (end, place) => `${exampleAddress(end.spans())}@${end.id === OUTSIDE ? "external" : place}`.replace(/[^\w.:@-]/g, "_");
   const source = spelled(from, from.id);
   const destination = spelled(to, ownAddresses.includes(to.text) ? to.id : "any");
   const options = `-e midonet_from=${source} -e midonet_to=${destination} -e midonet_service=${exampleService(service)}`;
-  return `ansible-playbook midonet.diagnostics.trace ${options}`;
+  return `ansible-playbook midonet.diagnostics.trace ${runOptions} ${options}`;
 }

@@ -10,6 +10,7 @@ const texts = JSON.parse(document.getElementById("texts").textContent);
 const collator = new Intl.Collator("en", { numeric: true });
 const unpacked = {};
 let projects, ends; // by ID; matrix_page.py has their fields
+let traceOptions;
 
 // A block is unpacked only when a view needs it, so that a large page opens quickly.
 function unpack(id) {
@@ -73,7 +74,7 @@ function connectionRow(connection, home) {
   const { from, to, result, services } = connection;
   const command = element("p", { className: "command", hidden: true });
   function showCommand(service) {
-    const code = element("code", { className: "copy" }, traceCommand(connection, service, ends.get(to.id).addresses));
+    const code = element("code", { className: "copy" }, traceCommand(connection, service, ends.get(to.id).addresses, traceOptions));
     command.replaceChildren(code);
     command.hidden = false;
     addCopyButton(code);
@@ -214,6 +215,7 @@ const parameters = (hash) => new URLSearchParams(hash.slice(1));
 
 async function viewOf(asked) {
   const index = await unpack("index-data");
+  traceOptions = index.traceOptions;
   projects ??= new Map(index.projects.map((project) => [project.id, project]));
   ends ??= new Map(index.ends.map((end) => [end.id, end]));
   if (ends.get(asked.get("port"))?.is_port) return portView(ends.get(asked.get("port")));

@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from ...model import duration
-from ..model import Change, Topology
+from ...network.packet import Packet
+from ..model import Change, Rule, Topology
+from ..simulation.conditions import compile_condition
 from . import events, names
 from .events import Event
 from .names import Named
@@ -38,6 +40,22 @@ def listed_in(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
     """Return `nodes`, which listed a lost route or address, so their last write dates the loss. Empty up to 2015.06: no such lists."""
     is_nsdb_v5 = any(change.writer for change in topology.changes)  # only 5.x records writers
     return nodes if is_nsdb_v5 else ()
+
+
+def behind_missing_rule(topology: Topology, chains: Sequence[str | None], packet: Packet) -> Sequence[str | None]:
+    """The nodes that date the lack of a rule for the packet: deleted rules for its service, and the chains that the log does not show."""
+    history = topology.history
+    if history is None:
+        return chains
+    writes = (write for chain in chains for transaction in history.by_object.get(chain, ()) for write in transaction.writes)
+    deleted = (history.rule_of(write.node) for write in writes if write.kind == "Rule" and write.new is None)
+    unlogged = [chain for chain in chains if chain not in history.by_object]
+    return [rule.id for rule in deleted if rule and _is_for_service(topology, rule, packet)] + unlogged
+
+
+def _is_for_service(topology: Topology, rule: Rule, packet: Packet) -> bool:
+    tests = (test for test in compile_condition(rule.condition).tests if test.attribute in ("protocol", "destination_port"))
+    return all(getattr(packet, test.attribute) in test.values(topology) for test in tests)
 
 
 def last_write(topology: Topology, identity: str | None, noun: str) -> str:

@@ -15,7 +15,7 @@ from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .api_repairs import resend
-from .changes import listed_in
+from .changes import behind_missing_rule, listed_in
 from .names import Named
 from .remedies import Command, delete_route, delete_rules, midonet_cli, remedy, route_addition
 
@@ -300,7 +300,7 @@ def _no_group_rule(topology: Topology, ending: Ending, port_id: str, direction: 
     listed = names.listing(group.name for group in groups)
     text = f"no rule in the security groups of {port} ({listed}) lets {traffic}"
     chains = [topology.chain_for(f"OS_SG_{direction.upper()}", group.id) for group in groups]
-    return Decision(group, text, remedy("To allow it, run `{}`.", command), nodes=chains)
+    return Decision(group, text, remedy("To allow it, run `{}`.", command), nodes=behind_missing_rule(topology, chains, packet))
 
 
 def _firewall(topology: Topology, ending: Ending, rule: Rule) -> Decision:

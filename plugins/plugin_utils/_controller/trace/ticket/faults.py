@@ -142,7 +142,7 @@ class Faults:
     def _is_on(self, hosts: set[str], function: Function, finding: Entry) -> bool:
         """Whether a finding is about one of these hosts as a whole, or about the fleet."""
         subject = finding["subject"]
-        if self._details[finding["check"]].impact == "gateway":
+        if self._details[finding["check"]].impact in ("gateway", "outside"):
             return function == "outside"
         if subject["kind"] == "object" or (subject["kind"] == "port" and subject["key"]):
             return False

@@ -1,0 +1,59 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the screens of real records say, and that they say it once."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guest_state import GuestPort, guest_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import ask
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
+from real_records import real_records
+
+
+@pytest.fixture
+def record_named(tmp_path):
+    return lambda name: Record.open(real_records()[name].unpack(tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("name", "phrases"),
+    [
+        ("connectivity-tcp-dropped", ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "seen working except on gw1"]),
+        ("connectivity-delayed", ["took 1350 ms", "took 1328 ms"]),
+        ("connectivity-udp-rate-limit", ["fix Check first whether the firewall rules that only compute2 has"]),
+        ("connectivity-no-route-back", ["the way out and in broken"]),
+        ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),
+        ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),
+        ("nova-two-unbound-one-crashed", ["`openstack server start 06c5c38e-0126-44d4-9546-1c2d0fc00403`"]),
+    ],
+)
+def test_each_phrase_is_there_once(record_named, name, phrases):
+    text = " ".join(screen(pipeline.diagnose(record_named(name))).split())
+    assert {phrase: text.count(phrase) for phrase in phrases} == dict.fromkeys(phrases, 1), text
+
+
+def test_a_guest_s_name_cannot_mark_a_command(record_named):
+    libvirt = facts_of(record_named("nova-two-unbound-one-crashed"), "gw1")["libvirt"]
+    port = GuestPort("gw1", "tapc1f1f8f4-2b")
+    guest_state(libvirt, port).domain["name"] = "`true`"
+    remedy = guest_state(libvirt, port).remedy
+    assert "true" in remedy
+    assert "`" not in remedy
+
+
+def test_a_missing_rule_is_dated_only_by_a_rule_for_its_service(record_named):
+    topology = topology_of(record_named("demo-after-change"))
+    ends = [resolve_endpoint(topology, address) for address in ("10.0.1.11", "10.0.2.11")]
+
+    def summary(service: str) -> str:
+        return ask(topology, build_question(topology, *ends, Traffic(parse_service(service)))).summary
+
+    assert "before: security_group_rules" in summary("tcp/5432")
+    assert summary("tcp/22").endswith("lets tcp/22 in from 10.0.1.11")
