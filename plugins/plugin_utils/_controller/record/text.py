@@ -40,8 +40,7 @@ _TITLE = "# midonet.diagnostics evidence "
 _HOST = "# host "
 _HEADER_LIKE = re.compile(r"^(\\*====)", re.MULTILINE)
 _ESCAPED = re.compile(r"^\\(\\*====)", re.MULTILINE)
-_HEADER_LINE = re.compile(r"^====[^\n]*", re.MULTILINE)
-_HEADER = re.compile(r"====[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)(?:[ \t]+(.*?))?[ \t\r]*\Z", re.DOTALL)
+_HEADER = re.compile(r"^====[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)(?:[ \t]+(.*?))?[ \t\r]*$\n?", re.MULTILINE)
 _BLANKS = re.compile(r"\s+")
 _NO_FINAL_NEWLINE = "no-final-newline"
 _WRITTEN_PREAMBLE = re.compile(rf'{re.escape(_TITLE)}{FORMAT}\n{_HOST}"([\w.-]+)"\n')
@@ -119,19 +118,11 @@ def _load_as_written(text: str) -> EvidenceText | None:
 
 def _load_any(text: str) -> EvidenceText:
     reader = _Reader()
-    line_number = 1
-    start = 0
-    for header in _HEADER_LINE.finditer(text):
-        if header.start() > start:
-            block = text[start : header.start() - 1]
-            reader.read_block(line_number, block)
-            line_number += block.count("\n") + 1
-        reader.read_header_line(line_number, header.group())
-        line_number += 1
-        start = header.end() + 1
-    if start <= len(text):
-        reader.read_block(line_number, text[start:])
-    return reader.finish(complete_last_line=text.endswith("\n") or not text)
+    start, *parts = _HEADER.split(text)
+    reader.check_lines(start, is_output=False)
+    for name, attributes, body in zip(parts[::3], parts[1::3], parts[2::3], strict=True):
+        reader.read_section(name, attributes or "", body)
+    return reader.finish()
 
 
 def _format_section(output: Output) -> str:
@@ -156,9 +147,16 @@ def _format_section(output: Output) -> str:
 
 def _escape_content(content: str) -> str:
     escaped = _HEADER_LIKE.sub(r"\\\1", content) if "====" in content else content
-    if escaped and not escaped.endswith("\n"):
-        return escaped + "\n"
-    return escaped
+    return _with_final_newline(escaped)
+
+
+def _content_of(body: str, header_words: list[str]) -> str:
+    content = _unescaped(body)
+    return content.removesuffix("\n") if _NO_FINAL_NEWLINE in header_words else _with_final_newline(content)
+
+
+def _with_final_newline(text: str) -> str:
+    return text + "\n" if text and not text.endswith("\n") else text
 
 
 def _unescaped(content: str) -> str:
@@ -177,11 +175,9 @@ def _unescape_line(text: str) -> str:
 
 @dataclass
 class _Reader:
-    """Reads any evidence file, header by header and block by block.
+    """Reads any evidence file, section by section.
 
-    output         of the current section; None outside of one
-    stream         "stdout" or "stderr" while its lines are collected in `content`, else ""
-    final_newline  the current stream ends with a newline
+    takes_stderr   the last section was a command's standard output
     by_program     the file has the title that append() writes, so it must also have the end line
     """
 
@@ -190,46 +186,39 @@ class _Reader:
     host: str = ""
     by_program: bool = False
     ended: bool = False
-    output: Output | None = None
-    stream: str = ""
-    content: list[str] = field(default_factory=list)
-    final_newline: bool = True
+    takes_stderr: bool = False
+    line_number: int = 1
 
-    def read_header_line(self, line_number: int, line: str) -> None:
-        """Read a line that may be a header."""
-        match = _HEADER.match(line)
-        if match is None:
-            self.problems.append(f"line {line_number}: not understood as a header, taken as output: {line[:60]!r}")
-            self.read_block(line_number, line)
-            return
+    def read_section(self, name: str, attributes: str, body: str) -> None:
+        """Read a header, and the lines up to the next one."""
+        is_command = name not in ("stderr", "end")
+        is_stderr = name == "stderr" and self.takes_stderr
+        if is_command:
+            self.outputs.append(self._output(name, attributes, body))
+            self.ended = False
+        elif is_stderr:
+            self.outputs[-1].stderr = _content_of(body, attributes.split())
+        elif name == "end":
+            self.ended = True
+        else:
+            self.problems.append(f"line {self.line_number}: a stderr section that follows no item")
+        self.takes_stderr = is_command
+        self.line_number += 1
+        self.check_lines(body, is_output=is_command or is_stderr)
 
-        name, attributes = match.groups("")
-        if name == "stderr":
-            self._begin_stderr(line_number, attributes)
-            return
-        self._end_section()
-        self.ended = name == "end"
-        if not self.ended:
-            self._begin_section(line_number, name, attributes)
-
-    def read_block(self, first_line_number: int, lines: str) -> None:
-        """Read the lines between two that may be headers."""
-        if self.stream:
-            self.content.append(lines)
-            return
-        in_preamble = not self.outputs and self.output is None
-        for line_number, line in enumerate(lines.split("\n"), start=first_line_number):
-            if in_preamble and line.startswith("#"):
+    def check_lines(self, body: str, is_output: bool) -> None:
+        """Report the lines between two headers that do not belong there, and read the comments before the first output."""
+        is_plain_output = is_output and not body.startswith("====") and "\n====" not in body
+        for line_number, line in enumerate([] if is_plain_output else body.split("\n"), start=self.line_number):
+            if line.startswith("===="):
+                self.problems.append(f"line {line_number}: not understood as a header, taken as output: {line[:60]!r}")
+            if not self.outputs and line.startswith("#"):
                 self._read_comment(line)
-            elif line.strip():
+            elif not is_output and line.strip():
                 self.problems.append(f"line {line_number}: outside of any section: {line[:60]!r}")
+        self.line_number += body.count("\n")
 
-    def finish(self, complete_last_line: bool) -> EvidenceText:
-        if self.stream and complete_last_line:
-            last = self.content.pop()  # the empty line behind the last newline does not count
-            if last:
-                self.content.append(last[:-1])
-        self._end_section()
+    def finish(self) -> EvidenceText:
         if self.by_program and not self.ended:
             # Truncated output would make the lost ports or processes appear to be missing.
             lost = self.outputs.pop().item if self.outputs else "nothing"
@@ -252,72 +241,46 @@ class _Reader:
             else:
                 self.problems.append("the line that names the host is not understood")
 
-    def _begin_section(self, line_number: int, command_id: str, attributes: str) -> None:
+    def _output(self, command_id: str, attributes: str, body: str) -> Output:
         words, reason = _split_off_reason(attributes)
         values = dict(word.split("=", 1) for word in words if "=" in word)
-        round_number = self._number(line_number, "round", values)
-        exit_code = self._number(line_number, "rc", values)
-        duration_ms = self._number(line_number, "ms", values)
-        state = self._state(line_number, values)
+        round_number = self._number("round", values)
+        exit_code = self._number("rc", values)
+        duration_ms = self._number("ms", values)
+        state = self._state(values)
         if state is None:  # a header that was written by hand
             state = "failed" if exit_code else "ok"
             if "rc" not in values:
                 exit_code = 0
 
-        self.output = Output(
+        return Output(
             item=command_id,
             round=round_number or 1,
             state=state,
             exit_code=exit_code,
             duration_ms=duration_ms or 0,
+            stdout=_content_of(body, words),
             truncated="truncated" in words,
             reason=reason,
             started=values.get("at", ""),
         )
-        self.stream = "stdout"
-        self.final_newline = _NO_FINAL_NEWLINE not in words
 
-    def _begin_stderr(self, line_number: int, attributes: str) -> None:
-        if self.stream != "stdout":
-            self.problems.append(f"line {line_number}: a stderr section that follows no item")
-            self._end_section()
-            return
-        self._end_stream()
-        self.stream = "stderr"
-        self.final_newline = _NO_FINAL_NEWLINE not in attributes.split()
-
-    def _number(self, line_number: int, key: str, values: Mapping[str, str]) -> int | None:
+    def _number(self, key: str, values: Mapping[str, str]) -> int | None:
         text = values.get(key)
         if text is None:
             return None
         if re.fullmatch(r"-?[0-9]{1,12}", text):
             return int(text)
-        self.problems.append(f"line {line_number}: {key} is not a number: {text[:30]!r}")
+        self.problems.append(f"line {self.line_number}: {key} is not a number: {text[:30]!r}")
         return None
 
-    def _state(self, line_number: int, values: Mapping[str, str]) -> State | None:
+    def _state(self, values: Mapping[str, str]) -> State | None:
         word = values.get("state")
         if word in _STATES:
             return cast(State, word)
         if word is not None:
-            self.problems.append(f"line {line_number}: no such state: {word[:30]!r}")
+            self.problems.append(f"line {self.line_number}: no such state: {word[:30]!r}")
         return None
-
-    def _end_stream(self) -> None:
-        if self.stream:
-            text = _unescaped("\n".join(self.content))
-            # Between two headers each line had its newline; after the last header, finish() has seen to that.
-            if self.content and self.final_newline:
-                text += "\n"
-            setattr(self.output, self.stream, text)
-        self.stream = ""
-        self.content = []
-
-    def _end_section(self) -> None:
-        self._end_stream()
-        if self.output is not None:
-            self.outputs.append(self.output)
-        self.output = None
 
 
 def _split_off_reason(attributes: str) -> tuple[list[str], str]:
