@@ -11,12 +11,9 @@ from __future__ import annotations
 import os
 import secrets
 import stat
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TypeVar
-
-T = TypeVar("T")
 
 _DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
 
@@ -31,13 +28,15 @@ class Directory:
     def names(self, *directory: str) -> list[str]:
         """The names in a directory, sorted; [] when there is no such directory."""
         try:
-            return self._inside(directory, _names)
+            with self._opened(directory) as handle:
+                return _names(handle)
         except OSError:
             return []
 
     def read(self, *path: str, cap: int) -> tuple[bytes, bool]:
         """At most `cap` bytes from the start of a regular file, and whether there are more."""
-        return self._inside(path[:-1], _read, path[-1], cap)
+        with self._opened(path[:-1]) as handle:
+            return _read(handle, path[-1], cap)
 
     @contextmanager
     def holding(self, *directory: str) -> Iterator[None]:
@@ -59,14 +58,14 @@ class Directory:
         This uses ctime, which archives and copies cannot set, so findings shipped with a record are never trusted.
         """
         try:
-            return self._inside(directory, _stamps)
+            with self._opened(directory) as handle:
+                return {name: _stamp(handle, name) for name in _names(handle)}
         except OSError:
             return {}
 
     def write(self, *path: str, data: bytes) -> None:
         """Atomically write a file with mode 0600."""
-        handle = self._open(path[:-1], create=True)
-        try:
+        with self._opened(path[:-1], create=True) as handle:
             name = _checked_name(path[-1])
             temporary = f".{name[:100]}.{secrets.token_hex(6)}"
             file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600, dir_fd=handle)
@@ -77,16 +76,16 @@ class Directory:
             except BaseException:
                 os.unlink(temporary, dir_fd=handle)
                 raise
-        finally:
-            os.close(handle)
 
-    def _inside(self, directory: tuple[str, ...], work: Callable[..., T], *arguments: object) -> T:
-        """Call `work` with a descriptor of the directory, and the arguments."""
+    @contextmanager
+    def _opened(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
+        """A descriptor of a directory: the one that is held, or a new one."""
         if directory in self._held:
-            return work(self._held[directory], *arguments)
-        handle = self._open(directory)
+            yield self._held[directory]
+            return
+        handle = self._open(directory, create)
         try:
-            return work(handle, *arguments)
+            yield handle
         finally:
             os.close(handle)
 
@@ -94,30 +93,21 @@ class Directory:
         """A new descriptor of a directory; with `create`, the missing steps are made with mode 0700."""
         if not directory:
             return os.open(self.root, _DIRECTORY)  # the record itself may be reached by a link: the user gave its path
-        try:
-            return self._inside(directory[:-1], _enter, directory[-1])
-        except FileNotFoundError:
-            if not create:
-                raise
-        for depth, name in enumerate(directory):
-            self._inside(directory[:depth], _make_directory, name)
-        return self._open(directory)
-
-
-def _enter(parent: int, name: str) -> int:
-    return os.open(_checked_name(name), _DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
+        with self._opened(directory[:-1], create) as parent:
+            name = _checked_name(directory[-1])
+            if create:
+                with suppress(FileExistsError):
+                    os.mkdir(name, 0o700, dir_fd=parent)
+            return os.open(name, _DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
 
 
 def _names(directory: int) -> list[str]:
     return sorted([name for name in os.listdir(directory) if not name.startswith(".")])
 
 
-def _stamps(directory: int) -> dict[str, str]:
-    stamps = {}
-    for name in _names(directory):
-        status = os.lstat(name, dir_fd=directory)
-        stamps[name] = f"{status.st_size}-{status.st_ctime_ns}"
-    return stamps
+def _stamp(directory: int, name: str) -> str:
+    status = os.lstat(name, dir_fd=directory)
+    return f"{status.st_size}-{status.st_ctime_ns}"
 
 
 def _read(directory: int, name: str, cap: int) -> tuple[bytes, bool]:
@@ -137,11 +127,6 @@ def _read(directory: int, name: str, cap: int) -> tuple[bytes, bool]:
         return data, status.st_size > cap
     finally:
         os.close(file)
-
-
-def _make_directory(parent: int, name: str) -> None:
-    with suppress(FileExistsError):
-        os.mkdir(_checked_name(name), 0o700, dir_fd=parent)
 
 
 def _checked_name(name: str) -> str:
