@@ -62,7 +62,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             return result
         except errors.UserError as error:
             display.vvv(errors.full_text(error))
-            return self.on_user_error(error)
+            return self._ending(errors.refused(error))
         except (Exception, SystemExit) as error:
             display.vvv(errors.full_text(error))
             return self.on_crash(error, variables)
@@ -71,16 +71,12 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         """Do the work and return the result of the task."""
         raise NotImplementedError
 
-    def on_user_error(self, error: errors.UserError) -> dict[str, Any]:
-        """Result of the task when the user has to fix something."""
-        return self._ending(errors.refused(error))
-
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Result of the task when our own code failed."""
         return self._ending(errors.crashed(error))
 
     def is_in_users_playbook(self) -> bool:
-        """Whether the task belongs to a role that is used alone."""
+        """Whether the task is an ordinary module, or belongs to a role that is used alone."""
         return False
 
     def _ending(self, result: dict[str, Any]) -> dict[str, Any]:
@@ -159,11 +155,8 @@ class HostAction(FleetAction):
 class InfoAction(BaseAction):
     """Behaves like an ordinary module: invalid arguments and crashes fail the task, and only connection errors are unreachable."""
 
-    def on_user_error(self, error: errors.UserError) -> dict[str, Any]:
-        return errors.as_failure(errors.refused(error))
-
-    def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        return errors.as_failure(errors.crashed(error))
+    def is_in_users_playbook(self) -> bool:
+        return True
 
 
 def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: Any) -> type[BaseAction]:
