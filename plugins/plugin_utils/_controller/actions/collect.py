@@ -15,7 +15,6 @@ import secrets
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
 from typing import Any, Literal, get_args
 
 from msgspec import convert, structs
@@ -243,15 +242,14 @@ class ActionModule(HostAction):
         commands = host.commands(readers.NEUTRON_COMMAND)
         if not commands:
             return
-
-        def on_host() -> Output:
+        output = list_neutron_on_controller(commands[0], host.options)
+        if not neutron.has_lists(output) and "api" in host.groups:
             answer = host.run(commands)
             if answer.state not in ANSWERED and not self._record.host(host.name).rounds:  # so that nothing waits for it again
                 self._save(host, 1, answer)
-            return next(iter(answer.outputs), Output(readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {answer.reason}"))
-
-        on_controller = partial(list_neutron_on_controller, commands[0], host.options)
-        neutron.Listing(self._record).make(on_controller, on_host if "api" in host.groups else None)
+            of_host = next(iter(answer.outputs), Output(readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {answer.reason}"))
+            output = of_host if neutron.has_lists(of_host) else neutron.failure_of_both(output, of_host)
+        neutron.Listing(self._record).keep(output)
 
     def _read_api(self, host: TaskHost, progress: readers.Progress) -> None:
         """Fetch and save the API lists that round 1 skipped. An API that failed in round 1 is not asked again."""

@@ -12,7 +12,6 @@ import json
 import runpy
 import time
 import warnings
-from collections.abc import Callable
 from dataclasses import asdict
 from typing import Any
 
@@ -26,8 +25,6 @@ from . import layers
 from .current_run import chosen_cloud, private_file
 from .readers import NEUTRON_COMMAND
 
-Ask = Callable[[], Output]  # the result is redacted
-
 
 class Listing:
     """Neutron's lists until a topology has been read. They are in a file, because each attempt may run in a process of its own."""
@@ -35,9 +32,9 @@ class Listing:
     def __init__(self, record: Record) -> None:
         self._file = private_file(f"neutron-{hashlib.sha256(bytes(record.path)).hexdigest()}.json")
 
-    def make(self, on_controller: Ask, on_host: Ask | None) -> None:
-        """Fetch and store the lists. on_host is the fallback if the controller fails; None unless this attempt runs on an API host."""
-        self._file.write_text(json.dumps(asdict(_list_anywhere(on_controller, on_host))), encoding="utf-8")
+    def keep(self, output: Output) -> None:
+        """Store the redacted lists, or why there are none."""
+        self._file.write_text(json.dumps(asdict(output)), encoding="utf-8")
 
     def has_succeeded(self) -> bool:
         """Whether there are lists to compare a topology with."""
@@ -55,13 +52,8 @@ class Listing:
         return Output(**json.loads(self._file.read_text(encoding="utf-8")))
 
 
-def _list_anywhere(on_controller: Ask, on_host: Ask | None) -> Output:
-    of_controller = on_controller()
-    if has_lists(of_controller) or on_host is None:
-        return of_controller
-    of_host = on_host()
-    if has_lists(of_host):
-        return of_host
+def failure_of_both(of_controller: Output, of_host: Output) -> Output:
+    """An output without lists that gives both reasons."""
     reasons = dict.fromkeys(filter(None, map(error_of, (of_controller, of_host))))
     return _failure("; ".join(reasons))
 
