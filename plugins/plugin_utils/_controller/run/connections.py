@@ -36,14 +36,6 @@ _MOST_NAMED = 4
 _MOST_BLOCKS = 2
 
 
-class _Reading(NamedTuple):
-    """A record's topology; None if it lacks the rules or is a part. cut: what else it lacks. is_expected: the run was meant to have one."""
-
-    topology: Topology | None
-    cut: str | None
-    is_expected: bool
-
-
 class _Context(NamedTuple):
     """What decides whether a change counts, and what can date it."""
 
@@ -55,26 +47,33 @@ class _Context(NamedTuple):
 
 def connection_changes(before: Record | Past, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
     """Compare who can reach whom, with the later record's waivers. accepts_neutron_changes: accept changes that Neutron explains."""
-    if not isinstance(before, Past):
-        return _changes(_reading_of(before), _reading_of(after), _Context(Rules.of(after), accepts_neutron_changes, None, after.path))
-    earlier, later = (_Reading(topology, _what_is_left_out(topology), is_expected=True) for topology in (before.then, before.now))
-    changes = _changes(earlier, later, _Context(Rules.of(after), accepts_neutron_changes, before, after.path))
-    return {**changes, "from_log": t("past.compared", reach=before.reach)}
+    past = before if isinstance(before, Past) else None
+    context = _Context(Rules.of(after), accepts_neutron_changes, past, after.path)
+    if isinstance(before, Past):
+        return {**_changes(before.then, before.now, context), "from_log": t("past.compared", reach=before.reach)}
+    earlier, later = topology_of(before), topology_of(after)
+    has_earlier, has_later = _is_comparable(earlier), _is_comparable(later)
+    if has_earlier and has_later:
+        return _changes(earlier, later, context)
+    is_expected = has_earlier or has_later or _should_have_topology(before) or _should_have_topology(after)
+    return without_topology(has_earlier, has_later, is_expected)
 
 
-def _changes(earlier: _Reading, later: _Reading, context: _Context) -> ConnectionChanges:
-    if earlier.topology is None or later.topology is None:
-        return without_topology(earlier.topology is not None, later.topology is not None, earlier.is_expected or later.is_expected)
+def _changes(earlier: Topology, later: Topology, context: _Context) -> ConnectionChanges:
+    cuts = {"connections.cut_before": _what_is_left_out(earlier), "connections.cut_after": _what_is_left_out(later)}
+    gaps = [t(key, reason=reason) for key, reason in cuts.items() if reason]
     try:
-        found = access.changes(earlier.topology, later.topology)
+        found = access.changes(earlier, later)
     except NotComputed as error:
         return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
-    changes = [_stranded(host, vms, context, earlier.topology) for host, vms in found.stranded.items()]
+    if found.contradicted:
+        gaps.append(t("connections.contradicted", example=found.contradicted[0]))
+    changes = [_stranded(host, vms, context, earlier) for host, vms in found.stranded.items()]
     changes += _unbound(context.past, context) if context.past else []
-    changes += [_describe_change(change, context, later.topology) for change in found.changes]
+    changes += [_describe_change(change, context, later) for change in found.changes]
     return ConnectionChanges(
         not_compared="",
-        gaps=list(_gaps(earlier, later, found)),
+        gaps=gaps,
         changes=changes,
         came=found.came,
         went=found.went,
@@ -85,28 +84,20 @@ def _changes(earlier: _Reading, later: _Reading, context: _Context) -> Connectio
     )
 
 
-def _reading_of(record: Record) -> _Reading:
-    topology = topology_of(record)
-    if topology.is_part or not topology.ports.was_read or not topology.rules.was_read:
-        fleet = LoadedFacts(record).indexed()
-        has_midonet = bool(fleet.agents or fleet.in_group("api"))
-        return _Reading(None, None, is_expected=has_midonet and "topology" in roles_of(record))
-    return _Reading(topology, _what_is_left_out(topology), is_expected=True)
+def _is_comparable(topology: Topology) -> bool:
+    return not topology.is_part and topology.ports.was_read and topology.rules.was_read
+
+
+def _should_have_topology(record: Record) -> bool:
+    fleet = LoadedFacts(record).indexed()
+    has_midonet = bool(fleet.agents or fleet.in_group("api"))
+    return has_midonet and "topology" in roles_of(record)
 
 
 def _what_is_left_out(topology: Topology) -> str | None:
     """Why the topology is incomplete, or None. A malformed object counts: its missing connections must not pass for "no change"."""
     broken = names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken())
     return coverage_of(topology).reason or (f"{broken} could not be decoded" if broken else None)
-
-
-def _gaps(earlier: _Reading, later: _Reading, found: access.Changes) -> Iterator[str]:
-    if earlier.cut:
-        yield t("connections.cut_before", reason=earlier.cut)
-    if later.cut:
-        yield t("connections.cut_after", reason=later.cut)
-    if found.contradicted:
-        yield t("connections.contradicted", example=found.contradicted[0])
 
 
 def _stranded(host: str, vms: list[NamedEndpoint], context: _Context, topology: Topology) -> ConnectionChange:
