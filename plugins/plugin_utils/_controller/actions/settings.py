@@ -135,13 +135,7 @@ class Settings:
         """The custom checks as written, validated before the run."""
         files = self._custom_check_files()
         with_own_checks(files)
-        documents: list[dict[str, Any]] = []
-        for file in files:
-            document = yaml.safe_load(file.read_text("utf-8"))
-            if not isinstance(document, dict):
-                document = {"checks": document}
-            documents.append({"file": file.name, **document})
-        return documents
+        return [{"file": file.name, **yaml.safe_load(file.read_text("utf-8"))} for file in files]
 
     def _custom_check_files(self) -> list[Path]:
         files: list[Path] = []
