@@ -11,25 +11,25 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from ansible import constants
 from ansible.errors import AnsibleError
 
 from .base import BaseAction
+from .current_run import private_file
 from .errors import UserError, one_line
 
 
 def inbox() -> Path:
     """Where fetched files are, until Ansible ends."""
-    return _private_directory("midonet-inbox")
+    return _private_directory("inbox")
 
 
 def outbox() -> Path:
     """Where files wait to be stored."""
-    return _private_directory("midonet-outbox")
+    return _private_directory("outbox")
 
 
 def _private_directory(name: str) -> Path:
-    directory = Path(constants.DEFAULT_LOCAL_TMP) / name
+    directory = private_file(name)
     directory.mkdir(exist_ok=True)
     return directory
 
