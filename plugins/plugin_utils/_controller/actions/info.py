@@ -399,15 +399,7 @@ class QueryRun:
     @without_garbage_collection()
     def build_facts(self, first_answer: collect.HostAnswer) -> QueryFacts:
         """The facts from all output so far."""
-        host = {
-            "name": self._host.name,
-            "groups": self._groups,
-            "address": self._address,
-            "state": first_answer.state,
-            "reason": first_answer.reason,
-            "clock": first_answer.clock or {},
-            "generation": first_answer.generation,
-        }
+        host = {**vars(first_answer), "name": self._host.name, "groups": self._groups, "address": self._address}
         facts = host_facts.build(self._outputs, host)
         if facts["host"]:
             # Report only the host's real groups, not those that were added for the query.

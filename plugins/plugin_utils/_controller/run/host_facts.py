@@ -74,14 +74,4 @@ def _read_answer(record: Record, host: str, skip: Collection[str] = ()) -> tuple
     with record.files.holding("hosts", record.directory(host)):
         entry = record.host(host)
         outputs = record.outputs(host)
-    about = {
-        "name": host,
-        "groups": list(entry.groups),
-        "address": entry.address,
-        "state": entry.state,
-        "reason": entry.reason,
-        "clock": dict(entry.clock),
-        "generation": entry.generation,
-        "skip": skip,
-    }
-    return outputs, about
+    return outputs, {**vars(entry), "skip": skip}
