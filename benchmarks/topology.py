@@ -51,7 +51,7 @@ RAISED_BUDGET = {"midonet_api_requests": 1_000_000, "midonet_api_seconds": 3 * L
 
 # Appended to a build's actions/collect.py. There is no Neutron and no midonet-cli here, and a host of 5.x does not ask for bindings.
 REAL_READING = """
-import dataclasses, json, os, time
+import dataclasses, json, os, time, msgspec
 _ask_as_usual = ask
 _NOT_HERE = ("topology.neutron", "topology.routers", "topology.host_bindings")
 def ask(action, task_vars, host, commands, round_number, params, options):
@@ -62,7 +62,8 @@ def ask(action, task_vars, host, commands, round_number, params, options):
     if not real:
         return replayed
     began = time.time()
-    answer = _ask_as_usual(action, task_vars, host, real, round_number, params, {**options, "replay": None})
+    live = {**options, "replay": None} if isinstance(options, dict) else msgspec.structs.replace(options, replay=None)
+    answer = _ask_as_usual(action, task_vars, host, real, round_number, params, live)
     succeeded = bool(answer.outputs) and all(one.state == "ok" and not one.truncated for one in answer.outputs)
     with open(os.environ["READINGS"], "a") as log:
         print(json.dumps([host, [one.id for one in real], began, time.time(), succeeded]), file=log)
