@@ -447,7 +447,10 @@ class Record:
         if name := self._host_file(directory).name:
             return name
         for file in self.evidence_files(directory):
-            start, _truncated = self.files.read("hosts", directory, file, cap=4096)
+            try:
+                start, _truncated = self.files.read("hosts", directory, file, cap=4096)
+            except OSError:  # it is reported when the host's outputs are read
+                continue
             evidence = text.load(start.decode("utf-8", "surrogateescape"))
             if evidence.host:
                 return evidence.host

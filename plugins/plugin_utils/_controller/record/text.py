@@ -40,7 +40,7 @@ _TITLE = "# midonet.diagnostics evidence "
 _HOST = "# host "
 _HEADER_LIKE = re.compile(r"^(\\*====)", re.MULTILINE)
 _ESCAPED = re.compile(r"^\\(\\*====)", re.MULTILINE)
-_HEADER = re.compile(r"^====[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)(?:[ \t]+(.*?))?[ \t\r]*$\n?", re.MULTILINE)
+_HEADER = re.compile(r"^====[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)([ \t].*|[ \t\r]*)$\n?", re.MULTILINE)
 _BLANKS = re.compile(r"\s+")
 _NO_FINAL_NEWLINE = "no-final-newline"
 _WRITTEN_PREAMBLE = re.compile(rf'{re.escape(_TITLE)}{FORMAT}\n{_HOST}"([\w.-]+)"\n')
@@ -121,7 +121,7 @@ def _load_any(text: str) -> EvidenceText:
     start, *parts = _HEADER.split(text)
     reader.check_lines(start, is_output=False)
     for name, attributes, body in zip(parts[::3], parts[1::3], parts[2::3], strict=True):
-        reader.read_section(name, attributes or "", body)
+        reader.read_section(name, attributes.strip(" \t\r"), body)
     return reader.finish()
 
 
