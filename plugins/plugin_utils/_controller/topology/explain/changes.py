@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence
 from ...model import duration
 from ...network.packet import Packet
 from ..model import Change, Rule, Topology
-from ..simulation.conditions import compile_condition
+from ..simulation.conditions import FRAGMENT_POLICIES, compile_rule
 from . import events, names
 from .events import Event
 from .names import Named
@@ -54,7 +54,10 @@ def behind_missing_rule(topology: Topology, chains: Sequence[str | None], packet
 
 
 def _is_for_service(topology: Topology, rule: Rule, packet: Packet) -> bool:
-    tests = (test for test in compile_condition(rule.condition).tests if test.attribute in ("protocol", "destination_port"))
+    match = compile_rule(rule, rule.condition)
+    if packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:  # each rule of Neutron has a twin for later fragments
+        return False
+    tests = (test for test in match.tests if test.attribute in ("ether_type", "protocol", "destination_port"))
     return all(getattr(packet, test.attribute) in test.values(topology) for test in tests)
 
 
