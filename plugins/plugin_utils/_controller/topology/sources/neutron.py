@@ -12,28 +12,15 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import Any, NamedTuple, TypeVar
+from typing import NamedTuple, TypeVar
 
 from .....module_utils._host.api import http_response, rest
 from .....module_utils._host.evidence import Evidence, Output
 from .....module_utils._host.parsing.parsed import OK
 from .....module_utils._host.parsing.sections import sections
 from .....module_utils._host.topology import neutron_list
-from ..model import (
-    Catalog,
-    FloatingAddress,
-    GroupRule,
-    NeutronAgent,
-    NeutronAnswer,
-    NeutronNetwork,
-    NeutronObjects,
-    NeutronPort,
-    NeutronRouter,
-    NeutronSubnet,
-    SecurityGroup,
-    Topology,
-)
-from ..model.fields import Dialect
+from ..model import Catalog, GroupRule, NeutronAgent, NeutronAnswer, NeutronObjects, Topology
+from ..model.fields import Dialect, declared_fields, inner_type
 from .decoding import Malformed, Raw, decode, list_in
 
 T = TypeVar("T")
@@ -46,15 +33,7 @@ _COPY_PATH = "/neutron/"
 # What neutron_lists.py and its callers report when the login has worked and Neutron has not.
 _OUTAGE = re.compile(r"Neutron (does not answer|did not answer|answered HTTP 5)|Neutron's objects got no answer")
 # By the name of their list in NeutronObjects, in the commands' output and in the API.
-_CLASSES: dict[str, Callable[..., Any]] = {
-    "networks": NeutronNetwork,
-    "subnets": NeutronSubnet,
-    "routers": NeutronRouter,
-    "ports": NeutronPort,
-    "floating_ips": FloatingAddress,
-    "security_groups": SecurityGroup,
-    "security_group_rules": GroupRule,
-}
+_CLASSES = {name: inner_type(hint) for name, (hint, _description) in declared_fields(NeutronObjects).items()}
 # MidoNet leaves out an empty list, whereas Neutron leaves out one that it does not report.
 _LEFT_OUT_IF_EMPTY: Raw = {"allowed_address_pairs": [], "routes": []}
 
