@@ -12,9 +12,9 @@ from typing import NamedTuple
 from ...network.ip import contains, is_ipv4, overlap, parse_network
 from ..model import Bridge, NotSimulated, Port, Topology
 from ..simulation.bridge import accepted_destinations, arp_listeners, claimed_addresses, fixed_addresses
-from ..simulation.values import Prefix, Values
+from ..simulation.values import Prefix
 from .expressions import Address, Piecewise
-from .sets import AddressVariable, Connections, Expression
+from .sets import AddressVariable, Connections
 from .space import Space
 
 UNKNOWN_ARP_ANSWER = "the topology does not tell who answers ARP for the address"
@@ -129,26 +129,20 @@ class NeighbourTable:
         return {neutron_ports[port.id].mac: port for port in self.bridge.ports.all() if port.is_bound and port.id in neutron_ports}
 
 
-class ResolvedMac(Expression):
+class ResolvedMac(Piecewise):
     """The destination MAC address of packets that go straight to their destination, which differs among them."""
 
     def __init__(self, table: NeighbourTable, address: AddressVariable | Piecewise) -> None:
-        super().__init__()
         self.table = table
         self.address = address
         self.holders: list[tuple[Connections, Port]] = []
-        self._by_mac: dict[str, Connections] = defaultdict(lambda: table.space.nothing)
+        by_mac: dict[str, Connections] = defaultdict(lambda: table.space.nothing)
         for connections, _address, neighbour in table.neighbours(address):
-            self._by_mac[neighbour.mac] |= connections
+            by_mac[neighbour.mac] |= connections
             if neighbour.holder:
                 self.holders.append((connections, neighbour.holder))
-        self.answered = table.space.union(self._by_mac.values())
-
-    def equal_to(self, value: object) -> Connections:
-        return self._by_mac.get(str(value), self.table.space.nothing)
-
-    def _build(self, values: Values) -> Connections:
-        return self.table.space.union(connections for mac, connections in self._by_mac.items() if mac in values)
+        super().__init__(table.space, by_mac)
+        self.answered = table.space.union(by_mac.values())
 
     def forwarded_to(self, port: Port) -> Connections:
         """The connections that the bridge sends out of a port. Raises NotSimulated."""
