@@ -4,20 +4,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from functools import partial
 
-from ..model import Bridge, Port
+from ..model import Bridge
 from .flow import Flow
 from .leg import Leg
 from .neighbours import ResolvedMac
 
 
-def forward(leg: Leg, bridge: Bridge, flow: Flow, learned: Mapping[str | None, Port]) -> None:
-    """Filter a flow, and switch each part to its port. learned: by MAC address, the ports learned from this connection."""
+def forward(leg: Leg, bridge: Bridge, flow: Flow) -> None:
+    """Filter a flow, and switch each part to its port."""
     for accepted in leg.run_filters(bridge.id, [bridge.in_filter], flow):
         for to_neighbour in split_by_neighbour(accepted):
-            leg.attempt(partial(_switch, leg, learned), bridge, to_neighbour)
+            leg.attempt(partial(_switch, leg), bridge, to_neighbour)
 
 
 def split_by_neighbour(flow: Flow) -> list[Flow]:
@@ -35,10 +34,14 @@ def split_by_neighbour(flow: Flow) -> list[Flow]:
     return flows
 
 
-def _switch(leg: Leg, learned: Mapping[str | None, Port], bridge: Bridge, flow: Flow) -> None:
+def _switch(leg: Leg, bridge: Bridge, flow: Flow) -> None:
     table = leg.context.neighbour_table(bridge)
     mac = str(flow.state.destination_mac)
-    port = flow.state.learned_port or learned.get(mac) or table.port_of(mac)
+    # The sender's own bridge has learned its port from the request.
+    sender = leg.topology.ports.get(leg.request.first_port or "")
+    is_for_sender = mac == leg.request.source_mac and sender is not None and sender.device is bridge
+    learned = sender if is_for_sender else None
+    port = flow.state.learned_port or learned or table.port_of(mac)
     for accepted in leg.run_filters(bridge.id, [bridge.out_filter], flow.rewrite(out_port=port and port.id, learned_port=None)):
         for out_port in [port] if port else table.flooded_ports(mac):
             if out_port.id != flow.state.in_port:

@@ -9,7 +9,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from ..model import Bridge, Port, Router, Topology
+from ..model import Bridge, Port, Router
 from . import bridge, hosts, router
 from .flow import Flow, State
 from .leg import Leg
@@ -29,7 +29,7 @@ class RequestLeg(Leg):
         if isinstance(device, Router):
             router.forward(self, device, flow)
         else:
-            bridge.forward(self, device, flow, _learned(self.topology, device, self.request))
+            bridge.forward(self, device, flow)
 
     def deliver(self, port: Port, flow: Flow) -> None:
         receiver = hosts.receiver_at(self.topology, port, flow.state)
@@ -63,13 +63,7 @@ class ReplyLeg(Leg):
             router.forward(self, device, flow)
         # A reply to a VM has one MAC address. A varying one means that the client is elsewhere, and a VM here merely has its IP address.
         elif not isinstance(flow.state.destination_mac, ResolvedMac):
-            bridge.forward(self, device, flow, _learned(self.topology, device, self.request))
+            bridge.forward(self, device, flow)
 
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
         """A reply that is addressed to a router is lost."""
-
-
-def _learned(topology: Topology, device: Bridge, request: State) -> dict[str | None, Port]:
-    """The MAC table entry that a bridge has learned from the request, as {MAC address: port}; empty unless it is the sender's bridge."""
-    port = topology.ports.get(request.first_port or "")
-    return {request.source_mac: port} if port and port.device is device else {}
