@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple
 
 from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
@@ -122,9 +121,29 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     if not wanted.gateway_port_id or router not in topology.routers:
         return
     port = _router_side(topology, wanted.gateway_port_id, router)
-    problem = _gateway_problem(cloud, wanted, port)
-    if problem:
-        yield problem
+    neutron_port = topology.neutron.ports.get(wanted.gateway_port_id)
+    subject = names.device(topology, router)
+    made = topology.routers[router]
+
+    def lacks(what: str, fix: str, vms: list[str], nodes: Sequence[str | None] = ()) -> Problem:
+        text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
+        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], nodes)
+
+    if port is None:
+        fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
+        yield lacks("no port on the external network", fix, cloud.behind(router))
+    elif not _has_route(made.routes.all(), _ANYWHERE):
+        upstream = cloud.upstream_address(port)
+        fix = add_route(router, _ANYWHERE, port.id, upstream) if upstream else "Add a default route via the external subnet's gateway."
+        yield lacks("no default route", fix, cloud.behind(router), listed_in(topology, port.id))
+    elif wanted.snat is False:
+        yield _disabled_snat(cloud, router, port, neutron_port)
+    elif wanted.snat and not _has_snat(_rules(topology, made.out_filters), port):
+        fix = _restore_snat(topology, made, port)
+        yield lacks(f"no SNAT rule for {port.address}", fix, cloud.using_snat(router), made.out_filters)
+    elif wanted.snat and not _has_reverse_snat(_rules(topology, made.in_filters), port):
+        fix = _restore_snat(topology, made, port)
+        yield lacks(f"no rule that translates replies to {port.address} back", fix, cloud.using_snat(router), made.in_filters)
 
 
 def default_next_hop(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
@@ -148,40 +167,20 @@ def default_next_hop(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
             yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, wanted.id, [_ANYWHERE], [route.id])
 
 
-def _gateway_problem(cloud: Cloud, wanted: NeutronRouter, port: Port | None) -> Problem | None:
-    """The first problem with a gateway's link, default route or SNAT. port: the router's end of the link; None if it is unlinked."""
+def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronPort | None) -> Problem:
+    """A gateway without SNAT is a choice, unless MidoNet still translates. port: the router's end of the link."""
     topology = cloud.topology
-    router = wanted.id
     subject = names.device(topology, router)
-    neutron_port = topology.neutron.ports.get(str(wanted.gateway_port_id))
-    external = neutron_port.network_id if neutron_port else "NETWORK"
-
-    def lacks(what: str, fix: str, vms: list[str], nodes: Sequence[str | None] = ()) -> Problem:
-        text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
-        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], nodes)
-
-    if port is None:
-        fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
-        return lacks("no port on the external network", fix, cloud.behind(router))
-    if not _has_route(topology.routers.resolve(router).routes.all(), _ANYWHERE):
-        upstream = cloud.upstream_address(port)
-        fix = add_route(router, _ANYWHERE, port.id, upstream) if upstream else "Add a default route via the external subnet's gateway."
-        return lacks("no default route", fix, cloud.behind(router), listed_in(topology, port.id))
-    if wanted.snat is False and _has_snat(_rules(topology, topology.routers[router].out_filters), port):
+    if _has_snat(_rules(topology, topology.routers[router].out_filters), port):
         text = (
             f"SNAT is disabled on {subject} in Neutron, but MidoNet still translates, so its VMs cannot be reached at their own addresses"
         )
         return Problem(Kind.NOT_MADE, subject, text, _remove_snat(topology, router, port), cloud.using_snat(router), router, [_ANYWHERE])
-    if wanted.snat is False:
-        text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
-        command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
-        fix = remedy("Unless these are routed outside, run `{}`.", command)
-        return Problem(Kind.CHOICE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
-    lost = _lost_snat_rule(topology, topology.routers[router], port) if wanted.snat else None
-    if lost is None:
-        return None
-    fix = _restore_snat(topology, topology.routers[router], port)
-    return lacks(lost.words, fix, cloud.using_snat(router), lost.filters)
+    text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
+    external = neutron_port.network_id if neutron_port else "NETWORK"
+    command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
+    fix = remedy("Unless these are routed outside, run `{}`.", command)
+    return Problem(Kind.CHOICE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
 
 
 def _restore_gateway(topology: Topology, router: str, port: NeutronPort) -> str:
@@ -228,20 +227,6 @@ def _add_rule(topology: Topology, chain: str, *fields: str) -> tuple[object, ...
     rules = topology.rules_of(chain).all()
     position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
     return ("chain", chain, "add", "rule", *fields, "pos", position)
-
-
-class _LostRule(NamedTuple):
-    words: str
-    filters: Sequence[str]  # the router's chains in which it was sought
-
-
-def _lost_snat_rule(topology: Topology, router: Router, port: Port) -> _LostRule | None:
-    address = port.address
-    if not _has_snat(_rules(topology, router.out_filters), port):
-        return _LostRule(f"no SNAT rule for {address}", router.out_filters)
-    if not _has_reverse_snat(_rules(topology, router.in_filters), port):
-        return _LostRule(f"no rule that translates replies to {address} back", router.in_filters)
-    return None
 
 
 def _has_snat(rules: Sequence[Rule], port: Port) -> bool:
