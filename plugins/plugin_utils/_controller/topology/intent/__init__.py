@@ -28,9 +28,7 @@ from . import dead_ends
 from .deleted_ports import DeletedPorts
 from .filters import Filters
 from .grants import Grants
-from .implied import ImpliedPromises
 from .paths import Paths
-from .promises import NeutronPromises
 from .reuse import Ledger
 from .violations import Violation, join, not_computed
 
@@ -75,6 +73,4 @@ def _verify(
         grants = Grants(topology, space, guests)
         of_filters, verified = Filters(engine, grants, guests).verify()
         of_filters += map(Violation, deleted.faults(engine, guests))
-        neutron = NeutronPromises(topology.neutron, grants, guests)
-        implied = ImpliedPromises(topology, grants, guests, neutron)
-        return [*of_filters, *Paths(engine, grants, guests, decider).verify(neutron, implied, ledger)], verified
+        return [*of_filters, *Paths(engine, grants, guests, decider).verify(ledger)], verified

@@ -44,7 +44,8 @@ class ImpliedPromises:
         self._listeners = cache(self._find_listeners)
 
     @cached_property
-    def _to_edge(self) -> dict[str, int]:
+    def to_edge(self) -> dict[str, int]:
+        """For each device with a way to an edge router, the number of links to it. Raises NotSimulated."""
         return distances_from(self._topology, self._topology.uplinks)
 
     def of_guest(self, guest: Guest) -> Iterator[Promise]:
@@ -65,12 +66,12 @@ class ImpliedPromises:
         """Whether a VM's gateway is a router from which links lead to an uplink."""
         hop = next_hop(self._topology, guest.endpoint(), str(outside().address))
         gateway = self._topology.bridges.resolve(bridge).router_port_with(hop)
-        return gateway is not None and gateway.device_id in self._to_edge
+        return gateway is not None and gateway.device_id in self.to_edge
 
     def of_outside(self) -> Iterator[Promise]:
         for router in self._balancers:
             yield from self._to_floating_ips_of(router)
-        for router_id in filter(self._to_edge.__contains__, self._topology.routers):
+        for router_id in filter(self.to_edge.__contains__, self._topology.routers):
             for rule in filter(self._forwards_from_outside, nat_rules(self._topology, router_id)):
                 yield from self._to_nat_rule(router_id, rule)
 
@@ -116,7 +117,7 @@ class ImpliedPromises:
     def _faces_outside(self, port: Port) -> bool:
         if port.peer is None:
             return port.is_uplink
-        return self._to_edge.get(port.peer.device_id, 0) < self._to_edge.get(port.device_id, 0)
+        return self.to_edge.get(port.peer.device_id, 0) < self.to_edge.get(port.device_id, 0)
 
     def _to_nat_rule(self, router_id: str, rule: Rule) -> Iterator[Promise]:
         """A promise for each public address that a DNAT rule forwards to a running VM, except for Neutron's floating IPs."""

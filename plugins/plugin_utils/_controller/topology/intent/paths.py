@@ -16,7 +16,7 @@ from ...network.ip import PRIVATE_NETWORKS, MalformedAddress
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..guests import Guest, Guests
-from ..links import distances_from, nearest_uplinks
+from ..links import nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..progress import tracked
@@ -29,7 +29,8 @@ from .deliberate import DeliberateFilters
 from .exemptions import Loss
 from .experiments import Experiments
 from .grants import Grants
-from .promises import NeutronPromises, Promise, Promises, within_any
+from .implied import ImpliedPromises
+from .promises import NeutronPromises, Promise, within_any
 from .reuse import Ledger, Reuse
 from .violations import Disagreement, Violation, not_computed, not_simulated
 
@@ -49,6 +50,8 @@ class Paths:
         self._grants = grants
         self._guests = guests
         self._decider = decider
+        self._neutron = NeutronPromises(self._topology.neutron, grants, guests)
+        self._implied = ImpliedPromises(self._topology, grants, guests, self._neutron)
         self._filters = DeliberateFilters(self._topology, grants, guests)
         self._experiments = Experiments(self._topology)
         elsewhere = list(_not_beyond_uplinks(self._topology))
@@ -58,22 +61,22 @@ class Paths:
         self._witnesses: Counter[tuple[Endpoint, str]] = Counter()  # by destination and culprit
         self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # broken for all, by id(Promise.destinations)
 
-    def verify(self, neutron: NeutronPromises, implied: Promises, ledger: Ledger | None) -> list[Violation]:
+    def verify(self, ledger: Ledger | None) -> list[Violation]:
         """The violations of all promises: each running VM's, then the outside's. Never raises for a broken topology."""
         reuse = None
         with suppress(ValueError):  # a topology without digests is verified in full
-            reuse = Reuse(self._engine, self._to_outside & neutron.to_internet, ledger.earlier) if ledger else None
+            reuse = Reuse(self._engine, self._to_outside & self._neutron.to_internet, ledger.earlier) if ledger else None
         found: list[Violation] = []
         for guest in tracked(self._guests.running, "checking the connections of VMs"):
-            found += self._verify_guest(guest, neutron, implied, reuse)
+            found += self._verify_guest(guest, reuse)
         if ledger and reuse:
             ledger.current = reuse.proofs(self._guests.running)
-        return [*found, *self._verify_outside([neutron, implied])]
+        return [*found, *self._verify_outside()]
 
-    def _verify_guest(self, guest: Guest, neutron: Promises, implied: Promises, reuse: Reuse | None) -> Iterator[Violation]:
+    def _verify_guest(self, guest: Guest, reuse: Reuse | None) -> Iterator[Violation]:
         vms = [guest.port_id]
-        of_neutron, errors = self._gather(neutron.of_guest(guest), vms)
-        of_midonet, more_errors = self._gather(implied.of_guest(guest), vms)
+        of_neutron, errors = self._gather(self._neutron.of_guest(guest), vms)
+        of_midonet, more_errors = self._gather(self._implied.of_guest(guest), vms)
         yield from errors + more_errors
         promises = of_neutron + of_midonet
         promised = [promise.connections for promise in promises]
@@ -97,11 +100,11 @@ class Paths:
         filtered = reach.connections(Disposition.FILTERED, missing)
         return bool(reach.connections(Disposition.UNKNOWN, missing) or self._filters.by_rule(reach, filtered))
 
-    def _verify_outside(self, sources: Iterable[Promises]) -> Iterator[Violation]:
+    def _verify_outside(self) -> Iterator[Violation]:
         space = self._space
         promises: list[Promise] = []
-        for source in sources:
-            made, errors = self._gather(source.of_outside(), [])
+        for source in (self._neutron.of_outside(), self._implied.of_outside()):
+            made, errors = self._gather(source, [])
             promises += made
             yield from errors
         public = space.server.within(frozenset(address for promise in promises for address in promise.destinations))
@@ -112,7 +115,7 @@ class Paths:
     def _verify_from_outside(self, promise: Promise, reach_from: Callable[[str], Reach]) -> Iterator[Violation]:
         """Verify a promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
         self._space.collect_garbage()
-        is_unlinked = promise.device in self._topology.bridges and promise.device not in self._behind_edges
+        is_unlinked = promise.device in self._topology.bridges and promise.device not in self._implied.to_edge
         if self._topology.uplinks and not is_unlinked:
             reach = reach_from(nearest_uplinks(self._topology, promise.device)[0].device_id)
             missing = self._missing(promise, reach, promise.connections)
@@ -134,10 +137,6 @@ class Paths:
             yield not_simulated(error, vms)
         except Disagreement as error:
             yield error.violation
-
-    @cached_property
-    def _behind_edges(self) -> dict[str, int]:
-        return distances_from(self._topology, self._topology.uplinks)
 
     # The sets
 

@@ -9,7 +9,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, reduce
 from operator import and_
-from typing import Protocol
 
 from ...network.endpoint import Endpoint
 from ...network.ip import PRIVATE_NETWORKS, contains, is_ipv4
@@ -52,14 +51,6 @@ class Promise:
         return self.source is None or not self.destinations
 
 
-class Promises(Protocol):
-    """Both methods may raise NotSimulated or MalformedAddress."""
-
-    def of_guest(self, guest: Guest) -> Iterator[Promise]: ...
-
-    def of_outside(self) -> Iterator[Promise]: ...
-
-
 def within_any(space: Space, address: AddressVariable, prefixes: Iterable[str | None]) -> Connections:
     """The connections whose address is in one of the prefixes. Anything but an IPv4 prefix is ignored."""
     return space.union(address.within(Prefix(prefix)) for prefix in sorted(set(map(str, prefixes))) if is_ipv4(prefix))
@@ -81,7 +72,10 @@ class _Destinations:
 
 
 class NeutronPromises:
-    """to_internet, from_internet: the connections whose far end is neither private nor in a subnet of the cloud."""
+    """to_internet, from_internet: the connections whose far end is neither private nor in a subnet of the cloud.
+
+    of_guest() and of_outside() may raise NotSimulated or MalformedAddress, as may those of ImpliedPromises.
+    """
 
     def __init__(self, neutron: NeutronObjects, grants: Grants, guests: Guests) -> None:
         """grants: what the security groups allow each port."""
