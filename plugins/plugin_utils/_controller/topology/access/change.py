@@ -14,7 +14,7 @@ from ..explain import names
 from ..guests import Guest
 from ..model import group_by
 from ..simulation.values import Prefix
-from ..symbolic import OUTSIDE, Connections, Space
+from ..symbolic import OUTSIDE, Connections
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
 from .attribution import Part
 from .receivers import THE_OUTSIDE, each_address, receiver_name
@@ -76,19 +76,6 @@ class Change(NamedTuple):
     blocks: Sequence[Block] = ()
 
 
-def plain_services(space: Space, wording: Wording, services: Connections) -> tuple[str, ...]:
-    """Short words for services. Fragments are named only if no whole packet is concerned, and ICMP's types only if pings are not."""
-    whole = services & space.unfragmented
-    first = services & space.first_fragments
-    if not whole and first and services & space.later_fragments:
-        return tuple(word.removeprefix("first ") for word in wording.services(first))
-    if not whole:
-        return wording.services(services)
-    if whole & space.pings:
-        whole |= space.icmp & space.unfragmented
-    return tuple(word.removesuffix("/any") for word in wording.services(whole))
-
-
 class Describer:
     """Turns parts of differences into changes. snapshot: the version in which they pass."""
 
@@ -123,11 +110,12 @@ class Describer:
         space = self._space
         any_client = space.client.forget(connections)
         destinations = [
-            NamedEndpoint.of_addresses(self._wording.addresses(space.server, ranges), self._words(services), "any address")
+            NamedEndpoint.of_addresses(self._wording.addresses(space.server, ranges), self._wording.plain_services(services), "any address")
             for services, ranges in space.server.partition(any_client).items()
         ]
         sources = [NamedEndpoint.of_guest(guest) if guest else NamedEndpoint.of_addresses(EVERY_ADDRESS) for guest in senders]
-        return Change("unknown", sources, destinations, self._words(space.server.forget(any_client)), cause, is_uniform=False)
+        all_services = self._wording.plain_services(space.server.forget(any_client))
+        return Change("unknown", sources, destinations, all_services, cause, is_uniform=False)
 
     def _most_significant(self, parts: list[Part]) -> list[Part]:
         """Without the fragments and ICMP errors that go with a change, unless they are all of it."""
@@ -147,7 +135,7 @@ class Describer:
         united = space.union(set(by_sender.values()))
         any_client = space.client.forget(united)
         destinations = list(self._destinations(any_client))
-        services = self._words(space.receiver.forget(space.server.forget(any_client)))
+        services = self._wording.plain_services(space.receiver.forget(space.server.forget(any_client)))
         sources, have_all = self._outside_sources(united) if None in by_sender else self._guest_sources(by_sender, united)
         is_uniform = have_all and all(endpoint.services == services for endpoint in destinations)
         blocks = [] if is_uniform else self._blocks(self._equivalence_classes(by_sender))
@@ -202,7 +190,7 @@ class Describer:
         for at_addresses, addresses in space.server.partition(connections).items():
             for services, numbers in space.receiver.partition(at_addresses).items():
                 for number in chain.from_iterable(numbers):
-                    yield from self._endpoints_of(space.receiver.names[number], addresses, self._words(services))
+                    yield from self._endpoints_of(space.receiver.names[number], addresses, self._wording.plain_services(services))
 
     def _endpoints_of(self, receiver: str, ranges: Sequence[range], services: tuple[str, ...]) -> Iterator[NamedEndpoint]:
         if receiver == OUTSIDE:
@@ -214,6 +202,3 @@ class Describer:
             is_implied = addresses.prefixes == fixed or name.endswith(f" {addresses}")
             label = name if is_implied else f"{name} at {names.listing(addresses.prefixes)}"
             yield NamedEndpoint(name, receiver, addresses, label, services)
-
-    def _words(self, services: Connections) -> tuple[str, ...]:
-        return plain_services(self._space, self._wording, services)

@@ -20,7 +20,7 @@ from ..simulation.values import Prefix
 from ..symbolic import Connections
 from ..symbolic.wording import Addresses, Wording
 from .attribution import CONTRADICTED, headers_in_scope
-from .change import Change, Kind, NamedEndpoint, plain_services
+from .change import Change, Kind, NamedEndpoint
 from .edits import Edit, Found, Versions, find_edit
 from .receivers import each_address
 from .snapshot import Snapshot
@@ -112,7 +112,7 @@ class _FilterComparison:
         """Describe a difference that these filters share. Their VMs are the local end, and the addresses in the set the remote one."""
         space = self._space
         connections = (difference.connections & space.unfragmented) or difference.connections
-        services = plain_services(space, self._wording, space.remote_ipv6.forget(connections))
+        services = self._wording.plain_services(space.remote_ipv6.forget(connections))
         local = [self._endpoint(one.port_id, one.address) for one in filters]
         classes = space.remote_ipv6.partition(connections)
         networks = (addresses for ranges in classes.values() for addresses in each_address(self._wording, space.remote_ipv6, ranges))

@@ -110,6 +110,18 @@ class Wording:
             self._services[connections] = tuple(self._by_fragment(self._space.possibly(connections) & self._space.valid))
         return self._services[connections]
 
+    def plain_services(self, services: Connections) -> tuple[str, ...]:
+        """Short words for services. Fragments are named only if no whole packet is concerned, and ICMP's types only if pings are not."""
+        whole = services & self._space.unfragmented
+        first = services & self._space.first_fragments
+        if not whole and first and services & self._space.later_fragments:
+            return tuple(word.removeprefix("first ") for word in self.services(first))
+        if not whole:
+            return self.services(services)
+        if whole & self._space.pings:
+            whole |= self._space.icmp & self._space.unfragmented
+        return tuple(word.removesuffix("/any") for word in self.services(whole))
+
     def _by_fragment(self, connections: Connections) -> Iterator[str]:
         space = self._space
         kinds = (space.unfragmented, space.first_fragments, space.later_fragments)
