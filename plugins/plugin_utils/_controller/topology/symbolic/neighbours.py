@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
-from functools import cached_property
+from functools import cache, cached_property, partial
 from typing import NamedTuple
 
 from ...network.ip import contains, is_ipv4, overlap, parse_network
@@ -39,7 +39,7 @@ class NeighbourTable:
         self._topology = topology
         self.space = space
         self.bridge = bridge
-        self._resolved: dict[Address, ResolvedMac] = {}
+        self.resolve = cache(partial(ResolvedMac, self))
         # The bridge answers for its routers and from its table. Otherwise the owner answers, or else the first VM that may.
         self._by_address = {entry.address: Neighbour(entry.mac) for entry in bridge.arp_table.all()}
         for port in reversed(bridge.router_ports.all()):
@@ -65,11 +65,6 @@ class NeighbourTable:
     def find(self, address: str) -> Neighbour | None:
         in_prefixes = (neighbour for prefix, neighbour in self._by_prefix.items() if contains(prefix, address))
         return self._by_address.get(address) or next(in_prefixes, None)
-
-    def resolve(self, address: AddressVariable | Piecewise) -> ResolvedMac:
-        if address not in self._resolved:
-            self._resolved[address] = ResolvedMac(self, address)
-        return self._resolved[address]
 
     def neighbours(self, address: AddressVariable | Piecewise) -> Iterator[tuple[Connections, Address, Neighbour]]:
         """Each neighbour, with the connections that are addressed to it, and their address: a constant if there is only one."""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cache
 from typing import NamedTuple
 
 from ...network.ip import networks_between
@@ -56,8 +57,8 @@ class Wording:
     def __init__(self, space: Space) -> None:
         self._space = space
         self._services: dict[Connections, tuple[str, ...]] = {}
-        self._addresses: dict[tuple[AddressVariable, tuple[range, ...], Connections | None], Addresses] = {}
-        self._ports: dict[tuple[int, Connections], list[str]] = {}
+        self._addresses = cache(self._shortest_addresses)
+        self._ports = cache(lambda protocol, ports: list(self._port_ranges(protocol, ports)))
         self._nonzero_ports = space.server_port.within(_PORTS) & space.client_port.within(_PORTS)
 
     def blocks(self, packets: Connections, all_clients: Connections | None = None, all_servers: Connections | None = None) -> list[Block]:
@@ -83,10 +84,7 @@ class Wording:
 
         among  the addresses that the reader has in mind, such as those outside the cloud. No others are listed as exceptions
         """
-        key = (variable, tuple(ranges), among)
-        if key not in self._addresses:
-            self._addresses[key] = self._shortest_addresses(variable, ranges, among or self._space.everything)
-        return self._addresses[key]
+        return self._addresses(variable, tuple(ranges), among or self._space.everything)
 
     def _shortest_addresses(self, variable: AddressVariable, ranges: Sequence[range], among: Connections) -> Addresses:
         listed = _prefixes(variable, ranges)
@@ -166,10 +164,7 @@ class Wording:
         return words
 
     def _port_words(self, protocol: int, connections: Connections) -> list[str]:
-        key = (protocol, self._space.protocol.given(connections, protocol))
-        if key not in self._ports:
-            self._ports[key] = list(self._port_ranges(*key))
-        return self._ports[key]
+        return self._ports(protocol, self._space.protocol.given(connections, protocol))
 
     def _port_ranges(self, protocol: int, ports: Connections) -> Iterator[str]:
         space = self._space
