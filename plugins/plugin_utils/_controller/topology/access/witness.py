@@ -82,6 +82,7 @@ class Examiner:
         self.passing = passing
         self.failing = failing
         self.versions = Versions(passing.topology, failing.topology, passing_is_later)
+        self._decider = Decider(failing.topology)
 
     def cause(self, edit: Edit, guest: Guest | None, witness: Witness) -> Cause:
         """An edit with its example and trace command. A VIP is traced by address: a trace to one member fails if another is picked."""
@@ -128,10 +129,6 @@ class Examiner:
         decision = ask(self.failing.topology, question, world, self._decider).round_trip.decision
         text = decision.text if decision else "somebody else answers"
         return Edit("", f"until now, {text}" if self.versions.own_is_later else text)
-
-    @cached_property
-    def _decider(self) -> Decider:
-        return Decider(self.failing.topology)
 
 
 def _question(snapshot: Snapshot, guest: Guest | None, witness: Witness) -> Question:
