@@ -194,11 +194,7 @@ class Evidence:
 
     def text_optional(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> str | None:
         """Like text(), but notes a gap and returns None instead of raising."""
-        try:
-            return self.text(command_id, round_number, accept)
-        except Missing as missing:
-            self.note_gap(str(missing))
-            return None
+        return self.optional(lambda: self.text(command_id, round_number, accept))
 
     def sections(self, command_id: str) -> dict[str, Section]:
         """The command's text() as sections_by_name(). Ignores the exit code, which only reflects the last section."""
@@ -228,11 +224,7 @@ class Evidence:
 
     def take_optional(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> T | None:
         """Like take(), but notes a gap and returns None instead of raising."""
-        try:
-            return self.take(command_id, parsed, empty_is_known)
-        except Missing as missing:
-            self.note_gap(str(missing))
-            return None
+        return self.optional(lambda: self.take(command_id, parsed, empty_is_known))
 
     def read(self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True) -> T:
         """Read and parse a command's output: text() followed by take()."""
@@ -243,11 +235,7 @@ class Evidence:
         self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True
     ) -> T | None:
         """Like read(), but notes a gap and returns None instead of raising. Use it for commands that a subsystem can do without."""
-        try:
-            return self.read(command_id, parse, round_number, accept, empty_is_known)
-        except Missing as missing:
-            self.note_gap(str(missing))
-            return None
+        return self.optional(lambda: self.read(command_id, parse, round_number, accept, empty_is_known))
 
     def read_if_answered(self, command_id: str, parse: Parser[T]) -> T | None:
         """Like read_optional(), but it is no gap if the command was not run or printed nothing."""
@@ -276,6 +264,14 @@ class Evidence:
         return self.parse_section(command_id, section, parse)
 
     # Gaps
+
+    def optional(self, read: Callable[[], T]) -> T | None:
+        """What `read` returns. If it raises Missing, note the reason as a gap and return None."""
+        try:
+            return read()
+        except Missing as missing:
+            self.note_gap(str(missing))
+            return None
 
     def without_gaps(self) -> Evidence:
         """A view of the same outputs, whose gaps do not count for this subsystem."""

@@ -34,11 +34,7 @@ def read_second_activity(evidence: Evidence) -> dict[str, str] | None:
     """Like read_activity(), for round 2, but returns None instead of raising. It is no gap if there was no second round."""
     if evidence.output(ACTIVITY, 2) is None:
         return None
-    try:
-        return read_activity(evidence, 2)
-    except Missing as missing:
-        evidence.note_gap(str(missing))
-        return None
+    return evidence.optional(lambda: read_activity(evidence, 2))
 
 
 def _by_path(evidence: Evidence, command_id: str, text: str) -> dict[str, str]:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import Callable, NamedTuple, TypedDict, cast
+from typing import NamedTuple, TypedDict, cast
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, NotApplicable, counter_deltas, share, subsystem
@@ -116,8 +116,8 @@ _OUTGOING = re.compile(r"Out|Snd|Frag")
 @subsystem("stack", [RESOURCES, ACTIVITY])
 def build_stack(evidence: Evidence) -> Stack:
     """The sysctls and the counters. Either is enough."""
-    resources = _files_or_gap(evidence, read_resources)
-    first_sample = _files_or_gap(evidence, read_activity)
+    resources = evidence.optional(lambda: read_resources(evidence)) or {}
+    first_sample = evidence.optional(lambda: read_activity(evidence)) or {}
     if not resources and not first_sample:
         raise Missing(evidence.describe_gaps())
     second_sample = read_second_activity(evidence) or {}
@@ -135,14 +135,6 @@ def build_stack(evidence: Evidence) -> Stack:
         carrier_changes=_changes_by_link(first_sample, second_sample, _CARRIER_CHANGES_FILE),
         member_failures=_changes_by_link(first_sample, second_sample, _MEMBER_FAILURES_FILE),
     )
-
-
-def _files_or_gap(evidence: Evidence, read_files: Callable[[Evidence], dict[str, str]]) -> dict[str, str]:
-    try:
-        return read_files(evidence)
-    except Missing as missing:
-        evidence.note_gap(str(missing))
-        return {}
 
 
 def _forwards_packets(files: dict[str, str]) -> bool | None:
