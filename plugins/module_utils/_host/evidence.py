@@ -253,12 +253,14 @@ class Evidence:
         self.truncated = truncated
         return sample
 
-    def parse_section(self, command_id: str, section: Section, parse: Parser[T], empty_is_known: bool = True) -> T | None:
-        """Parse one section of a command's output. Notes a gap and returns None if it cannot be parsed."""
+    def parse_section(self, command_id: str, section: Section | None, parse: Parser[T], empty_is_known: bool = True) -> T | None:
+        """Parse one section of a command's output. Returns None if it is absent, and None with a gap if it cannot be parsed."""
+        if section is None:
+            return None
         return self.take_optional(command_id, placed(parse(section.text), section), empty_is_known)
 
     def parse_section_if_any(self, command_id: str, section: Section | None, parse: Parser[T]) -> T | None:
-        """Like parse_section(), but returns None without a gap if the section is absent or blank."""
+        """Like parse_section(), but returns None without a gap if the section is blank."""
         if section is None or not section.text.strip():
             return None
         return self.parse_section(command_id, section, parse)

@@ -9,7 +9,6 @@ from typing import TypeVar
 from ..annotated import Annotated
 from ..evidence import Evidence, Parser, sections_by_name, subsystem
 from ..parsing.parsed import blank
-from ..parsing.sections import Section
 from ..services import daemons, log_summary, shell_variables
 from . import nodetool
 from .cassandra_yaml import Config, parse_config
@@ -50,9 +49,8 @@ def build(evidence: Evidence) -> Cassandra:
     config = _config(evidence)
     handshake = _handshake(evidence, running, config)
     ring = evidence.read_optional(_STATUS, nodetool.parse_nodetool_status, empty_is_known=False)
-    details = _nodetool_sections(evidence)
-    info = _read_details(evidence, details.get("info"), nodetool.parse_nodetool_info) or blank(nodetool.Info)
-    thread_pools = _read_details(evidence, details.get("tpstats"), nodetool.parse_nodetool_tpstats) or blank(nodetool.Pools)
+    info = _read_details(evidence, "info", nodetool.parse_nodetool_info) or blank(nodetool.Info)
+    thread_pools = _read_details(evidence, "tpstats", nodetool.parse_nodetool_tpstats) or blank(nodetool.Pools)
 
     server = Cassandra(
         **handshake,
@@ -63,7 +61,7 @@ def build(evidence: Evidence) -> Cassandra:
         probe_lost=None,
         config=config,
         ring=ring,
-        schema_versions=_read_details(evidence, details.get("describecluster"), nodetool.parse_nodetool_describecluster),
+        schema_versions=_read_details(evidence, "describecluster", nodetool.parse_nodetool_describecluster),
         log=log_summary.build(evidence, _LOG),
         compactions=_compactions(evidence),
     )
@@ -76,9 +74,7 @@ def _config(evidence: Evidence) -> Config | None:
     """The settings in cassandra.yaml, with the heap size from cassandra-env.sh."""
     text = evidence.text_optional(_CONFIG) or ""
     files = sections_by_name(text, is_name=lambda name: name == "environment")
-    if "" not in files:
-        return None
-    config = evidence.parse_section(_CONFIG, files[""], parse_config, empty_is_known=False)
+    config = evidence.parse_section(_CONFIG, files.get(""), parse_config, empty_is_known=False)
     if config and "environment" in files:
         config["max_heap_bytes"] = daemons.max_heap_bytes(shell_variables.parse(files["environment"].text).data)
     return config
@@ -99,17 +95,12 @@ def _native_port(config: Config | None) -> int | None:
     return config["native_transport_port"] or _DEFAULT_PORT
 
 
-def _nodetool_sections(evidence: Evidence) -> dict[str, Section]:
-    """The output of each nodetool subcommand; empty if they were not run."""
+def _read_details(evidence: Evidence, subcommand: str, parse: Parser[T]) -> T | None:
+    """The parsed output of one nodetool subcommand; None if it was not run."""
     if not evidence.was_collected(_DETAILS):
-        return {}
-    return sections_by_name(evidence.stdout(_DETAILS), is_name=lambda name: name in ("info", "tpstats", "describecluster"))
-
-
-def _read_details(evidence: Evidence, section: Section | None, parse: Parser[T]) -> T | None:
-    if section is None:
         return None
-    return evidence.parse_section(_DETAILS, section, parse, empty_is_known=False)
+    outputs = sections_by_name(evidence.stdout(_DETAILS), is_name=lambda name: name in ("info", "tpstats", "describecluster"))
+    return evidence.parse_section(_DETAILS, outputs.get(subcommand), parse, empty_is_known=False)
 
 
 def _compactions(evidence: Evidence) -> nodetool.Compactions | None:

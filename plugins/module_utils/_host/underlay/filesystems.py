@@ -40,9 +40,7 @@ def build(evidence: Evidence) -> list[Filesystem]:
     if space_table is None:
         raise Missing(f"{_COMMAND} printed no disk usage table")
     space_rows = evidence.take(_COMMAND, placed(parse_df(space_table.text), space_table), empty_is_known=False)
-    inode_rows: list[DfRow] = []
-    if "inodes" in tables:
-        inode_rows = evidence.parse_section(_COMMAND, tables["inodes"], parse_df, empty_is_known=False) or []
+    inode_rows = evidence.parse_section(_COMMAND, tables.get("inodes"), parse_df, empty_is_known=False) or []
     inodes_by_mount = {inodes["mount"]: inodes for inodes in inode_rows}
     return [_filesystem(space, inodes_by_mount.get(space["mount"])) for space in space_rows]
 

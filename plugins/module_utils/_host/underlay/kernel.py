@@ -131,9 +131,7 @@ def build(evidence: Evidence) -> Kernel:
     """Combine /proc/modules, modinfo and the list of built-in modules. Any one of them is enough."""
     # The exit code comes from the search for built-in modules, which usually finds none.
     listings = sections_by_name(evidence.text(_COMMAND, accept=None))
-    modules = None
-    if "" in listings:
-        modules = evidence.parse_section(_COMMAND, listings[""], parse_proc_modules, empty_is_known=False)
+    modules = evidence.parse_section(_COMMAND, listings.get(""), parse_proc_modules, empty_is_known=False)
     ovs_file = evidence.parse_section_if_any(_COMMAND, listings.get("modinfo"), parse_modinfo)
     built_in = _is_built_in(evidence, listings.get("builtin"), ovs_file)
 

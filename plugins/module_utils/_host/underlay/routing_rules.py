@@ -119,10 +119,6 @@ def build(evidence: Evidence) -> list[RoutingRule]:
 
 def _routes(evidence: Evidence, table: Section | None) -> list[Route] | None:
     """The routes of a table; None if it was not listed or not understood."""
-    if table is None:
-        return None
-    if not table.text.strip():
-        return []
     routes = evidence.parse_section(_COMMAND, table, parse_ip_route)
     return None if routes is None else usable_routes(routes)
 

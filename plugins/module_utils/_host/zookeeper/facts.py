@@ -128,7 +128,7 @@ def _config(evidence: Evidence) -> Config | None:
     if truncated:
         text = complete_lines(text)  # "clientPort=218" may have been 2181
     files = sections_by_name(text, is_name=lambda name: name == "myid")
-    config = evidence.parse_section(_CONFIG, files[""], zoo_cfg.parse_config) if "" in files else None
+    config = evidence.parse_section(_CONFIG, files.get(""), zoo_cfg.parse_config)
     if config is None:
         evidence.note_gap(f"{_CONFIG}: zoo.cfg was not read")
         return None
