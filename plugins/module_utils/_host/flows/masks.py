@@ -21,19 +21,20 @@ class Mask:
     """The mask of a parsed flow (see full_reader.py), which says whether packets with other values take the flow too.
 
     Each method takes a side, "src" or "dst", and a value. A dump without masks has exact flows.
+    `keys` and `masks` are by name. 5.x prints its masks in a list of their own, older releases below each key.
     """
 
     def __init__(self, flow):
         self._flow = flow
-        self._keys = _by_name(flow["keys"] or ())
-        self._masks = _by_name(flow["mask"] or flow["masks_per_key"] or ())
+        self.keys = _by_name(flow["keys"] or ())
+        self.masks = _by_name(flow["mask"] or flow["masks_per_key"] or ())
         # The mask of 5.x leaves out the keys that it ignores. Older dumps have a mask under each key, or none at all.
         self._unmasked_keys_are_exact = flow["mask"] is None
 
     @property
     def matches_any_ethertype(self):
         """Whether the flow carries IP and ARP alike."""
-        return self._masks.get("EtherType", {}).get("type") == _NO_BIT
+        return self.masks.get("EtherType", {}).get("type") == _NO_BIT
 
     def admits_mac(self, side, mac):
         """Whether packets with this MAC address may take the flow."""
@@ -75,10 +76,10 @@ class Mask:
         """A value of the flow's first packet: `match_field` in 5.x, `field` of `key` before. None if the dump leaves it out."""
         if self._flow["match"]:
             return self._flow["match"].get(match_field)
-        return self._keys.get(key, {}).get(field)
+        return self.keys.get(key, {}).get(field)
 
     def _bits(self, key, field):
-        bits = self._masks.get(key, {}).get(field)
+        bits = self.masks.get(key, {}).get(field)
         if bits is not None:
             return _number(bits)
         return _EVERY_BIT if self._unmasked_keys_are_exact else _NO_BIT

@@ -6,11 +6,12 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import Any, Dict, Iterable, NamedTuple, TypedDict, cast
+from typing import Any, Dict, NamedTuple, TypedDict, cast
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, NotApplicable, counter_deltas, subsystem
 from ..flows import full_reader
+from ..flows.masks import Mask
 from ..parsing.sections import Section, sections
 
 
@@ -261,8 +262,8 @@ def _path_flow(before: _FlowTotals | None, after: _FlowTotals, first_dump_ms: in
 def traffic_of(flow: _Flow) -> Traffic:
     """What a flow matches and where it sends it. The flow's match takes precedence over its keys."""
     match = flow["match"] or {}
-    keys = _keys_by_name(flow["keys"] or [])
-    masks = _masks_by_name(flow)
+    mask = Mask(flow)  # type: ignore[no-untyped-call]
+    keys, masks = mask.keys, mask.masks
     rewrites = [action["key"] for action in flow["actions"] if action["action"] == "SetKey"]
     tunnels = [key for key in rewrites if key["key"] == "Tunnel"]
 
@@ -306,24 +307,6 @@ def _without_packet_fields(traffic: Traffic) -> Traffic:
         "to_port": None,
         "arp": False,
     }
-
-
-def _keys_by_name(keys: Iterable[_FlowKey]) -> dict[str, _FlowKey]:
-    """Flow keys or masks by name, including those inside a VLAN tag."""
-    by_name: dict[str, _FlowKey] = {}
-    for key in keys:
-        if key["key"] == "Encap":
-            by_name.update(_keys_by_name(key["keys"]))
-        else:
-            by_name[key["key"]] = key
-    return by_name
-
-
-def _masks_by_name(flow: _Flow) -> dict[str, _FlowKey]:
-    """A flow's masks by key name. 5.x prints them in a list of their own, older releases below each key."""
-    if flow["mask"]:
-        return _keys_by_name(flow["mask"])
-    return _keys_by_name(mask for mask in flow["masks_per_key"] or [] if mask)
 
 
 def _addresses(address: str | None, field: str, mask: _FlowKey, rewrites: list[_FlowKey]) -> list[str]:
