@@ -24,7 +24,6 @@ __metaclass__ = type
 _ANSI = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\))")
 _FLOW = re.compile(r"\s*Flow\s*:?\s*\Z", re.IGNORECASE)
 _LABEL = re.compile(r"\s*(match keys|match|mask|actions|stats|tcp ?flags|last ?used ?time)\s*:\s*", re.IGNORECASE)
-_STATS = re.compile(r"FlowStats\{packets=(-?[0-9]{1,20}), bytes=(-?[0-9]{1,20})\}\Z")
 _DELIMITER = re.compile(r"[{}\[\]]|, ")
 # Real dumps nest four levels deep.
 _MAX_DEPTH = 16
@@ -156,6 +155,7 @@ def _form(fields):
 
 _KEY_FORMS = {printed: (result_name, _form(fields)) for printed, (result_name, fields) in _KEYS.items()}
 _ACTION_FORMS = {name: _form(fields) for name, fields in _ACTIONS.items()}
+_STATS_FORM = _form((("packets", v.signed64), ("bytes", v.signed64)))
 _SAMPLE_FORM = _form((("probability", v.signed32),))
 _ICMP_ERROR_FORM = _form((("type", v.hexadecimal8), ("code", v.unsigned8)))
 
@@ -320,7 +320,7 @@ def _read_line(flow, section, name, text, line):
             section = {"matchkeys": "keys", "actions": "actions"}.get(name)
             if text in ("empty", "[]") or (name == "mask" and not text.startswith("FlowMask")):
                 section = "keys" if name == "mask" else None
-            _READERS[name](flow, text)
+            _read_labelled(flow, name, text)
     except (ValueError, TypeError, IndexError):
         flow["unknown"].append(_ANSI.sub("", line).strip()[:300])
         if name == "actions":
@@ -342,55 +342,29 @@ def _read_unlabelled(flow, section, text):
         raise ValueError("no line of a flow")
 
 
-def _read_keys(flow, rest):
-    flow["keys"], flow["masks_per_key"] = [], []
-    if rest not in ("", "empty"):
-        raise ValueError("text after the label")
-
-
-def _read_match(flow, rest):
-    flow["match"] = match(rest)
-
-
-def _read_mask(flow, rest):
-    if rest.startswith("FlowMask"):
+def _read_labelled(flow, name, rest):
+    if name == "matchkeys":
+        flow["keys"], flow["masks_per_key"] = [], []
+        if rest not in ("", "empty"):
+            raise ValueError("text after the label")
+    elif name == "match":
+        flow["match"] = match(rest)
+    elif name == "mask" and rest.startswith("FlowMask"):
         flow["mask"] = mask(rest)
-    else:
+    elif name == "mask":
         flow["masks_per_key"][-1] = key(rest)
-
-
-def _read_actions(flow, rest):
-    flow["actions"] = []
-    if rest not in ("", "empty", "[]"):
-        flow["actions"] = None
-        raise ValueError("text after the label")
-
-
-def _read_stats(flow, rest):
-    matched = _STATS.match(rest)
-    if not matched:
-        raise ValueError("not FlowStats")
-    flow["packets"], flow["bytes"] = v.signed64(matched.group(1)), v.signed64(matched.group(2))
-
-
-def _read_flags(flow, rest):
-    names = v.byte_flag_names(rest)
-    flow["tcp_flags"], flow["tcp_flag_names"] = v.flag_bits(names), names
-
-
-def _read_time(flow, rest):
-    flow["last_used_ms"] = v.signed64(rest)
-
-
-_READERS = {
-    "matchkeys": _read_keys,
-    "match": _read_match,
-    "mask": _read_mask,
-    "actions": _read_actions,
-    "stats": _read_stats,
-    "tcpflags": _read_flags,
-    "lastusedtime": _read_time,
-}
+    elif name == "actions":
+        flow["actions"] = []
+        if rest not in ("", "empty", "[]"):
+            flow["actions"] = None
+            raise ValueError("text after the label")
+    elif name == "stats":
+        flow.update(_fields(_inside(rest, "FlowStats"), _STATS_FORM))
+    elif name == "tcpflags":
+        names = v.byte_flag_names(rest)
+        flow["tcp_flags"], flow["tcp_flag_names"] = v.flag_bits(names), names
+    else:  # the only label left is "lastusedtime"
+        flow["last_used_ms"] = v.signed64(rest)
 
 
 def _drop_unread_keys(flow):
