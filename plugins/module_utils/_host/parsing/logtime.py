@@ -82,14 +82,17 @@ def _leading_timestamp(text: str) -> tuple[datetime, float]:
     return datetime(year, month_number(month), day, hour, minute, second), 0.0
 
 
-def latest(text: str, clock: Now | None) -> float | None:
-    """Epoch seconds for a leading timestamp without a year or day, taking its most recent occurrence."""
+def latest(text: str, clock: Now | None, ahead_s: int = _HOUR_S) -> float | None:
+    """Epoch seconds for a leading timestamp without a year or day: its last occurrence that is at most `ahead_s` in the future."""
     match = _SHORT.match(text)
     if clock is None or match is None:
         return None
     month, day, time_of_day = match.groups()
-    today = _EPOCH + timedelta(seconds=clock.epoch_s + clock.utc_offset_s)
-    limit = clock.epoch_s + _HOUR_S
+    try:
+        today = _EPOCH + timedelta(seconds=clock.epoch_s + clock.utc_offset_s)
+    except OverflowError:
+        return None
+    limit = clock.epoch_s + ahead_s
     if month is None:
         time = local(f"{today:%Y-%m-%d} {time_of_day}", clock)
         if time is not None and time > limit:

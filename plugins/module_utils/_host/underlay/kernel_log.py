@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime, timedelta
 from typing import NamedTuple, TypedDict
 
 from ..annotated import Annotated
@@ -111,13 +110,11 @@ _PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?"
 _UPTIME = re.compile(r"\[ {0,12}([0-9]{1,10}\.[0-9]{1,9})\](?:\[ {0,6}[TC][0-9]{1,9}\])? ?")
 _DATE = re.compile(r"\[([A-Z][a-z]{2} [A-Z][a-z]{2} {1,2}[0-9]{1,2} [0-9:]{8} [0-9]{4})\] ?")
 _ISO = re.compile(r"([0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:]{8}(?:[.,][0-9]{1,6})?)(Z|[+-][0-9]{2}:?[0-9]{2})? ")
-_SYSLOG = re.compile(r"([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) ([0-9]{2}:[0-9]{2}:[0-9]{2}) ")
+_SYSLOG = re.compile(r"[A-Z][a-z]{2} {1,2}[0-9]{1,2} [0-9]{2}:[0-9]{2}:[0-9]{2} ")
 _SENDER = re.compile(r"(?:\S{1,255} )?kernel: ?")
 _NOW_UPTIME = re.compile(r"([0-9]{1,12}\.[0-9]{1,4}) [0-9]{1,15}\.[0-9]{1,4}")
 _FRAME = re.compile(r"-- (?:Logs begin|Journal begins|No entries|Boot|Reboot|Subject).*|No journal files were found\..*")
-_HOUR_S = 3600
 _DAY_S = 86400
-_EPOCH = datetime(1970, 1, 1)
 _MAX_LENGTH = 4096
 _MAX_EVENTS = 2000
 
@@ -200,8 +197,7 @@ class _Reader:
         return Message(signature=name, subject=subject, epoch_s=self._epoch_s(message), message=text)
 
     def _is_recent(self, message: _StampedText) -> bool:
-        epoch_s = self._epoch_s(message)
-        return epoch_s is not None and self.now is not None and self.now.epoch_s - epoch_s <= _HOUR_S
+        return self.now is not None and is_in_last_hour(self._epoch_s(message), self.now.epoch_s)
 
     def _epoch_s(self, message: _StampedText) -> float | None:
         if message.epoch_s is not None:
@@ -246,7 +242,7 @@ def _read_date(line: str, offset: int, now: logtime.Now | None) -> tuple[float |
         clock = _clock_in_zone(zone) if zone else now
         return logtime.local(local_time, clock), iso.end()
     if syslog := _SYSLOG.match(line, offset):
-        return _within_last_year(" ".join(syslog.groups()), now), syslog.end()
+        return logtime.latest(syslog.group(), now, ahead_s=_DAY_S), syslog.end()
     return None
 
 
@@ -254,21 +250,6 @@ def _clock_in_zone(zone: str) -> logtime.Now:
     """A clock that only serves to convert times of the zone "Z", "+0900" or "+09:00"."""
     offset_s = 0 if zone == "Z" else utc_offset_s(zone[0], zone[1:3], zone[-2:])
     return logtime.Now(epoch_s=0, utc_offset_s=offset_s)
-
-
-def _within_last_year(date: str, now: logtime.Now | None) -> float | None:
-    """Place a date without a year ("Nov 22 15:12:14") within the last twelve months."""
-    if now is None:
-        return None
-    try:
-        this_year = (_EPOCH + timedelta(seconds=now.epoch_s + now.utc_offset_s)).year
-    except OverflowError:
-        return None
-    for year in (this_year, this_year - 1):
-        epoch_s = logtime.local(f"Mon {date} {year}", now)  # the weekday is ignored
-        if epoch_s is not None and epoch_s <= now.epoch_s + _DAY_S:
-            return epoch_s
-    return None
 
 
 @memoised
