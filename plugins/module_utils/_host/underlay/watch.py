@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import Iterator, List, NamedTuple, Sequence, Tuple, TypedDict
+from typing import Iterator, NamedTuple, Sequence, Tuple, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, NotApplicable, subsystem
@@ -78,16 +78,8 @@ class Series(TypedDict):
     episodes: Annotated[list[Episode], "When it was bad."]
 
 
-class _Reading(NamedTuple):
-    """A run of samples with its state, which is "up", "unknown", or what was wrong."""
-
-    start: float
-    end: float
-    samples: int
-    state: str
-
-
-_Judged = Iterator[Tuple[str, str, List[_Reading]]]  # kind, name and readings of each series
+# A reading is a run whose value is a state: "up", "unknown", or what was wrong.
+_Judged = Iterator[Tuple[str, str, Sequence[Run]]]  # kind, name and readings of each series
 
 COMMAND = "underlay.watch"
 TUNNEL_COMMAND = "connectivity.watch"
@@ -113,27 +105,23 @@ def build(evidence: Evidence) -> list[Series]:
     return all_series
 
 
-def _reading(run: Run, state: str) -> _Reading:
-    return _Reading(run.start, run.end, run.samples, state)
-
-
 def _judge_path(address: str, runs: Sequence[Run]) -> _Judged:
-    yield "path", address, [_reading(run, run.value) for run in runs]
+    yield "path", address, runs
 
 
 def _as_sampled(name: str, runs: Sequence[Run]) -> _Judged:
-    yield runs[0].kind, name, [_reading(run, run.value) for run in runs]
+    yield runs[0].kind, name, runs
 
 
 def _judge_zookeeper(_name: str, runs: Sequence[Run]) -> _Judged:
     """Two series: "zookeeper" is bad while the server is silent, "quorum" while it answers without serving (it lost its peers)."""
-    yield "zookeeper", "", [_reading(run, "up" if run.value == "not_serving" else run.value) for run in runs]
-    yield "quorum", "", [_reading(run, "up" if run.value == "silent" else run.value) for run in runs]
+    yield "zookeeper", "", [run._replace(value="up" if run.value == "not_serving" else run.value) for run in runs]
+    yield "quorum", "", [run._replace(value="up" if run.value == "silent" else run.value) for run in runs]
 
 
 def _judge_links(_name: str, runs: Sequence[Run]) -> _Judged:
     """One series per interface, from words LINK=CARRIER/CARRIER_CHANGES. A changed count reveals a flap between two samples."""
-    readings: dict[str, list[_Reading]] = {}
+    readings: dict[str, list[Run]] = {}
     last_value: dict[str, str] = {}
     for run in runs:
         for link, value in _pairs(run):
@@ -161,9 +149,9 @@ def _judge_bgp(_name: str, runs: Sequence[Run]) -> _Judged:
         yield "bgp", peer, _connection_readings(runs, peer)
 
 
-def _connection_readings(runs: Sequence[Run], peer: str | None) -> list[_Reading]:
+def _connection_readings(runs: Sequence[Run], peer: str | None) -> list[Run]:
     """Readings that are down without a connection, or when all connections were replaced. peer: the remote address, or None for any."""
-    readings: list[_Reading] = []
+    readings: list[Run] = []
     earlier: frozenset[tuple[str, str]] = frozenset()
     for run in runs:
         connections = frozenset(pair for pair in _pairs(run) if peer in (None, pair[0]))
@@ -173,13 +161,13 @@ def _connection_readings(runs: Sequence[Run], peer: str | None) -> list[_Reading
     return readings
 
 
-def _readings(run: Run, is_up: bool, was_interrupted: bool) -> list[_Reading]:
+def _readings(run: Run, is_up: bool, was_interrupted: bool) -> list[Run]:
     """A run as readings. An interruption that began and ended since the last sample counts as one bad sample without a duration."""
     if not is_up:
-        return [_reading(run, "down")]
+        return [run._replace(value="down")]
     if was_interrupted:
-        return [_Reading(run.start, run.start, 1, "down"), _reading(run, "up")]
-    return [_reading(run, "up")]
+        return [run._replace(end=run.start, samples=1, value="down"), run._replace(value="up")]
+    return [run._replace(value="up")]
 
 
 def _pairs(run: Run) -> Iterator[tuple[str, str]]:
@@ -200,15 +188,15 @@ _JUDGES = {
 }
 
 
-def _series(kind: str, name: str, readings: Sequence[_Reading], skew_s: float) -> Series:
+def _series(kind: str, name: str, readings: Sequence[Run], skew_s: float) -> Series:
     """Merge consecutive bad readings into episodes, and convert times to the controller's clock."""
-    known = [reading for reading in readings if reading.state != "unknown"]
+    known = [reading for reading in readings if reading.value != "unknown"]
     episodes: list[Episode] = []
     was_bad = False
     for reading in known:
-        is_bad = reading.state != "up"
+        is_bad = reading.value != "up"
         if is_bad and not was_bad:
-            episodes.append(Episode(start_s=round(reading.start - skew_s, 2), end_s=0, samples=0, state=reading.state))
+            episodes.append(Episode(start_s=round(reading.start - skew_s, 2), end_s=0, samples=0, state=reading.value))
         if is_bad:
             episodes[-1]["end_s"] = round(reading.end - skew_s, 2)
             episodes[-1]["samples"] += reading.samples
