@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import re
 from itertools import zip_longest
-from typing import Literal, NamedTuple, TypedDict
+from typing import Literal, TypedDict
 
 from ..annotated import Annotated
 from ..evidence import Evidence, first_line
@@ -94,11 +94,6 @@ _MARK = "[wdog] "
 _MAX_LENGTH = 400
 
 
-class _Meaning(NamedTuple):
-    event: str  # died or unresponsive
-    status: int | None = None
-
-
 def read_history(evidence: Evidence, is_running: bool) -> History:
     """How earlier agents ended; all None without a readable log. While an agent runs, ended_by, ended_age_s and last_output are None."""
     log = evidence.read_optional(WATCHDOG_LOG, parse)
@@ -166,14 +161,9 @@ def parse(text: str) -> Parsed[WatchdogLog]:
             reader.add_message(message)
         else:
             scan.reject(line)
-    log = WatchdogLog(
-        now_s=clock.epoch_s if clock else None,
-        events=reader.events,
-        jvm_error=reader.jvm_error,
-        last_output=reader.output,
-        ending=_ending(reader.messages_since_start, clock),
-    )
-    understood = bool(clock or reader.events)
+    log = reader.log
+    log["ending"] = _ending(reader.messages_since_start, clock)
+    understood = bool(clock or log["events"])
     if not understood:
         scan.reject_all()
     return scan.result(log, understood)
@@ -183,10 +173,8 @@ class _Reader:
     """Follows what happened to the watchdog's children."""
 
     def __init__(self, clock: logtime.Now | None) -> None:
-        self.events: list[Event] = []
-        self.jvm_error: str | None = None
+        self.log = WatchdogLog(now_s=clock.epoch_s if clock else None, events=[], jvm_error=None, last_output=[], ending=None)
         self.messages_since_start: list[str] = []  # the watchdog's messages about its latest child
-        self.output: list[str] = []
         self._started_s: float | None = None
         self._clock = clock
         self._deaths_since_error = 0
@@ -194,34 +182,34 @@ class _Reader:
     def add_child_output(self, line: str) -> None:
         """Read a line of the shell or the JVM."""
         if _JVM_ERROR.search(line, 0, _MAX_LENGTH):
-            self.jvm_error = line.strip("# \t")[:200]
+            self.log["jvm_error"] = line.strip("# \t")[:200]
             self._deaths_since_error = 0
         if line.strip() and not _ROUTINE_OUTPUT.match(line):
             text = line.strip()[:200]
-            earlier = [other for other in self.output if other != text]
-            self.output = [*earlier, text][-_OUTPUT_LINES:]
+            earlier = [other for other in self.log["last_output"] if other != text]
+            self.log["last_output"] = [*earlier, text][-_OUTPUT_LINES:]
 
     def add_message(self, text: str) -> None:
         """Read one of the watchdog's own messages."""
         if _STARTED.search(text, 0, _MAX_LENGTH):
             self.messages_since_start.clear()
-            self.output = []
+            self.log["last_output"] = []
             self._started_s = _time_s(text.strip(), self._clock)
         message = text.strip()[:_MAX_LENGTH]
         self.messages_since_start.append(message)
         meaning = _meaning(_without_time(message))
         if meaning is not None:
-            self.events.append({"event": meaning.event, "time_s": _time_s(message, self._clock), "status": meaning.status})
-            if meaning.event == "died":
+            self.log["events"].append({**meaning, "time_s": _time_s(message, self._clock)})
+            if meaning["event"] == "died":
                 self._deaths_since_error += 1
-                self._forget_old_output(self.events[-1]["time_s"])
+                self._forget_old_output(self.log["events"][-1]["time_s"])
         # The error only explains the first death after it.
         if self._deaths_since_error > 1 or "SIGTERM" in message:
-            self.jvm_error = None
+            self.log["jvm_error"] = None
 
     def _forget_old_output(self, died_s: float | None) -> None:
         if died_s is not None and self._started_s is not None and died_s - self._started_s > _FAILED_START_S:
-            self.output = []
+            self.log["last_output"] = []
 
 
 def _without_time(message: str) -> str:
@@ -248,7 +236,7 @@ def _is_end(message: str) -> bool:
     if _TERMINATED in message:
         return True
     meaning = _meaning(_without_time(message))
-    return meaning is not None and meaning.event == "died"
+    return meaning is not None and meaning["event"] == "died"
 
 
 def _cause_of_end(text: str) -> EndedBy:
@@ -265,12 +253,12 @@ def _cause_of_end(text: str) -> EndedBy:
 
 
 @memoised
-def _meaning(message: str) -> _Meaning | None:
-    """The event that a message reports, if any."""
+def _meaning(message: str) -> Event | None:
+    """The event that a message reports, if any, without its time."""
     if died := _DIED.search(message):
-        return _Meaning("died", status=int(died[1]))
+        return Event(event="died", time_s=None, status=int(died[1]))
     if killed := _KILLED.search(message):
-        return _Meaning("died", status=128 + int(killed[1]))
+        return Event(event="died", time_s=None, status=128 + int(killed[1]))
     if _UNRESPONSIVE.search(message):
-        return _Meaning("unresponsive")
+        return Event(event="unresponsive", time_s=None, status=None)
     return None
