@@ -253,16 +253,13 @@ class _RuleReader:
     """Reads the words of one rule from left to right."""
 
     def __init__(self, line: str, chain: str, sets: dict[str, list[_Element]]) -> None:
-        self._line = line
-        self._chain = chain
+        self._base = new_rule(chain, line)  # what all rules of this line have in common
         self._sets = sets
         # A rule may end with a comment and then a handle.
         without_comments = _COMMENT.sub("", _COMMENT.sub("", line).rstrip())
         self._tokens: list[str] = _TOKEN.findall(_UNKNOWN_TO_NFT.sub(r'xt "\1"', without_comments))
         self._index = 0
         self._matches: list[Match] = []
-        self._packets: int | None = None
-        self._bytes: int | None = None
         self._rewrites: list[Rule] = []  # statements that change the packet and go on
 
     def rules(self) -> list[Rule]:
@@ -290,17 +287,11 @@ class _RuleReader:
 
     def _rule(self, target: str | None, goto: bool = False, option: str | None = None, also: Match | None = None) -> Rule:
         """A rule with the matches and counters that have been read so far."""
-        rule = new_rule(self._chain, self._line)
-        rule["target"] = target
-        rule["goto"] = goto
-        rule["option"] = option
-        rule["matches"] = [*self._matches, also] if also else list(self._matches)
-        rule["packets"] = self._packets
-        rule["bytes"] = self._bytes
-        return rule
+        matches = [*self._matches, also] if also else list(self._matches)
+        return {**self._base, "target": target, "goto": goto, "option": option, "matches": matches}
 
     def _jump(self, keyword: str, chain: str, also: Match | None = None) -> Rule:
-        table = self._chain.rsplit(" ", 1)[0]
+        table = self._base["chain"].rsplit(" ", 1)[0]
         return self._rule(f"{table} {chain}", goto=keyword == "goto", also=also)
 
     def _read_statement(self) -> list[Rule] | None:
@@ -350,8 +341,8 @@ class _RuleReader:
     def _read_counter(self) -> None:
         words = self._tokens[self._index : self._index + 4]
         if len(words) == 4 and words[::2] == ["packets", "bytes"]:
-            self._packets = maybe_integer(words[1])
-            self._bytes = maybe_integer(words[3])
+            self._base["packets"] = maybe_integer(words[1])
+            self._base["bytes"] = maybe_integer(words[3])
             self._index += 4
         elif self._accept("name"):
             self._index += 1
