@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 import struct
+from io import BytesIO
 from typing import NamedTuple, TypedDict
 
 from ..annotated import Annotated
@@ -53,9 +54,9 @@ def parse_frame(text: str) -> Parsed[Handshake]:
     complete = len(body) == header.body_length
     try:
         if header.opcode == "supported":
-            _read_supported(body, handshake)
+            _read_supported(BytesIO(body), handshake)
         elif header.opcode == "error":
-            _read_error(body, handshake)
+            _read_error(BytesIO(body), handshake)
     except (IndexError, struct.error):
         complete = False
     return Parsed(OK if complete else PARTIAL, handshake)
@@ -76,44 +77,40 @@ def _header(raw: bytes) -> _Header | None:
     return _Header(_OPCODES[opcode], length, body_length)
 
 
-def _read_short(body: bytes, offset: int) -> tuple[int, int]:
-    """A 16-bit number, and the offset after it."""
-    return struct.unpack_from(">H", body, offset)[0], offset + 2
+def _read_short(body: BytesIO) -> int:
+    """A 16-bit number."""
+    return int(struct.unpack(">H", body.read(2))[0])
 
 
-def _read_string(body: bytes, offset: int) -> tuple[str, int]:
-    """A string that is preceded by its length, and the offset after it."""
-    length, start = _read_short(body, offset)
-    end = start + length
-    if end > len(body):
+def _read_string(body: BytesIO) -> str:
+    """A string that is preceded by its length."""
+    length = _read_short(body)
+    data = body.read(length)
+    if len(data) < length:
         raise IndexError("the frame ends inside a string")
-    return body[start:end].decode("utf-8", "replace"), end
+    return data.decode("utf-8", "replace")
 
 
-def _read_string_list(body: bytes, offset: int) -> tuple[list[str], int]:
-    """Strings that are preceded by their count, and the offset after them."""
-    count, offset = _read_short(body, offset)
-    values = []
-    for _index in range(count):
-        value, offset = _read_string(body, offset)
-        values.append(value)
-    return values, offset
+def _read_string_list(body: BytesIO) -> list[str]:
+    """Strings that are preceded by their count."""
+    count = _read_short(body)
+    return [_read_string(body) for _index in range(count)]
 
 
-def _read_supported(body: bytes, handshake: Handshake) -> None:
+def _read_supported(body: BytesIO, handshake: Handshake) -> None:
     """Store the protocol versions from a SUPPORTED frame. Since 2.2, its multimap has PROTOCOL_VERSIONS ("4/v4", "5/v5-beta")."""
-    count, offset = _read_short(body, 0)
+    count = _read_short(body)
     for _index in range(count):
-        name, offset = _read_string(body, offset)
-        values, offset = _read_string_list(body, offset)
+        name = _read_string(body)
+        values = _read_string_list(body)
         if name == "PROTOCOL_VERSIONS":
             handshake["native_versions"] = [int(version.group(1)) for version in map(_VERSION.match, values) if version]
 
 
-def _read_error(body: bytes, handshake: Handshake) -> None:
+def _read_error(body: BytesIO, handshake: Handshake) -> None:
     """Store the protocol versions if the message of an ERROR frame names them. The message follows a four-byte error code."""
-    message, _end = _read_string(body, 4)
-    message = message[:MAX_ERROR_LENGTH]
+    body.seek(4)
+    message = _read_string(body)[:MAX_ERROR_LENGTH]
     if version_range := _VERSION_RANGE.search(message):
         lowest, highest = map(int, version_range.groups())
         handshake["native_versions"] = list(range(lowest, highest + 1))
