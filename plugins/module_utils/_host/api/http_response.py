@@ -21,6 +21,7 @@ class Response(TypedDict):
 
 _STATUS = re.compile(r"HTTP/[0-9](?:\.[0-9])? ([0-9]{3})(?: (.*))?")
 _HEADER = re.compile(r"([!#$%&'*+.^_`|~0-9A-Za-z\-]{1,100})[ \t]*:[ \t]*(.*)")
+_EMPTY_LINE = re.compile(r"\n\r*\n")
 _CHUNK = re.compile(r"[0-9a-fA-F]{1,8}(?:;.*)?")
 
 
@@ -49,18 +50,10 @@ def split(text: str) -> tuple[int | None, str, int]:
     status = _STATUS.match(text[:300])
     if status is None:
         return None, text, 1
-    offset = 0
-    line_number = 1
-    while offset < len(text):
-        end = text.find("\n", offset)
-        if end < 0:
-            end = len(text)
-        ends_headers = not text[offset:end].strip("\r")
-        offset = end + 1
-        line_number += 1
-        if ends_headers:
-            break
-    return int(status.group(1)), text[offset:], line_number
+    empty_line = _EMPTY_LINE.search(text)
+    body_start = empty_line.end() if empty_line else len(text)
+    head_lines = text.count("\n", 0, body_start - 1) + 1
+    return int(status.group(1)), text[body_start:], head_lines + 1
 
 
 def _skip_blank_lines(message: list[Line]) -> list[Line]:

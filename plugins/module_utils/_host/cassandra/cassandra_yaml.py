@@ -34,6 +34,7 @@ class Config(TypedDict):
 _TOP = re.compile(r"([A-Za-z_][\w.\-]*)\s*:(?:\s+(.*))?")
 _SEEDS = re.compile(r"(?:-\s+)*[\"']?seeds[\"']?\s*:\s*(.*)")
 _INDENTED = re.compile(r"\s*(?:- )*(?:[\w.\"'/$-]+\s*:(?:\s.*)?|- .*|-|[\[\]{}\"'].*|.*[,\]}])|\s*(?:- )+[^:]*")
+_SINGLE_QUOTED = re.compile(r"'([^']*(?:''[^']*)*)")  # two quotes stand for one
 _DOCUMENT = re.compile(r"(?:---|\.\.\.)(?:\s.*)?|%YAML.*")
 _WANTED = (
     "cluster_name",
@@ -112,19 +113,9 @@ def _scalar(text: str) -> str:
     text = text.strip()
     if text.startswith('"'):
         return text[1:].partition('"')[0]
-    if text.startswith("'"):
-        return _single_quoted(text)
+    if quoted := _SINGLE_QUOTED.match(text):
+        return quoted[1].replace("''", "'")
     return text.partition(" #")[0].strip()
-
-
-def _single_quoted(text: str) -> str:
-    """The value between single quotes, in which two quotes stand for one."""
-    end = text.find("'", 1)
-    while end >= 0 and text.startswith("''", end):
-        end = text.find("'", end + 2)
-    if end < 0:
-        end = len(text)
-    return text[1:end].replace("''", "'")
 
 
 def _without_port(seed: str) -> str:

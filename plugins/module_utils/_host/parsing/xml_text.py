@@ -15,6 +15,7 @@ from .sections import without_codes
 
 _TAG = re.compile(r"<(?P<end>/?)(?P<name>[A-Za-z_][\w:.-]{0,80}(?![\w:.-]))(?P<rest>(?:[^<>\"']|\"[^\"<]*\"|'[^'<]*')*)>")
 _ATTRIBUTE = re.compile(r"([A-Za-z_][\w:.-]{0,80})\s{0,20}=\s{0,20}(?:\"([^\"<]{0,2000})\"|'([^'<]{0,2000})')")
+_COMMENT = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
 _ENTITIES = (("&lt;", "<"), ("&gt;", ">"), ("&quot;", '"'), ("&apos;", "'"), ("&amp;", "&"))
 
 
@@ -57,16 +58,7 @@ def _attributes(text: str) -> dict[str, str]:
 
 def _without_comments(text: str) -> str:
     """Blank out comments, keeping line numbers. An unterminated comment runs to the end of the text."""
-    parts: list[str] = []
-    offset = 0
-    while True:
-        start = text.find("<!--", offset)
-        if start < 0:
-            return "".join([*parts, text[offset:]])
-        closer = text.find("-->", start + len("<!--"))
-        end = len(text) if closer < 0 else closer + len("-->")
-        parts += [text[offset:start], "\n" * text.count("\n", start, end)]
-        offset = end
+    return _COMMENT.sub(lambda comment: "\n" * comment.group().count("\n"), text)
 
 
 def _unescape(text: str) -> str:
