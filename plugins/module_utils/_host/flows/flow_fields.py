@@ -16,28 +16,28 @@ _PROTOCOLS_WITH_PORTS = (6, 17, 132)
 class View:
     """The endpoints of a flow's packets on arrival, before its actions rewrite them.
 
-    Sets of values: source, destination (inner addresses; of ARP sender and target), source_mac, destination_mac (of Ethernet),
-    source_port, destination_port (TCP, UDP, SCTP), tunnel_keys (that it arrives with or is sent with), peers, outputs.
+    shown: a set of (kind, side, value), where the side is "src" or "dst". The kinds are address (inner addresses; of ARP sender and
+    target), mac (of Ethernet), port (TCP, UDP, SCTP), tunnel_key (that it arrives with or is sent with), in_port and out_port.
+    Sets of values: peers, outputs.
     Single values or None: in_port, ethertype, tunnel_source.
     These are the values of the flow's first packet; `mask` says which others take it too.
     """
 
     def __init__(self, flow):
-        self.source, self.destination = set(), set()
-        self.source_mac, self.destination_mac = set(), set()
-        self.source_port, self.destination_port = set(), set()
-        self.tunnel_keys, self.peers, self.outputs = set(), set(), set()
+        self.shown, self.peers, self.outputs = set(), set(), set()
         self.in_port = self.ethertype = self.tunnel_source = None
         self.mask = Mask(flow)
         self._read_keys(flow["keys"] or ())
         if flow["match"]:
             self._read_match(flow["match"])
+        self.shown.add(("in_port", "src", self.in_port))
         for action in flow["actions"] or ():
             if action["action"] == "Output":
                 self.outputs.add(action["port"])
+                self.shown.add(("out_port", "dst", action["port"]))
             elif action["action"] == "SetKey" and action["key"]["key"] == "Tunnel":
-                self._add(self.tunnel_keys, action["key"], "tun_id")
-                self._add(self.peers, action["key"], "ipv4_dst")
+                self.shown.add(("tunnel_key", "dst", action["key"]["tun_id"]))
+                self.peers.add(action["key"]["ipv4_dst"])
 
     def _read_keys(self, keys):
         for key in keys:
@@ -49,36 +49,31 @@ class View:
             elif name == "Encap":
                 self._read_keys(key["keys"])
             elif name in ("IPv4", "IPv6"):
-                self._add_pair(key, "src", "dst", self.source, self.destination)
+                self._add_pair("address", key, "src", "dst")
             elif name == "ARP":
-                self._add_pair(key, "sip", "tip", self.source, self.destination)
+                self._add_pair("address", key, "sip", "tip")
             elif name == "Ethernet":
-                self._add_pair(key, "src", "dst", self.source_mac, self.destination_mac)
+                self._add_pair("mac", key, "src", "dst")
             elif name in _TRANSPORT:
-                self._add_pair(key, "src", "dst", self.source_port, self.destination_port)
+                self._add_pair("port", key, "src", "dst")
             elif name == "Tunnel":
-                self._add(self.tunnel_keys, key, "tun_id")
+                self.shown.add(("tunnel_key", "src", key["tun_id"]))
                 self.tunnel_source = key.get("ipv4_src")
 
     def _read_match(self, match):
         self.in_port = match.get("InputPortNumber")
         self.ethertype = match.get("EtherType")
         self.tunnel_source = match.get("TunnelSrc")
-        self._add(self.tunnel_keys, match, "TunnelKey")
-        self._add_pair(match, "NetworkSrc", "NetworkDst", self.source, self.destination)
-        self._add_pair(match, "EthSrc", "EthDst", self.source_mac, self.destination_mac)
+        self.shown.add(("tunnel_key", "src", match.get("TunnelKey")))
+        self._add_pair("address", match, "NetworkSrc", "NetworkDst")
+        self._add_pair("mac", match, "EthSrc", "EthDst")
         # The ICMP type and code use the same fields.
         if match.get("NetworkProto") in _PROTOCOLS_WITH_PORTS and match.get("EtherType") != 0x0806:
-            self._add_pair(match, "SrcPort", "DstPort", self.source_port, self.destination_port)
+            self._add_pair("port", match, "SrcPort", "DstPort")
 
-    @staticmethod
-    def _add(values, fields, name):
-        if fields.get(name) is not None:
-            values.add(fields[name])
-
-    def _add_pair(self, fields, first, second, source, destination):
-        self._add(source, fields, first)
-        self._add(destination, fields, second)
+    def _add_pair(self, kind, fields, source, destination):
+        self.shown.add((kind, "src", fields.get(source)))
+        self.shown.add((kind, "dst", fields.get(destination)))
 
 
 def row(flow, view):

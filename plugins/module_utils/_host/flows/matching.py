@@ -50,48 +50,37 @@ def _number_between(low, high):
     return number
 
 
-_transport_port = _number_between(0, 0xFFFF)
-_datapath_port = _number_between(-0x80000000, 0xFFFFFFFF)
-
-
-def _in_either(first, second):
-    return lambda view, wanted: wanted in getattr(view, first) or wanted in getattr(view, second)
-
-
-def _in(name):
-    return lambda view, wanted: wanted in getattr(view, name)
-
-
-# By option: its parser, and its test against a View. The first option given is the one searched for, so the most selective come first.
+_SRC, _DST, _EITHER = ("src",), ("dst",), ("src", "dst")
+# By option: its kind of value, and the sides that this may be on (see View).
+# The first option given is the one searched for, so the most selective come first.
 CRITERIA = (
-    ("address", _address, _in_either("source", "destination")),
-    ("src", _address, _in("source")),
-    ("dst", _address, _in("destination")),
-    ("mac", _mac, _in_either("source_mac", "destination_mac")),
-    ("src_mac", _mac, _in("source_mac")),
-    ("dst_mac", _mac, _in("destination_mac")),
-    ("tunnel_key", _number_between(-0x8000000000000000, 0xFFFFFFFFFFFFFFFF), _in("tunnel_keys")),
-    ("src_port", _transport_port, _in("source_port")),
-    ("dst_port", _transport_port, _in("destination_port")),
-    ("port", _transport_port, _in_either("source_port", "destination_port")),
-    ("in_port", _datapath_port, lambda view, wanted: view.in_port == wanted),
-    ("out_port", _datapath_port, _in("outputs")),
+    ("address", "address", _EITHER),
+    ("src", "address", _SRC),
+    ("dst", "address", _DST),
+    ("mac", "mac", _EITHER),
+    ("src_mac", "mac", _SRC),
+    ("dst_mac", "mac", _DST),
+    ("tunnel_key", "tunnel_key", _EITHER),
+    ("src_port", "port", _SRC),
+    ("dst_port", "port", _DST),
+    ("port", "port", _EITHER),
+    ("in_port", "in_port", _SRC),
+    ("out_port", "out_port", _DST),
 )
 
-# The options that a mask can leave open: the method of Mask that tests each, and the sides that it may be on.
-_MASKED = {
-    "address": (Mask.admits_address, ("src", "dst")),
-    "src": (Mask.admits_address, ("src",)),
-    "dst": (Mask.admits_address, ("dst",)),
-    "mac": (Mask.admits_mac, ("src", "dst")),
-    "src_mac": (Mask.admits_mac, ("src",)),
-    "dst_mac": (Mask.admits_mac, ("dst",)),
-    "port": (Mask.admits_port, ("src", "dst")),
-    "src_port": (Mask.admits_port, ("src",)),
-    "dst_port": (Mask.admits_port, ("dst",)),
+_PARSERS = {
+    "address": _address,
+    "mac": _mac,
+    "tunnel_key": _number_between(-0x8000000000000000, 0xFFFFFFFFFFFFFFFF),
+    "port": _number_between(0, 0xFFFF),
+    "in_port": _number_between(-0x80000000, 0xFFFFFFFF),
+    "out_port": _number_between(-0x80000000, 0xFFFFFFFF),
 }
 
-# The context in which a value can appear, by option type. mm-dpctl prints it after "=" or "{".
+# The kinds that a mask can leave open, and the method of Mask that tests each.
+_MASKED = {"address": Mask.admits_address, "mac": Mask.admits_mac, "port": Mask.admits_port}
+
+# The context in which a value can appear, by kind. mm-dpctl prints it after "=" or "{".
 _CONTEXTS = {
     "address": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=[ {][st]ip)|(?<=NetworkSrc)|(?<=NetworkDst))="),
     "mac": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=EthSrc)|(?<=EthDst))="),
@@ -101,10 +90,6 @@ _CONTEXTS = {
     "in_port": (b"InPort{", br"InPort\{"),
     "in_port " + NEW: (b"InputPortNumber=", br"InputPortNumber="),
 }
-_KIND = {
-    "address": "address", "src": "address", "dst": "address", "mac": "mac", "src_mac": "mac", "dst_mac": "mac", "tunnel_key": "tunnel_key",
-    "src_port": "port", "dst_port": "port", "port": "port", "in_port": "in_port", "out_port": "out_port",
-}  # fmt: skip
 
 
 def _as_printed(value):
@@ -122,18 +107,18 @@ class Matching:
     """
 
     def __init__(self, wildcards=False, **wanted):
-        self.wanted = []
-        for name, read, shows in CRITERIA:
+        self.wanted = []  # for each option, its (kind, side, value) on each side that would do
+        for name, kind, sides in CRITERIA:
             value = wanted.pop(name, None)
             if value is not None:
                 try:
-                    self.wanted.append((name, read(value), shows))
+                    self.wanted.append([(kind, side, _PARSERS[kind](value)) for side in sides])
                 except ValueError as problem:
                     raise ValueError("%s: %s" % (name, problem))
         if wanted:
             raise ValueError("no such criterion: " + ", ".join(sorted(wanted)))
-        self._maskable = set(_MASKED) if wildcards else set()  # the options that a flow need not show
-        self._shown = [(name, value) for name, value, _shows in self.wanted if name not in self._maskable]
+        self._maskable = set(_MASKED) if wildcards else set()  # the kinds that a flow need not show
+        self._shown = [(kind, value) for option in self.wanted for kind, _side, value in option if kind not in self._maskable]
         self._patterns = {}
 
     def __bool__(self):
@@ -143,23 +128,19 @@ class Matching:
 
     def accepts(self, view):
         """Whether this View's flow meets the criteria."""
-        return all(shows(view, value) or self._is_admitted(view.mask, name, value) for name, value, shows in self.wanted)
+        return all(view.shown.intersection(option) or self._is_admitted(view.mask, option) for option in self.wanted)
 
-    def _is_admitted(self, mask, name, value):
-        if name not in self._maskable:
-            return False
-        admits, sides = _MASKED[name]
-        return any(admits(mask, side, value) for side in sides)
+    def _is_admitted(self, mask, option):
+        return any(_MASKED[kind](mask, side, value) for kind, side, value in option if kind in self._maskable)
 
     def is_shown_by(self, view):
         """Whether the dump shows the wanted values for this flow, as opposed to a mask that merely lets them through."""
-        return all(shows(view, value) for _name, value, shows in self.wanted)
+        return all(view.shown.intersection(option) for option in self.wanted)
 
     def _search_terms(self, layout):
         """The bytes to look for, and the pattern that their surroundings must match."""
         if layout not in self._patterns:
-            name, value = self._shown[0]
-            kind = _KIND[name]
+            kind, value = self._shown[0]
             before, pattern = _CONTEXTS.get(kind + " " + layout) or _CONTEXTS[kind]
             text = _as_printed(value)
             self._patterns[layout] = (before + text, re.compile(pattern + re.escape(text) + br"(?=[,}\]])", re.IGNORECASE))

@@ -38,11 +38,11 @@ def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
     (tmp_path / "sleep").write_text(f'#!/bin/sh\n[ "$1" = 5 ] || exec {shutil.which("sleep")} "$@"\n')
     (tmp_path / "sleep").chmod(0o755)
     ends = [
-        (source, destination, flow["packets"])
+        (addresses["src"], addresses["dst"], flow["packets"])
         for flow in full_reader.flows(dump.read_text().partition("\n")[2])
         for view in [flow_fields.View(flow)]
         if view.ethertype == 0x0800 and flow["packets"] > 0
-        for source, destination in [(*view.source, *view.destination)]
+        for addresses in [{side: value for kind, side, value in view.shown if kind == "address"}]
     ]
     one, other, _packets = max(ends, key=lambda end: end[2])
     params = {"path_from": [one, "fa:16:3e:99:99:99"], "path_to": [other], "path_peers": ["192.0.2.9"], "path_dump": "yes"}

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.ma
 from hypothesis import given
 from hypothesis import strategies as st
 
-CRITERIA_NAMES = sorted(name for name, _read, _has in CRITERIA)
+CRITERIA_NAMES = sorted(name for name, _kind, _sides in CRITERIA)
 SEEDS = st.integers(0, 2**32)
 SIZES = st.sampled_from([97, 3000, 1 << 18])
 NUMBERS = st.integers(0, 40)

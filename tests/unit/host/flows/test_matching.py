@@ -23,7 +23,7 @@ def flattened(keys):
 
 def has(flow, shows_sctp):
     """An expected flow's searchable values, by criterion."""
-    found = {name: set() for name, _read, _has in CRITERIA}
+    found = {name: set() for name, _kind, _sides in CRITERIA}
 
     def pair(kind, source, destination):
         found["src" + kind].add(source)
@@ -69,7 +69,7 @@ def test_a_value_is_found_in_exactly_the_flows_that_have_it(path):
     truth = json.loads(path.with_suffix(".json").read_text(encoding="utf-8"))
     # 5.x prints no ports of SCTP.
     flows = [(flow, has(flow, b"FlowMatch" not in data)) for flow in truth["flows"]]
-    for name, _read, _has in CRITERIA:
+    for name, _kind, _sides in CRITERIA:
         everything = {value for _flow, found in flows for value in found[name]}
         # Addresses of tunnels, and targets of actions, are the ones that a search of bytes finds by mistake.
         tunnels = {key["ipv4_src"] for flow, _found in flows for key in flow["keys"] if key["key"] == "Tunnel"}
