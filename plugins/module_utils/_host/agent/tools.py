@@ -10,6 +10,7 @@ from typing import Any, Callable, TypedDict, TypeVar
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Parser
+from ..flows import values
 from ..parsing import numbers
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed, blank
@@ -177,7 +178,7 @@ def _meter(key: str) -> Meter | None:
 def _address(number: str) -> str | None:
     """Java prints an IPv4 address as a signed number."""
     try:
-        return str(ipaddress.IPv4Address(numbers.signed32(number) & 0xFFFFFFFF))
+        return str(ipaddress.IPv4Address(values.signed32(number) & 0xFFFFFFFF))  # type: ignore[no-untyped-call]
     except ValueError:
         return None
 
@@ -202,14 +203,14 @@ class Tracer(TypedDict):
 
 _OPTIONS: dict[str, tuple[str, Callable[[str], Any]]] = {
     "--limit": ("limit", numbers.integer),
-    "--ethertype": ("ethertype", numbers.unsigned16),
-    "--mac-src": ("mac_src", numbers.mac),
-    "--mac-dst": ("mac_dst", numbers.mac),
-    "--ip-protocol": ("ip_protocol", numbers.unsigned8),
+    "--ethertype": ("ethertype", values.unsigned16),
+    "--mac-src": ("mac_src", values.mac),
+    "--mac-dst": ("mac_dst", values.mac),
+    "--ip-protocol": ("ip_protocol", values.unsigned8),
     "--ip-src": ("ip_src", str),
     "--ip-dst": ("ip_dst", str),
-    "--src-port": ("src_port", numbers.unsigned16),
-    "--dst-port": ("dst_port", numbers.unsigned16),
+    "--src-port": ("src_port", values.unsigned16),
+    "--dst-port": ("dst_port", values.unsigned16),
 }
 _LEVELS = {"--debug": "debug", "--trace": "trace"}
 _MAX_WORDS = 40

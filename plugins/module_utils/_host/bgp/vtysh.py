@@ -18,6 +18,7 @@ import re
 from collections import deque
 from typing import TypedDict
 
+from ..flows.values import unsigned16
 from ..parsing import numbers
 from ..parsing.lines import Line, Scan, lines, strip_ansi
 from ..parsing.numbers import maybe_integer
@@ -89,7 +90,7 @@ def as_number(text: str) -> int:
     high, dot, low = text.partition(".")
     if not dot:
         return numbers.integer(text)
-    return (numbers.unsigned16(high) << 16) + numbers.unsigned16(low)
+    return int((unsigned16(high) << 16) + unsigned16(low))  # type: ignore[no-untyped-call]
 
 
 def maybe_as_number(text: str) -> int | None:

@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Convert values in dumps to plain types. Each function raises ValueError for invalid input.
 
-8 and 16-bit numbers, which Java prints signed, come out unsigned; 32 and 64-bit ones as printed. The parsers have the same rules
-in parsing/numbers.py, which Python 2.7 cannot read.
+8 and 16-bit numbers, which Java prints signed, come out unsigned; 32 and 64-bit ones as printed.
 """
 
 from __future__ import absolute_import, division, print_function
