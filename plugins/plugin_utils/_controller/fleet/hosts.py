@@ -29,6 +29,7 @@ from ....module_utils._host.underlay.stack import Stack
 from ....module_utils._host.zookeeper.facts import Zookeeper
 from ....module_utils._host.zookeeper.zoo_cfg import Config as ZookeeperConfig
 from ..network import ip
+from .entry import Facts
 
 # Interface types that lead to local VMs and containers.
 _GUEST_KINDS = ("veth", "tun", "dummy", "macvtap")
@@ -168,7 +169,7 @@ class Host:
 
     def lacks_link(self, name: str) -> bool:
         """Whether an interface is known not to exist."""
-        return self.links is not None and self.is_complete("links") and self.link(name) is None
+        return self.lists_all("links") and self.link(name) is None
 
     # --- the datapath
 
@@ -245,6 +246,10 @@ class Host:
         if not status or not status["cut"]:
             return True
         return bool(command_ids) and set(command_ids).isdisjoint(status["cut"])
+
+    def lists_all(self, subsystem: str) -> bool:
+        """Whether what the host did not list really is missing. An unknown or truncated list proves nothing."""
+        return cast(Facts, self.facts)[subsystem] is not None and self.is_complete(subsystem)
 
 
 def _source_addresses(facts: HostFacts) -> Iterator[SourceAddress]:

@@ -11,7 +11,6 @@ from typing import Any, TypeVar
 import msgspec
 
 from .. import fleet
-from ..fleet.agent.bindings import lists_all_links
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
@@ -98,7 +97,7 @@ class LoadedFacts:
     def after(self, look: Record) -> LoadedFacts:
         """The facts as of a second look. A host that did not list all its links in that look keeps its earlier facts."""
         later = LoadedFacts(look, is_look=True)
-        renewed = {host.name: host for host in later.hosts if lists_all_links(host)}
+        renewed = {host.name: host for host in later.hosts if host.lists_all("links")}
         later._first_record = self._first_record
         later.renewed = set(renewed)
         later.hosts = [renewed.get(host.name, host) for host in self.hosts]

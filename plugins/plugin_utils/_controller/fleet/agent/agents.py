@@ -144,7 +144,7 @@ def _common_overlay_udp_port(fleet: Fleet) -> int | None:
 def _taken_udp_ports(host: Host) -> list[str] | None:
     """Tunnel UDP ports that a program holds instead of the kernel."""
     owners = {socket["port"]: [str(owner["name"]) for owner in socket["owners"]] for socket in host.sockets("udp") if socket["owners"]}
-    if host.facts["sockets"] is None or not host.is_complete("sockets"):
+    if not host.lists_all("sockets"):
         return None
     overlay_port = setting(host, "vxlan_overlay_udp_port") or _DEFAULT_OVERLAY_UDP_PORT
     vtep_port = setting(host, "vxlan_vtep_udp_port") or _DEFAULT_VTEP_UDP_PORT

@@ -96,11 +96,6 @@ def tap_name(port_id: str) -> str:
     return "tap" + port_id[:11]
 
 
-def lists_all_links(host: Host) -> bool:
-    """Whether an interface that the host did not list really is missing. A truncated list proves nothing."""
-    return host.links is not None and host.is_complete("links")
-
-
 # --- each binding against its host
 
 
@@ -159,7 +154,7 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         binding.carrier = link["carrier"]
         binding.is_veth = link["kind"] == "veth"
         binding.taken_by = _foreign_bridge(link, in_datapath)
-    elif lists_all_links(host):
+    elif host.lists_all("links"):
         binding.link_exists = False
         binding.meant_tap = _meant_tap(fleet, host, bound) if purpose == "vm" else None
     else:
@@ -311,7 +306,7 @@ def _is_up(host: Host, interface: str) -> bool | None:
     """Whether the interface exists, is up and has a carrier, which the agent requires to plug it in."""
     link = host.link(interface)
     if link is None:
-        return False if lists_all_links(host) else None
+        return False if host.lists_all("links") else None
     return all_of((link["admin_up"], link["carrier"]))
 
 

@@ -110,7 +110,7 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
     )
     if not routes and host.state("routes") != "known":
         return replace(uplink, networks=None, reason=host.why("routes"))
-    if host.facts["firewall"] is None or not host.is_complete("firewall"):
+    if not host.lists_all("firewall"):
         return replace(uplink, reason=host.why("firewall"))
     uplink.outbound_rule, uplink.inbound_rule = _stopping_rules(host, routes)
     return uplink

@@ -156,7 +156,7 @@ def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember
 def _has_tunnel_address(host: Host, assigned: Address | None) -> bool | None:
     if assigned is not None:
         return True
-    if host.facts["addresses"] is None or not host.is_complete("addresses"):
+    if not host.lists_all("addresses"):
         return None
     return False
 

@@ -11,7 +11,7 @@ from .....module_utils._host.underlay.links import Link
 from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
 from ...topology.model import NeutronPort, Port, group_by
-from ..agent.bindings import lists_all_links, tap_name
+from ..agent.bindings import tap_name
 from ..agent.transits import Transits
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -129,7 +129,7 @@ def _has_vm_attached(host: Host, interface: str) -> bool | None:
     """Whether the host has the tap, with a VM attached."""
     link = host.link(interface)
     if link is None:
-        return False if lists_all_links(host) else None
+        return False if host.lists_all("links") else None
     return link["carrier"]
 
 

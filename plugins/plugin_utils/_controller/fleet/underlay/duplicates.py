@@ -115,7 +115,7 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
     """One entry per IP address that should be unique and per repeated MAC, and a null entry for each host whose addresses are unknown."""
     assignments: list[_Assignment] = []
     for host in fleet.hosts:
-        if host.facts["addresses"] is None or not host.is_complete("addresses"):
+        if not host.lists_all("addresses"):
             yield HeldAddress(host=host.name, peer="", key="", reason=host.why("addresses"))
         assignments += _assignments(host)
     holders: dict[str, list[str]] = {}

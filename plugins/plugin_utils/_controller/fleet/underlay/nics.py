@@ -99,7 +99,7 @@ def _nic(host: Host, name: str, uses: set[str]) -> Nic:
         nic.reports_speed = bool(settings["speed_mbps"]) and settings["link_detected"] is not False
         nic.speed_mbps = settings["speed_mbps"]
         nic.half_duplex = str(settings["duplex"]).lower() == "half"
-    elif host.facts["link_settings"] is not None and host.is_complete("link_settings"):
+    elif host.lists_all("link_settings"):
         nic.reports_speed = nic.half_duplex = False  # ethtool only lists physical interfaces
     else:
         nic.reason = host.why("link_settings")

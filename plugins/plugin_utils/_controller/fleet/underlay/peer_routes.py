@@ -58,7 +58,7 @@ class RouteFinder:
         self._table = RouteTable.of(host)
         self._own_addresses = {source.address for source in host.sources}
         # A route that was cut off may have been the better one.
-        self._has_all_routes = host.facts["routes"] is not None and host.is_complete("routes")
+        self._has_all_routes = host.lists_all("routes")
         self._tunnel_source = ""
         self._tunnel_link = ""
         self._required_link = None
@@ -147,7 +147,7 @@ class NextHop(PairEntry, kw_only=True):
 
 def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[], dict[str, str]]) -> Iterator[NextHop]:
     """One entry for each next hop of the routes. The actual MAC addresses are only needed to check permanent entries."""
-    has_whole_table = host.facts["neighbours"] is not None and host.is_complete("neighbours")
+    has_whole_table = host.lists_all("neighbours")
     neighbours = {neighbour["address"]: neighbour for neighbour in host.neighbours}
     for address, route in _first_route_by_hop(routes).items():
         hop = NextHop(

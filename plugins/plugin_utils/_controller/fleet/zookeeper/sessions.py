@@ -172,7 +172,7 @@ def _ensemble_client(host: Host, connections: _Connections) -> EnsembleClient:
 
 
 def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str | None:
-    if host.facts["addresses"] is None or not host.is_complete("addresses"):
+    if not host.lists_all("addresses"):
         return host.why("addresses")
     if connections.silent_servers:
         names = ", ".join(server.name for server in connections.silent_servers)
