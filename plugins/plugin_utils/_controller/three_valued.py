@@ -5,6 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import TypeVar
+
+T = TypeVar("T")
 
 
 def all_of(conditions: Iterable[bool | None]) -> bool | None:
@@ -23,3 +26,8 @@ def any_of(conditions: Iterable[bool | None]) -> bool | None:
 
 def negate(condition: bool | None) -> bool | None:
     return None if condition is None else not condition
+
+
+def certain(found: T, is_complete: bool) -> T | None:
+    """What a search has found. If that is nothing (False, 0 or empty) and the evidence is incomplete, the result is None."""
+    return found if found or is_complete else None

@@ -29,6 +29,7 @@ from ....module_utils._host.underlay.stack import Stack
 from ....module_utils._host.zookeeper.facts import Zookeeper
 from ....module_utils._host.zookeeper.zoo_cfg import Config as ZookeeperConfig
 from ..network import ip
+from ..three_valued import certain
 from .entry import Facts
 
 # Interface types that lead to local VMs and containers.
@@ -205,9 +206,7 @@ class Host:
     def is_listening(self, port: int, namespace: str = "") -> bool | None:
         """Whether a TCP port is open; None if the namespace's ports are unknown, for example without root."""
         ports = {socket["port"] for socket in self.sockets("tcp", namespace)}
-        if port in ports:
-            return True
-        return False if ports and self.is_complete("sockets") else None
+        return certain(port in ports, is_complete=bool(ports) and self.is_complete("sockets"))
 
     def process_age_s(self, *programs: str) -> int | None:
         """How long the oldest process of these programs has been running; None if none runs."""

@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, Literal
 
+from ...three_valued import certain
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -150,9 +151,7 @@ def _taken_udp_ports(host: Host) -> list[str] | None:
     vtep_port = setting(host, "vxlan_vtep_udp_port") or _DEFAULT_VTEP_UDP_PORT
     taken = [f"{port} ({', '.join(owners[port])})" for port in (overlay_port, vtep_port) if port in owners]
     # Only root can see who owns a port.
-    if not taken and host.state("sockets") != "known":
-        return None
-    return taken
+    return certain(taken, is_complete=host.state("sockets") == "known")
 
 
 def tunnel_udp_port(host: Host) -> int:

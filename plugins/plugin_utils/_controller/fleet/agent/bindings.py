@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
 from ...model import UUID
-from ...three_valued import all_of
+from ...three_valued import all_of, certain
 from ...topology.guest_state import GuestState
 from ...topology.model import Port
 from ..builders import fleet_fact, intermediate
@@ -262,9 +262,7 @@ class _CloudBindings:
 
     def _host_names(self, host_ids: set[str], is_complete: bool) -> list[str] | None:
         """The sorted names; None if there are none and the list was truncated."""
-        if host_ids:
-            return sorted(map(self._host_name, host_ids))
-        return [] if is_complete else None
+        return certain(sorted(map(self._host_name, host_ids)), is_complete)
 
     def _host_name(self, host_id: str) -> str:
         return self._fleet.member(host_id) or self._nsdb_names.get(host_id) or host_id

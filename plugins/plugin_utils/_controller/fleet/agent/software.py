@@ -11,6 +11,7 @@ from typing import Annotated, NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...three_valued import certain
 from ...topology.model import TraceRequest
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -201,9 +202,7 @@ def _is_agent_installed(host: Host) -> bool | None:
     packages = host.agent["packages"]
     if packages is None:
         return None
-    if any(package["name"] == _AGENT_PACKAGE for package in packages):
-        return True
-    return False if host.is_complete("agent", "agent.packages") else None
+    return certain(any(package["name"] == _AGENT_PACKAGE for package in packages), host.is_complete("agent", "agent.packages"))
 
 
 # --- log levels

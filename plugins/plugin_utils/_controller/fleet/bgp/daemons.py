@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from .....module_utils._host.bgp.model import VRF_PREFIX, Peer, Session
 from .....module_utils._host.bgp.model import Router as Daemon
+from ...three_valued import certain
 from ...topology.model import group_by
 from ..hosts import Host
 from ..index import Fleet
@@ -122,11 +123,6 @@ def as_numbers_by_router(fleet: Fleet) -> dict[str, int]:
     return {router.id: router.asn for router in fleet.topology.routers.values() if router.asn}
 
 
-def certain_count(count: int, is_complete: bool) -> int | None:
-    """The count, or None if it is 0 and the evidence is incomplete."""
-    return count if count or is_complete else None
-
-
 def without_prefix_length(address: str | None) -> str:
     return (address or "").partition("/")[0]
 
@@ -134,6 +130,4 @@ def without_prefix_length(address: str | None) -> str:
 def has_peers(fleet: Fleet, router_id: str) -> bool | None:
     """Whether a router of 5.x has a BGP peer; None if its list was not read. Without one, the agent starts no daemon."""
     peers = fleet.topology.routers.resolve(router_id).bgp_peers
-    if peers.known:
-        return True
-    return False if peers.is_whole else None
+    return certain(bool(peers.known), peers.is_whole)

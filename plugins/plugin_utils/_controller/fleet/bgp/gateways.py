@@ -10,6 +10,7 @@ from typing import Annotated
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...three_valued import certain
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -19,7 +20,6 @@ from .daemons import (
     are_sessions_known,
     as_numbers_by_router,
     bgp_hosts,
-    certain_count,
     count_working_sessions,
     daemons_of,
     has_peers,
@@ -89,8 +89,8 @@ def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
     if daemons is None:
         return replace(gateway, reason=why_daemons_are_unknown(host))
     all_sessions_known = all(map(are_sessions_known, daemons)) and host.is_complete("bgp", "bgp.namespaces", "bgp.summary")
-    gateway.namespaces = certain_count(len(daemons), host.is_complete("bgp", "bgp.namespaces"))
-    gateway.established = certain_count(sum(map(count_working_sessions, daemons)), all_sessions_known)
+    gateway.namespaces = certain(len(daemons), host.is_complete("bgp", "bgp.namespaces"))
+    gateway.established = certain(sum(map(count_working_sessions, daemons)), all_sessions_known)
     if uplinks is None:
         gateway.reason = fleet.topology.origin.reason
     return gateway
@@ -103,9 +103,9 @@ def _summary(gateways: list[Gateway]) -> BgpSummary:
     summary = BgpSummary(
         gateways=len(gateways),
         working=working,
-        working_count=certain_count(len(working), is_complete=not silent),
+        working_count=certain(len(working), is_complete=not silent),
         without=without_session,
-        without_count=certain_count(len(without_session), is_complete=not silent),
+        without_count=certain(len(without_session), is_complete=not silent),
         uses_bgp=any(gateway.namespaces or gateway.bgp_uplinks for gateway in gateways),
     )
     if silent:

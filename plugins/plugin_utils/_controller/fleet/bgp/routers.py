@@ -10,6 +10,7 @@ from typing import Annotated, Literal
 from .....module_utils._host.bgp.model import Peer, RouterLink
 from .....module_utils._host.bgp.model import Router as Daemon
 from ...network import ip
+from ...three_valued import certain
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -19,7 +20,6 @@ from .daemons import (
     WORKING_STATES,
     as_numbers_by_router,
     bgp_hosts,
-    certain_count,
     count_working_sessions,
     daemons_of,
     namespace_label,
@@ -121,9 +121,9 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
     if daemon["routes"] and router.has_default is False:
         router.inward = default_route_stop(daemon, daemon["routes"])
     if daemon["daemon_pids"] is not None:
-        router.daemons = certain_count(len(daemon["daemon_pids"]), host.is_complete("bgp", "bgp.namespaces"))
+        router.daemons = certain(len(daemon["daemon_pids"]), host.is_complete("bgp", "bgp.namespaces"))
     if daemon["peers"] is not None:
-        router.established = certain_count(count_working_sessions(daemon), host.is_complete("bgp", "bgp.summary"))
+        router.established = certain(count_working_sessions(daemon), host.is_complete("bgp", "bgp.summary"))
     return router
 
 
@@ -136,13 +136,11 @@ def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
 
 
 def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:
-    addresses = _addresses(daemon)
-    if addresses or host.is_complete("bgp", "bgp.addresses"):
-        router.addresses = addresses
+    router.addresses = certain(_addresses(daemon), host.is_complete("bgp", "bgp.addresses"))
     if daemon["links"] is None:
         return
     links = list(filter(_is_in_use, daemon["links"]))
-    router.links = certain_count(len(links), host.is_complete("bgp", "bgp.links"))
+    router.links = certain(len(links), host.is_complete("bgp", "bgp.links"))
     router.links_down = sorted(link["name"] for link in links if _is_down(link))
     if host.is_complete("bgp", "bgp.links", "bgp.addresses"):
         router.cut_off = _is_cut_off(links)
@@ -305,11 +303,8 @@ def _has_default_route(host: Host, daemon: Daemon) -> bool | None:
     routes = daemon["routes"]
     if routes is None:
         return None
-    if any(path["best"] for path in routes["default"]):
-        return True
-    if routes["networks"] is None or not host.is_complete("bgp", "bgp.routes"):
-        return None
-    return False
+    is_complete = routes["networks"] is not None and host.is_complete("bgp", "bgp.routes")
+    return certain(any(path["best"] for path in routes["default"]), is_complete)
 
 
 def default_route_learners(fleet: Fleet) -> dict[int | None, set[str]]:

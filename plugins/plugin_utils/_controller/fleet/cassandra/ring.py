@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from .....module_utils._host.cassandra.cassandra_yaml import Config
 from .....module_utils._host.cassandra.nodetool import RingMember
 from ...network import ip
+from ...three_valued import certain
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -221,12 +222,8 @@ def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool |
         return True
     if not ip.is_address(listen_address):
         return True if fleet.named(listen_address) == host.name else None
-    addresses = host.facts["addresses"]
-    if addresses is None:
-        return None
-    if any(address["address"] == listen_address for address in addresses):
-        return True
-    return False if host.is_complete("addresses") else None
+    addresses = {assigned["address"] for assigned in host.facts["addresses"] or ()}
+    return certain(listen_address in addresses, host.lists_all("addresses"))
 
 
 def _has_remote_clients(fleet: Fleet, node: Host) -> bool:

@@ -15,6 +15,7 @@ from .....module_utils._host.overlay.mm_dpctl import Port
 from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.links import Growth
 from ...network import ip
+from ...three_valued import certain
 from ...topology.model import ZoneMember
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
@@ -137,7 +138,7 @@ def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember
         zone_type=zone.type,
         address=tunnel_address or None,
         host_id=nsdb_member.host_id,
-        address_on_host=_has_tunnel_address(host, assigned),
+        address_on_host=certain(assigned is not None, host.lists_all("addresses")),
         overhead=OVERHEAD[zone.type],
         owner=owner if owner != host.name else "",
         reason=_why_endpoint_unknown(host, assigned),
@@ -151,14 +152,6 @@ def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember
         endpoint.link_up = link["admin_up"]
         endpoint.mtu = link["mtu"]
     return _Member(endpoint, _subnet(assigned), other_addresses)
-
-
-def _has_tunnel_address(host: Host, assigned: Address | None) -> bool | None:
-    if assigned is not None:
-        return True
-    if not host.lists_all("addresses"):
-        return None
-    return False
 
 
 def _why_endpoint_unknown(host: Host, assigned: Address | None) -> str | None:
@@ -328,9 +321,7 @@ def is_in_datapath(host: Host, name: str) -> bool | None:
     port_names = host.port_names
     if port_names is None:
         return None
-    if name in port_names:
-        return True
-    return False if host.is_complete("datapath") else None
+    return certain(name in port_names, host.is_complete("datapath"))
 
 
 # --- what each host's tunnel ports sent, against what those of all other hosts received

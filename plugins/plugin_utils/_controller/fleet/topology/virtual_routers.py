@@ -9,6 +9,7 @@ from typing import Annotated
 
 from msgspec import Struct
 
+from ...three_valued import certain
 from ...topology.explain import admin_state
 from ...topology.explain.changes import last_write
 from ...topology.model import Router
@@ -135,6 +136,5 @@ def _has_default_route(fleet: Fleet, router: Router) -> bool | None:
     if not routes:
         # Every router has routes to its own ports, so its routes were not requested.
         return None
-    if any(route.destination == "0.0.0.0/0" and route.type == "normal" for route in routes):
-        return True
-    return False if router.routes.is_whole and fleet.knows_hosts("topology.rest", "topology.rest_details") else None
+    has_default = any(route.destination == "0.0.0.0/0" and route.type == "normal" for route in routes)
+    return certain(has_default, router.routes.is_whole and fleet.knows_hosts("topology.rest", "topology.rest_details"))

@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from typing import Annotated, Literal
 
 from .....module_utils._host.underlay.security import Denial, Security
+from ...three_valued import certain
 from ..agent.guests import condition_behind
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -61,16 +62,16 @@ def _refusals(host: Host, system: System) -> Refusals:
         if not _is_relevant(denial, system, host):
             continue
         if _was_enforced(denial, is_enforcing):
-            enforced.append(denial)
+            enforced.append(_describe(denial))
             programs.update(_affected_programs(denial, host))
         elif denial["enforced"] is False:
-            only_logged.append(denial)
+            only_logged.append(_describe(denial))
     return Refusals(
         host=host.name,
         system=system,
         mode=mode,
-        refused=_describe_all(enforced, is_complete),
-        noted=_describe_all(only_logged, is_complete),
+        refused=certain(enforced, is_complete),
+        noted=certain(only_logged, is_complete),
         programs=sorted(programs),
         log_read=bool(enforced) or is_complete,
         reason=None if is_complete else host.why("security"),
@@ -129,13 +130,7 @@ def _affected_programs(denial: Denial, host: Host) -> list[str]:
     return programs
 
 
-def _describe_all(denials: list[Denial], is_complete: bool) -> list[str] | None:
-    """Each denial as "program action object"; None if none was found, but some may have been missed."""
-    if not denials and not is_complete:
-        return None
-    return [_describe(denial) for denial in denials]
-
-
 def _describe(denial: Denial) -> str:
+    """A denial as "program action object"."""
     parts = (denial["command"], denial["action"], denial["object"])
     return " ".join(filter(None, parts))

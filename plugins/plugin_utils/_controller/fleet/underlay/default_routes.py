@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
+from ...three_valued import certain
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -54,9 +55,9 @@ def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
     reason = _why_incomplete(host, early_rules)
     return DefaultRoute(
         host=host.name,
-        default_routes=count if count or not reason else None,
+        default_routes=certain(count, is_complete=not reason),
         default_links=links,
-        default_conflict=has_conflict if has_conflict or not reason else None,
+        default_conflict=certain(has_conflict, is_complete=not reason),
         default_down=sorted({str(route["link"]) for route in defaults if _is_down(host, route)}),
         usual_gateway=None if count else usual_routes.towards(host)[1],
         default_expected=not host.is_plain_router,

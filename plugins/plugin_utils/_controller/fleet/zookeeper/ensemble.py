@@ -11,6 +11,7 @@ from msgspec import Struct
 from .....module_utils._host.zookeeper.four_letter_words import Mode
 from .....module_utils._host.zookeeper.zoo_cfg import Server
 from ...network import ip
+from ...three_valued import certain
 from ..builders import fleet_fact
 from ..entry import NO_SECOND_ROUND, Built, HostEntry, about
 from ..hosts import Host
@@ -217,17 +218,15 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
         alone=standalone,
         alone_count=len(standalone) if any(modes.values()) else None,
         leaders=leaders,
-        leader_count=len(leaders),
+        leader_count=certain(len(leaders), is_complete=not absent_count and not possible_leaders),
         has_quorum=_has_quorum(quorum, len(serving), len(unknown) + absent_count),
     )
     if len(leaders) == 1:
         ensemble.followers_synced = fleet.by_name[leaders[0]].zookeeper["followers_synced"]
     if absent_count:
-        ensemble.leader_count = len(leaders) or None
         ensemble.reason = f"this run does not include {absent_count} of the {voters} voters"
         ensemble.has_quorum = _leader_vouches_for_all(ensemble) or ensemble.has_quorum
     if possible_leaders:
-        ensemble.leader_count = len(leaders) or None
         ensemble.reason = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
     return ensemble
 
