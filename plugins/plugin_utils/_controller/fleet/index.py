@@ -8,12 +8,12 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import cached_property
 from sys import intern
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ..network import ip
+from ..topology.model import Catalog, Listing, Topology
 from ..topology.model import Host as NsdbHost
-from ..topology.model import Topology
-from .entry import Entry
+from .entry import Entry, about
 from .hosts import Host, routed_addresses
 
 _NSDB_COMMAND = "topology.nsdb"
@@ -126,6 +126,11 @@ class Fleet:
         elif _REST_COMMAND in evidence and command_id not in evidence:
             command_id = _REST_COMMAND
         return [{"host": self.topology.origin.host, "item": command_id}]
+
+    def about_list(self, objects: Catalog[Any] | Listing[Any], *evidence: str) -> Entry:
+        """The source of a fact that is known only if this list of the topology was read."""
+        state = "known" if objects.was_read else "unknown"
+        return about(state, self.topology.origin.reason, evidence, self.shared(_REST_COMMAND))
 
     def inside(self, network: str) -> list[FleetAddress]:
         """The IPv4 addresses in a network (address/length), in the order of the hosts and of their addresses.

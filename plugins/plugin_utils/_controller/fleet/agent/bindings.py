@@ -17,7 +17,7 @@ from ...three_valued import all_of, certain
 from ...topology.guest_state import GuestState
 from ...topology.model import Port
 from ..builders import fleet_fact, intermediate
-from ..entry import Built, HostEntry, about
+from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
@@ -74,21 +74,19 @@ _ONE_SLIP = 0.9
 @fleet_fact("bindings")
 def build_bindings(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Binding] | None]:
     """Virtual ports bound to interfaces of hosts of the inventory, but for those in transits; null when no topology was read."""
-    evidence = ("underlay.ip_link", "overlay.datapath")
-    shared = fleet.shared("topology.rest")
+    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
-        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    return _bindings(fleet, guest_lookup, transit_by_port), about("known", fleet.topology.origin.reason, evidence, shared)
+        return None, source
+    return _bindings(fleet, guest_lookup, transit_by_port), source
 
 
 @fleet_fact("bound_ports")
 def build_bound_ports(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[BoundPort] | None]:
     """The same bindings, compared with those of the whole cloud; null when no topology was read."""
-    evidence = ("underlay.ip_link",)
-    shared = fleet.shared("topology.rest")
+    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
-        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    return _bound_ports(fleet, transit_by_port), about("known", fleet.topology.origin.reason, evidence, shared)
+        return None, source
+    return _bound_ports(fleet, transit_by_port), source
 
 
 def tap_name(port_id: str) -> str:

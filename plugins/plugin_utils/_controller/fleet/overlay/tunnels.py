@@ -24,7 +24,7 @@ from ..index import Fleet
 from ..underlay.routing import RouteTable
 from ..values import most_common
 from .tunnel_timing import period_of
-from .zones import OverlayZone, about_zones, overlay_zones
+from .zones import OverlayZone, overlay_zones
 
 
 class Endpoint(HostEntry, kw_only=True):
@@ -72,7 +72,7 @@ def build_tunnel_endpoints(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Ite
     leaves, or with the interface towards the NSDB when its MTU is smaller than that of most in its network; null where no host runs
     MidoNet.
     """
-    return endpoints, about_zones(fleet, "underlay.ip_addr", "underlay.ip_link")
+    return endpoints, fleet.about_list(fleet.topology.zone_members, "underlay.ip_addr", "underlay.ip_link")
 
 
 @fleet_fact("tunnel_ports")

@@ -17,7 +17,7 @@ from msgspec import Struct
 from ...topology.model import Vtep, ZoneMember, group_by
 from ...topology.model.fields import as_data, data_type
 from ..builders import fleet_fact
-from ..entry import Built, Entry, HostEntry, about
+from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 
@@ -64,16 +64,12 @@ _SHOWN_HOSTS = 3
 def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
     """Tunnel zones as a whole."""
     zones = fleet.topology.zones
+    source = fleet.about_list(fleet.topology.zone_members)
     overlay = list(_listed_overlay_zones(fleet))
     may_be_truncated = not overlay and not fleet.knows_zones("topology.rest")
     if not zones.was_read or may_be_truncated:
-        return Overlay(reason=fleet.topology.origin.reason), about_zones(fleet)
-    return Overlay(zones=len(zones), overlay_zones=len(overlay)), about_zones(fleet)
-
-
-def about_zones(fleet: Fleet, *evidence: str) -> Entry:
-    state = "known" if fleet.topology.zone_members.was_read else "unknown"
-    return about(state, fleet.topology.origin.reason, evidence, fleet.shared("topology.rest"))
+        return Overlay(reason=fleet.topology.origin.reason), source
+    return Overlay(zones=len(zones), overlay_zones=len(overlay)), source
 
 
 def overlay_zones(fleet: Fleet) -> dict[str, OverlayZone]:

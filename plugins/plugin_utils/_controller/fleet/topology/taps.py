@@ -47,12 +47,11 @@ def build_taps(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[Tap] |
     """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
     interfaces; null when no topology was read.
     """
-    evidence = ("underlay.ip_link",)
-    shared = fleet.shared("topology.rest")
+    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
-        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
+        return None, source
     settled = (tap for tap in _taps(fleet) if tap.key not in transit_by_port)
-    return settled, about("known", fleet.topology.origin.reason, evidence, shared)
+    return settled, source
 
 
 @fleet_fact("vm_ports")

@@ -17,7 +17,7 @@ from ..agent.bindings import Binding
 from ..bgp.daemons import has_peers
 from ..bgp.routers import default_route_learners
 from ..builders import fleet_fact
-from ..entry import Built, Entry, about
+from ..entry import Built
 from ..index import Fleet
 
 
@@ -57,7 +57,7 @@ def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built
     """Virtual routers; null when no topology was read."""
     routers = fleet.topology.routers
     if not routers.was_read:
-        return None, _about_routers(fleet)
+        return None, fleet.about_list(fleet.topology.routers)
     binding_by_port = {binding.key: binding for binding in router_bindings}
     hosts_by_router = _hosts_by_router(fleet, binding_by_port)
     learners_by_asn = default_route_learners(fleet)
@@ -83,14 +83,14 @@ def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built
         if entry.has_default is None:
             entry.reason = fleet.topology.origin.reason or "its routes were not listed"
         entries.append(entry)
-    return entries, _about_routers(fleet)
+    return entries, fleet.about_list(fleet.topology.routers)
 
 
 @fleet_fact("virtual_ports")
 def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
     """Ports of virtual routers; null when no topology was read."""
     if not fleet.topology.ports.was_read:
-        return None, _about_routers(fleet)
+        return None, fleet.about_list(fleet.topology.routers)
     binding_by_port = {binding.key: binding for binding in router_bindings}
     entries = []
     for port in fleet.topology.router_ports:
@@ -108,12 +108,7 @@ def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[I
             changed=last_write(fleet.topology, port.id, "port"),
         )
         entries.append(entry)
-    return entries, _about_routers(fleet)
-
-
-def _about_routers(fleet: Fleet) -> Entry:
-    state = "known" if fleet.topology.routers.was_read else "unknown"
-    return about(state, fleet.topology.origin.reason, shared=fleet.shared("topology.rest"))
+    return entries, fleet.about_list(fleet.topology.routers)
 
 
 def _hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> dict[str | None, set[str]]:
