@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Annotated, Literal
 
 from msgspec.structs import replace
@@ -15,7 +15,7 @@ from .....module_utils._host.underlay.links import Link
 from ...model import UUID
 from ...three_valued import all_of, certain
 from ...topology.guest_state import GuestState
-from ...topology.model import Port
+from ..bgp.daemons import as_numbers_by_router
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
@@ -25,6 +25,7 @@ from .guests import Guests, shows_all_guests
 from .transits import Transits
 
 Purpose = Literal["vm", "container", "uplink"]
+Purposes = Mapping[NsdbBinding, Purpose]
 
 
 class Binding(HostEntry, kw_only=True):
@@ -72,12 +73,12 @@ _ONE_SLIP = 0.9
 
 
 @fleet_fact("bindings")
-def build_bindings(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Binding] | None]:
+def build_bindings(fleet: Fleet, purposes: Purposes, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Binding] | None]:
     """Virtual ports bound to interfaces of hosts of the inventory, but for those in transits; null when no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
         return None, source
-    return _bindings(fleet, guest_lookup, transit_by_port), source
+    return _bindings(fleet, purposes, guest_lookup, transit_by_port), source
 
 
 @fleet_fact("bound_ports")
@@ -97,12 +98,11 @@ def tap_name(port_id: str) -> str:
 # --- each binding against its host
 
 
-def _bindings(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Binding]:
-    purposes = Purposes(fleet)
-    for bound in fleet.bindings:
-        if not bound.host or bound.port in transits:
+def _bindings(fleet: Fleet, purposes: Purposes, guests: Guests, transits: Transits) -> Iterator[Binding]:
+    for bound, purpose in purposes.items():
+        if bound.port in transits:
             continue
-        binding = _binding(fleet, bound, purposes.of(bound))
+        binding = _binding(fleet, bound, purpose)
         is_unattached = binding.link_exists is False or binding.carrier is False
         is_vm_tap = binding.purpose == "vm" and not binding.is_veth and not binding.meant_tap
         yield _with_guest(binding, fleet.by_name[bound.host], guests.of(bound)) if is_unattached and is_vm_tap else binding
@@ -118,17 +118,10 @@ def _with_guest(binding: Binding, host: Host, guest: GuestState | None) -> Bindi
 
 
 @intermediate("router_bindings")
-def router_bindings(fleet: Fleet) -> list[Binding]:
+def router_bindings(fleet: Fleet, purposes: Purposes) -> list[Binding]:
     """The bindings of router ports, and of all other uplinks."""
-    purposes = Purposes(fleet)
-    bindings = []
-    for binding in fleet.bindings:
-        if not binding.host:
-            continue
-        purpose = purposes.of(binding)
-        if purpose == "uplink" or binding.port in purposes.router_ports:
-            bindings.append(_binding(fleet, binding, purpose))
-    return bindings
+    router_ports = {port.id for port in fleet.topology.router_ports}
+    return [_binding(fleet, bound, purpose) for bound, purpose in purposes.items() if purpose == "uplink" or bound.port in router_ports]
 
 
 def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
@@ -314,30 +307,27 @@ _LINK_LOCAL = "169.254."
 _TRUNK_KINDS = ("bond", "team", "vlan")
 
 
-class Purposes:
-    """Classifies bindings by their virtual ports. Names say little: only Nova calls the interface of a VM "tap"."""
+@intermediate("purposes")
+def classify_bindings(fleet: Fleet) -> Purposes:
+    """The bindings on inventory hosts, classified by their virtual ports. Names say little: only Nova calls the interface of a VM "tap"."""
+    bgp_ports = {peer.port_id for peer in fleet.topology.bgp_peers.known}
+    bgp_routers = as_numbers_by_router(fleet)
+    bgp_ports.update(port.id for port in fleet.topology.router_ports if port.device_id in bgp_routers)
+    return {binding: _purpose(fleet, binding, bgp_ports) for binding in fleet.bindings if binding.host}
 
-    def __init__(self, fleet: Fleet) -> None:
-        self._fleet = fleet
-        self.router_ports = {port.id: port for port in fleet.topology.router_ports}
-        self._bgp_routers = {router.id for router in fleet.topology.routers.values() if router.asn}
-        self._bgp_ports = {peer.port_id for peer in fleet.topology.bgp_peers.known}
 
-    def of(self, binding: NsdbBinding) -> Purpose:
-        """The purpose of a binding on an inventory host. A pod counts as a VM."""
-        if binding.interface.startswith("tap"):
-            return "vm"
-        # The cluster names a container's interface after its port.
-        if binding.interface.endswith(f"-{binding.port[:8]}"):
-            return "container"
-        router_port = self.router_ports.get(binding.port)
-        if router_port is not None:
-            return "container" if self._leads_to_container(router_port) else "uplink"
-        return "uplink" if leads_off_host(self._fleet.by_name[binding.host], binding.interface) else "vm"
-
-    def _leads_to_container(self, port: Port) -> bool:
-        speaks_bgp = port.device_id in self._bgp_routers or port.id in self._bgp_ports
-        return (port.address or "").startswith(_LINK_LOCAL) and not speaks_bgp
+def _purpose(fleet: Fleet, binding: NsdbBinding, bgp_ports: Container[str | None]) -> Purpose:
+    """The purpose of a binding on an inventory host. A pod counts as a VM."""
+    if binding.interface.startswith("tap"):
+        return "vm"
+    # The cluster names a container's interface after its port.
+    if binding.interface.endswith(f"-{binding.port[:8]}"):
+        return "container"
+    port = fleet.topology.ports.get(binding.port)
+    if port is not None and port.kind == "router":
+        leads_to_container = (port.address or "").startswith(_LINK_LOCAL) and port.id not in bgp_ports
+        return "container" if leads_to_container else "uplink"
+    return "uplink" if leads_off_host(fleet.by_name[binding.host], binding.interface) else "vm"
 
 
 def leads_off_host(host: Host, interface: str) -> bool:

@@ -29,14 +29,13 @@ _NO_UPLINKS = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS
 
 
 @intermediate("uplink_names")
-def names_by_host(fleet: Fleet) -> dict[str, list[str]]:
+def names_by_host(fleet: Fleet, purposes: Purposes) -> dict[str, list[str]]:
     """The bound interfaces that connect the cloud to the outside."""
     if not fleet.topology.bindings.was_read:
         return {host.name: _datapath_uplinks(host) for host in fleet.hosts}
     names: dict[str, list[str]] = {}
-    purposes = Purposes(fleet)
-    for binding in fleet.bindings:
-        if binding.host and purposes.of(binding) == "uplink":
+    for binding, purpose in purposes.items():
+        if purpose == "uplink":
             names.setdefault(binding.host, []).append(binding.interface)
     return names
 
