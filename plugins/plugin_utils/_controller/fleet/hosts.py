@@ -59,6 +59,7 @@ class SourceAddress(NamedTuple):
 class OwnAddress(NamedTuple):
     """An address that no other host may have."""
 
+    host: str
     address: str
     link: str
     prefix_length: int | None
@@ -271,7 +272,7 @@ def _own_addresses(host: Host) -> Iterator[OwnAddress]:
         name = assigned["link"] or ""
         if not is_shared(host, assigned["address"], name):
             mac = links[name]["mac"] if name in links else None
-            yield OwnAddress(assigned["address"], name, assigned["prefix_length"], mac)
+            yield OwnAddress(host.name, assigned["address"], name, assigned["prefix_length"], mac)
 
 
 def routed_addresses(host: Host) -> Iterator[str]:

@@ -31,15 +31,6 @@ class Identity(HostEntry, kw_only=True):
     others: Annotated[list[str] | None, "Other hosts that have it."] = None
 
 
-class _Assignment(NamedTuple):
-    """An IP address on an interface of a host."""
-
-    host: str
-    link: str
-    address: str
-    has_mac: bool = True
-
-
 class _Claim(NamedTuple):
     """A value that a host should have for itself alone."""
 
@@ -113,7 +104,7 @@ def _on_other_machines(name: str, holders: Iterable[str], machines: Mapping[str,
 
 def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldAddress]:
     """One entry per IP address that should be unique and per repeated MAC, and a null entry for each host whose addresses are unknown."""
-    assignments: list[_Assignment] = []
+    assignments: list[OwnAddress] = []
     for host in fleet.hosts:
         if not host.lists_all("addresses"):
             yield HeldAddress(host=host.name, peer="", key="", reason=host.why("addresses"))
@@ -122,21 +113,21 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
     for assignment in assignments:
         holders.setdefault(assignment.address, []).append(assignment.host)
     foreign_macs = _foreign_macs(fleet)
-    for name, link, address, has_mac in assignments:
-        foreign_mac = foreign_macs.get(address)
+    for own in assignments:
+        foreign_mac = foreign_macs.get(own.address)
         # The MAC address may be the host's own, unless all of its interfaces are known.
-        if foreign_mac and not (has_mac and fleet.by_name[name].is_complete("links")):
+        if foreign_mac and not (own.mac and fleet.by_name[own.host].is_complete("links")):
             foreign_mac = None
-        yield _held_address(name, link, address, _on_other_machines(name, holders[address], machines), foreign_mac)
+        yield _held_address(own.host, own.link, own.address, _on_other_machines(own.host, holders[own.address], machines), foreign_mac)
     for mac, users in _users_of_repeated_macs(fleet):
         yield from _duplicate_macs(mac, users, machines, holders)
 
 
-def _assignments(host: Host) -> Iterable[_Assignment]:
+def _assignments(host: Host) -> Iterable[OwnAddress]:
     """Each of the host's own addresses, on the first interface that has it."""
-    by_address: dict[str, _Assignment] = {}
+    by_address: dict[str, OwnAddress] = {}
     for own in host.own_addresses:
-        by_address.setdefault(own.address, _Assignment(host.name, own.link, own.address, bool(own.mac)))
+        by_address.setdefault(own.address, own)
     return by_address.values()
 
 
@@ -154,18 +145,18 @@ def _held_address(name: str, link: str, address: str, others: list[str], foreign
     )
 
 
-def _users_of_repeated_macs(fleet: Fleet) -> Iterator[tuple[str, list[_Assignment]]]:
+def _users_of_repeated_macs(fleet: Fleet) -> Iterator[tuple[str, list[OwnAddress]]]:
     """Each MAC address that several hosts have, with its users, once for each network that it is used in."""
     host_counts = Counter(mac for host in fleet.hosts for mac in set(host.macs))
     repeated = {mac for mac, count in host_counts.items() if count > 1 and not mac.startswith(_VIRTUAL_ROUTER)}
-    users: dict[tuple[str, str], list[_Assignment]] = {}
+    users: dict[tuple[str, str], list[OwnAddress]] = {}
     for host in fleet.hosts:
         for own in host.own_addresses:
             if own.mac not in repeated:
                 continue
             network = _shared_network(own)
             if network:
-                users.setdefault((network, own.mac), []).append(_Assignment(host.name, own.link, own.address))
+                users.setdefault((network, own.mac), []).append(own)
     for network, mac in sorted(users):
         yield mac, users[network, mac]
 
@@ -178,11 +169,11 @@ def _shared_network(own: OwnAddress) -> str:
 
 
 def _duplicate_macs(
-    mac: str, users: list[_Assignment], machines: Mapping[str, str], holders: Mapping[str, list[str]]
+    mac: str, users: list[OwnAddress], machines: Mapping[str, str], holders: Mapping[str, list[str]]
 ) -> Iterator[HeldAddress]:
     """One entry for each host that shares a MAC address in one network. Hosts that also share an IP address are reported for that."""
 
-    def share_ip_address(user: _Assignment, other: _Assignment) -> bool:
+    def share_ip_address(user: OwnAddress, other: OwnAddress) -> bool:
         return other.host in holders[user.address] or user.host in holders[other.address]
 
     reported = set()
