@@ -78,23 +78,23 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
     connections: list[ServerConnection] = []
     for server in servers:
         peer = fleet.named(host_of(server))
-        connections.append(
-            ServerConnection(
-                host=host.name,
-                peer=peer,
-                key=server,
-                probe_lost=results == {server: "timeout"} and service == "zookeeper" and bool(host.nsdb["zookeeper_sessions"]),
-                service=service,
-                server=server or None,
-                result=results.get(server),
-                servers=tried_count,
-                open=open_count,
-                serves_itself=_answers_locally(fleet.by_name.get(peer), service),
-                listens_at=_listens_at(fleet.by_name.get(peer), service, server) if results.get(server) == "refused" else None,
-                tls_only=service == "zookeeper" and _is_tls_only(fleet.by_name.get(peer)),
-                reason=reason,
-            )
+        connection = ServerConnection(
+            host=host.name,
+            peer=peer,
+            key=server,
+            probe_lost=results == {server: "timeout"} and service == "zookeeper" and bool(host.nsdb["zookeeper_sessions"]),
+            service=service,
+            server=server or None,
+            result=results.get(server),
+            servers=tried_count,
+            open=open_count,
+            serves_itself=False,
+            tls_only=False,
+            reason=reason,
         )
+        if peer in fleet.by_name:
+            _add_server_side(connection, fleet.by_name[peer], service)
+        connections.append(connection)
     return connections
 
 
@@ -112,22 +112,15 @@ def _why_not_tried(host: Host, service: _Service) -> str | None:
     return "connections are tried in the second round"
 
 
-def _listens_at(server: Host | None, service: _Service, endpoint: str) -> str | None:
-    if server is None:
-        return None
-    return listens_elsewhere(server, service, host_of(endpoint), port=endpoint.rpartition(":")[2])
-
-
-def _is_tls_only(server: Host | None) -> bool:
-    return server is not None and bool(server.zookeeper["tls_only"])
-
-
-def _answers_locally(server: Host | None, service: _Service) -> bool:
-    if server is None:
-        return False
+def _add_server_side(connection: ServerConnection, server: Host, service: _Service) -> None:
+    """Add what the server's own host shows."""
     if service == "zookeeper":
-        return bool(server.zookeeper["serving"])
-    return bool(server.cassandra["native_answers"] or server.cassandra["probe_lost"])
+        connection.serves_itself = bool(server.zookeeper["serving"])
+        connection.tls_only = bool(server.zookeeper["tls_only"])
+    else:
+        connection.serves_itself = bool(server.cassandra["native_answers"] or server.cassandra["probe_lost"])
+    if connection.result == "refused":
+        connection.listens_at = listens_elsewhere(server, service, host_of(connection.key), port=connection.key.rpartition(":")[2])
 
 
 def _compare_clients(connections: list[ServerConnection]) -> None:
