@@ -4,8 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import chain
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Annotated
 
 from msgspec.structs import replace
@@ -157,56 +156,39 @@ def build_tunnel_pairs(
 
 def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:
     """Add evidence from other traffic to the tunnel pairs whose pings went unanswered."""
-    ping_filters = _PingFilters(fleet, pairs, paths, traffic)
+    is_filtered = _ping_filter(fleet, pairs, paths, traffic)
     for pair in pairs:
         # A filter would have dropped the same ping again.
         if pair.received != 0 or pair.answered_again:
             yield pair
             continue
-        filtered: Stopped = "all" if ping_filters.block(pair) else pair.filtered
+        filtered: Stopped = "all" if is_filtered(pair) else pair.filtered
         yield replace(pair, filtered=filtered, measured=traffic.tunnelled(pair.host, pair.peer))
 
 
-class _PingFilters:
-    """Where the network between the hosts drops pings.
+def _ping_filter(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Callable[[TunnelPair], bool]:
+    """A test of whether the network between two hosts drops pings.
 
     Pings count as filtered between two networks if no server across them answers any, but one accepts connections. If no host answers
     any ping at all while servers accept connections, that holds for every pair.
     """
+    networks = ip.Networks({ip.subnet(own.address, own.prefix_length) for host in fleet.hosts for own in host.sources})
 
-    def __init__(self, fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> None:
-        self._fleet = fleet
-        self._networks = ip.Networks({ip.subnet(own.address, own.prefix_length) for host in fleet.hosts for own in host.sources})
-        tcp_only = {self._networks_of_path(path) for path in paths if _answers_only_tcp(path, traffic)}
-        self._everywhere = bool(tcp_only)
-        self._between = {networks for networks in tcp_only if len(networks) == 2}
-        if tcp_only:
-            self._exclude_answered(pairs, paths)
-
-    def block(self, pair: TunnelPair) -> bool:
-        if self._everywhere:
-            return True
-        return bool(self._between) and self._networks_of_pair(pair) in self._between
-
-    def _exclude_answered(self, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath]) -> None:
-        answered_paths = (self._networks_of_path(path) for path in paths if path.ping and path.ping["received"])
-        answered_pairs = (self._networks_of_pair(pair) for pair in pairs if pair.received)
-        for networks in chain(answered_paths, answered_pairs):
-            self._everywhere = False
-            self._between.discard(networks)
-            if not self._between:
-                return
-
-    def _networks_of_path(self, path: ServerPath) -> frozenset[str]:
-        source = egress(self._fleet.by_name[path.host], path.address).source
-        return self._networks_of(source, path.address)
-
-    def _networks_of_pair(self, pair: TunnelPair) -> frozenset[str]:
-        return self._networks_of(pair.from_address, pair.to_address)
-
-    def _networks_of(self, source: str, destination: str) -> frozenset[str]:
+    def ends(probe: TunnelPair | ServerPath) -> frozenset[str]:
         """The networks of both ends; fewer than two if they are equal or unknown."""
-        return frozenset({self._networks.of(source), self._networks.of(destination)} - {""})
+        if isinstance(probe, TunnelPair):
+            addresses = probe.from_address, probe.to_address
+        else:
+            addresses = egress(fleet.by_name[probe.host], probe.address).source, probe.address
+        return frozenset(map(networks.of, addresses)) - {""}
+
+    tcp_only = {ends(path) for path in paths if _answers_only_tcp(path, traffic)}
+    if not tcp_only:
+        return lambda _pair: False
+    answered = {ends(path) for path in paths if path.ping and path.ping["received"]}
+    answered |= {ends(pair) for pair in pairs if pair.received}
+    filtered = {between for between in tcp_only - answered if len(between) == 2}
+    return lambda pair: not answered or ends(pair) in filtered
 
 
 def _answers_only_tcp(path: ServerPath, traffic: Traffic) -> bool:
