@@ -19,7 +19,7 @@ from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
-from .packet_filter import FilterResult, chain_of, is_aimed_at, is_unfiltered, source_networks, thins_out_everything, verdict_of
+from .packet_filter import FilterResult, chain_of, is_aimed_at, is_unfiltered, source_networks, verdict_of
 from .packet_matches import FirstPacket
 from .required_traffic import RequiredTraffic, client_services, networks_of, server_services, tunnel_services
 
@@ -147,7 +147,8 @@ class _HostFirewall:
         measured = UNMEASURED
         if verdict.outcome != "accept":
             measured = self._traffic.measured(port.host, port.key, trial.clients, verdict.stops)
-        if self._rules and verdict.outcome == "undecidable" and _counts_packets_of(port.service, self._rules, trial):
+        is_tunnel = port.service == "tunnel"
+        if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, trial.packet, is_tunnel):
             port = replace(port, is_aimed=True, new_packets=_new_packets(self._rules, verdict.rule))
             # That some packets get through does not refute a rule that is counting the others.
             if port.new_packets != 0 and measured.outcome != "fails":
@@ -175,12 +176,6 @@ class _HostFirewall:
         if port.verdict == "undecidable" and host.facts["addresses"] is None:
             return host.why("addresses")
         return ""
-
-
-def _counts_packets_of(service: str, firewall: Firewall, trial: _Trial) -> bool:
-    """Whether the deciding rule's counter includes this service. A limit on all traffic hits tunnels, which are most of it."""
-    rule = trial.verdict.rule
-    return is_aimed_at(firewall, rule, trial.packet) or (service == "tunnel" and thins_out_everything(firewall, rule))
 
 
 def _new_packets(firewall: Firewall, rule: str) -> int | None:

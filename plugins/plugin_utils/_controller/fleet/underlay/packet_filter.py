@@ -153,21 +153,18 @@ def _limits_rate(rule: Rule, packet: FirstPacket) -> bool:
     return rule_matches(rule, packet) is not False
 
 
-def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket) -> bool:
-    """Whether a rule names the packet's own service, and picks among its packets by something other than a list of addresses."""
+def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket, is_tunnel: bool) -> bool:
+    """Whether a rule names the packet's own service, and picks among its packets by something other than a list of addresses.
+
+    A rule that picks by rate or by chance, whatever the port, hits tunnels too: they are most of the traffic.
+    """
     rule = next((rule for rule in _rules(firewall) if rule["text"] == rule_text), None)
     if rule is None or _ADDRESS_LIST.search(rule_text):
         return False
+    if is_tunnel and _THINNING.search(rule_text):
+        return True
     naming_field = "port" if packet.port else "protocol"
     return any(match["field"] == naming_field and not match["negated"] for match in rule["matches"])
-
-
-def thins_out_everything(firewall: Firewall, rule_text: str) -> bool:
-    """Whether a rule picks packets by rate or by chance, whatever their port."""
-    rule = next((rule for rule in _rules(firewall) if rule["text"] == rule_text), None)
-    if rule is None or _ADDRESS_LIST.search(rule_text):
-        return False
-    return bool(_THINNING.search(rule_text))
 
 
 def chain_of(firewall: Firewall, rule_text: str) -> str:
