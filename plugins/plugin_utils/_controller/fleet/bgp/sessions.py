@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Annotated
 
+from msgspec.structs import replace
+
 from .....module_utils._host.bgp.model import Peer
 from .....module_utils._host.bgp.model import Router as Daemon
 from ...model import duration
@@ -49,13 +51,14 @@ def build_bgp_peers(fleet: Fleet) -> Built[list[BgpPeer]]:
 
 def _sessions(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:
     """One entry for each session of a host, and one without data wherever its sessions are unknown."""
+    unknown = BgpPeer(host=host.name, key="", peer="", by_agent=host.is_in("gateway"), agent_uptime_s=_service_uptime_s(host))
     daemons = daemons_of(host)
     if daemons is None:
-        yield _unknown_session(host, None, why_daemons_are_unknown(host))
+        yield replace(unknown, reason=why_daemons_are_unknown(host))
         return
     for daemon in daemons:
         if daemon["peers"] is None:
-            yield _unknown_session(host, namespace_label(daemon), _why_no_summary(host))
+            yield replace(unknown, namespace=namespace_label(daemon), reason=_why_no_summary(host))
         for peer in peers_of(daemon):
             yield _session(fleet, host, daemon, peer)
 
@@ -64,18 +67,6 @@ def _why_no_summary(host: Host) -> str:
     if host.state("bgp") != "known" and host.reason("bgp"):
         return host.reason("bgp")
     return "its daemon did not report its sessions"
-
-
-def _unknown_session(host: Host, namespace: str | None, reason: str) -> BgpPeer:
-    return BgpPeer(
-        host=host.name,
-        key="",
-        peer="",
-        namespace=namespace,
-        by_agent=host.is_in("gateway"),
-        agent_uptime_s=_service_uptime_s(host),
-        reason=reason,
-    )
 
 
 def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
