@@ -43,8 +43,10 @@ def wanted_networks(fleet: Fleet, host: Host, daemon: Daemon, all_announcements:
     """The networks that a daemon should announce. Without NSDB, these are the ones that all other daemons in its AS announce."""
     if not host.is_in("gateway"):
         return Wanted(configured_networks(daemon), "configuration")
-    in_nsdb = _networks_in_nsdb(fleet, daemon)
-    if in_nsdb or _were_networks_read(fleet, daemon):
+    lists = _network_lists(fleet, daemon)
+    in_nsdb = sorted({normalise(entry.network) for networks in lists for entry in networks.known})
+    were_read = any(networks.is_whole for networks in lists)  # even if they are empty
+    if in_nsdb or were_read:
         return Wanted(in_nsdb, "nsdb")
     announced_by_others = []
     for other in all_announcements:
@@ -72,15 +74,6 @@ def missing_networks(host: Host, daemon: Daemon, wanted: list[str]) -> dict[str,
 def _announced_networks(daemon: Daemon, routes: Routes) -> set[str]:
     own_networks = {normalise(path["network"]) for path in routes["own"]}
     return {network for network in own_networks if outward_stop(daemon, routes, network) is None}
-
-
-def _networks_in_nsdb(fleet: Fleet, daemon: Daemon) -> list[str]:
-    return sorted({normalise(entry.network) for networks in _network_lists(fleet, daemon) for entry in networks.known})
-
-
-def _were_networks_read(fleet: Fleet, daemon: Daemon) -> bool:
-    """Whether NSDB's list for the daemon is known, even if it is empty."""
-    return any(networks.is_whole for networks in _network_lists(fleet, daemon))
 
 
 def _network_lists(fleet: Fleet, daemon: Daemon) -> list[Listing[BgpNetwork]]:
