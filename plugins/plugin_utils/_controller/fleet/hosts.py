@@ -235,6 +235,10 @@ class Host:
         """Why a subsystem is not known."""
         return self.reason(subsystem) or f"no {subsystem} data from {self.name}"
 
+    def why_command(self, subsystem: str, command_id: str) -> str:
+        """The part of a subsystem's reason that is about one command; empty if there is none."""
+        return "; ".join(reason for reason in self.reason(subsystem).split("; ") if reason.startswith(command_id))
+
     def state(self, subsystem: str) -> str:
         """How well a subsystem is known: known, partial, unknown or not_applicable."""
         status = self.about.get(subsystem)

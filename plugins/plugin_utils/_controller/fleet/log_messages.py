@@ -140,7 +140,7 @@ def _read(host: Host, service: str) -> tuple[list[MessageGroup], str]:
     if subsystem is None:
         return [], host.why(service)
     if subsystem["log"] is None:
-        return [], _why_no_log(host, service)
+        return [], host.why_command(service, f"{service}.log") or f"{service}.log was not collected"
     return subsystem["log"]["messages"], _why_incomplete(subsystem["log"])
 
 
@@ -225,9 +225,3 @@ def _why_incomplete(log: Log) -> str:
     if log["errors_last_hour"] is None:
         return "the end of the log is missing"
     return ""
-
-
-def _why_no_log(host: Host, service: str) -> str:
-    command_id = f"{service}.log"
-    reasons = [reason for reason in host.reason(service).split("; ") if reason.startswith(command_id)]
-    return "; ".join(reasons) or f"{command_id} was not collected"

@@ -77,8 +77,8 @@ def _why_unknown(fleet: Fleet, host: Host) -> str | None:
     reasons = []
     if not host.host_id and host.facts["agent"] is None:
         reasons = [host.why("agent")]
-    elif host.agent["config"] is None:
-        reasons = [reason for reason in host.why("agent").split("; ") if reason.startswith("agent.config")]
+    elif host.agent["config"] is None and (reason := host.why_command("agent", "agent.config")):
+        reasons = [reason]
     topology = fleet.topology
     if not (topology.hosts.was_read and topology.zone_members.was_read and topology.zones.was_read):
         reasons.append(fleet.topology.origin.reason)

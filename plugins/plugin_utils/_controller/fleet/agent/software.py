@@ -116,8 +116,7 @@ def _why_missing(host: Host, command_id: str) -> str:
     """Why a command's data is missing from the agent's facts, or ""."""
     if host.state("agent") not in ("known", "partial"):
         return host.why("agent")
-    reasons = host.reason("agent").split("; ")
-    return "; ".join(reason for reason in reasons if reason.startswith(command_id))
+    return host.why_command("agent", command_id)
 
 
 # --- versions
