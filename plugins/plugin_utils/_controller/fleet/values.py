@@ -16,11 +16,7 @@ def lower(word: Any) -> str | None:
     return None if word is None else str(word).lower()
 
 
-def most_common(values: Iterable[T]) -> T | None:
-    """The most frequent value. The greatest wins a tie, so that the result does not depend on order."""
+def most_common(values: Iterable[T], preferred: object = None) -> T | None:
+    """The most frequent value. The preferred one wins a tie, or else the greatest, so that the result does not depend on order."""
     counts = Counter(values)
-    if not counts:
-        return None
-    highest = max(counts.values())
-    tied = [value for value, count in counts.items() if count == highest]
-    return max(tied, key=lambda value: (str(type(value)), value))
+    return max(counts, key=lambda value: (counts[value], value == preferred, str(type(value)), value), default=None)

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, Literal
 
@@ -14,6 +13,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.zones import ZoneMembership, zone_memberships
+from ..values import most_common
 from .zookeeper_settings import FleetSettings, ZookeeperSettings
 
 
@@ -52,7 +52,8 @@ def build_agents(fleet: Fleet) -> Built[Iterable[FleetAgent]]:
 @fleet_fact("agent_settings")
 def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
     """Each agent's tunnel and flow settings."""
-    common_port = _common_overlay_udp_port(fleet)
+    ports = (setting(host, "vxlan_overlay_udp_port") for host in fleet.agents)
+    common_port = most_common((port for port in ports if port is not None), preferred=_DEFAULT_OVERLAY_UDP_PORT)
     entries = []
     for host in fleet.agents:
         entry = AgentSettings(
@@ -133,13 +134,6 @@ def setting(host: Host, name: Literal["vxlan_overlay_udp_port", "vxlan_vtep_udp_
     if settings and settings["of_host"] and settings[name] is not None:
         return settings[name]
     return host.agent_config[name]
-
-
-def _common_overlay_udp_port(fleet: Fleet) -> int | None:
-    ports = (setting(host, "vxlan_overlay_udp_port") for host in fleet.agents)
-    counts = Counter(port for port in ports if port is not None)
-    # In a tie, prefer the agents' default.
-    return max(counts, key=lambda port: (counts[port], port == _DEFAULT_OVERLAY_UDP_PORT, port), default=None)
 
 
 def _taken_udp_ports(host: Host) -> list[str] | None:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from typing import Annotated, NamedTuple
 
 from msgspec.structs import replace
@@ -187,9 +186,8 @@ def build_cassandra_configs(fleet: Fleet) -> Built[list[CassandraConfig]]:
     """Each server's cassandra.yaml settings, compared with the others."""
     nodes = fleet.in_group("cassandra")
     names = (host.cassandra_config["cluster_name"] for host in nodes)
-    counts = Counter(filter(None, names))
     # In a tie, prefer the agents' default name.
-    common_name = max(counts, key=lambda name: (counts[name], name == "midonet", name), default=None)
+    common_name = most_common(filter(None, names), preferred="midonet")
     configs = [_config(fleet, host, common_name, is_only_node=len(nodes) == 1) for host in nodes]
     return configs, about(evidence=["cassandra.config", "underlay.ip_addr"])
 
