@@ -226,19 +226,18 @@ class _CloudBindings:
         self._host_lists = _HostLists(fleet)
         self._active = {port.id: port.active for port in fleet.topology.ports.values() if port.active is not None}
         self._api_omits_states = bool(fleet.topology.ports) and not self._active  # as some releases do
-        nsdb_hosts = fleet.topology.hosts.values()
-        self._nsdb_names = {host.id: host.name for host in nsdb_hosts}
-        self._dead_host_ids = {host.id for host in nsdb_hosts if host.alive is False}
+        self._nsdb_names = {host.id: host.name for host in fleet.topology.hosts.values()}
 
     def compare(self, host: Host, interface: str, port_id: str, host_id: str) -> BoundPort:
         other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
+        dead_hosts = set(filter(self._fleet.is_dead, other_hosts))
         listing_hosts = self._host_lists.hosts_with(port_id, host_id)
         entry = BoundPort(
             host=host.name,
             interface=interface,
             key=port_id,
-            also_on=self._host_names(other_hosts - self._dead_host_ids, self._is_complete),
-            also_on_dead=self._host_names(other_hosts & self._dead_host_ids, self._is_complete),
+            also_on=self._host_names(other_hosts - dead_hosts, self._is_complete),
+            also_on_dead=self._host_names(dead_hosts, self._is_complete),
             more_ports=self._other_ports(host_id, interface, port_id),
             is_shared_device=_SHARED_DEVICE.fullmatch(interface) is not None,
             interface_up=_is_up(host, interface),

@@ -49,8 +49,7 @@ def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside
 
 
 def _is_bound_elsewhere(fleet: Fleet, port_ids: set[str]) -> bool:
-    dead_hosts = {host.id for host in fleet.topology.hosts.values() if host.alive is False}
-    return any(not binding.host and binding.port in port_ids and binding.host_id not in dead_hosts for binding in fleet.bindings)
+    return any(not binding.host and binding.port in port_ids and not fleet.is_dead(binding.host_id) for binding in fleet.bindings)
 
 
 def _has_static_default(fleet: Fleet, routers: set[str]) -> bool:

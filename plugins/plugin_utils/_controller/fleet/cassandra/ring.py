@@ -12,6 +12,7 @@ from .....module_utils._host.cassandra.cassandra_yaml import Config
 from .....module_utils._host.cassandra.nodetool import RingMember
 from ...network import ip
 from ...three_valued import certain
+from ...topology.model import group_by
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -83,7 +84,8 @@ class _Complaints(NamedTuple):
 
 def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     """One entry per node, combining the views of all nodes that answered."""
-    sightings_by_address = _sightings_by_address(viewers)
+    all_sightings = (_Sighting(host.name, member) for host in viewers for member in host.cassandra["ring"] or ())
+    sightings_by_address = group_by(all_sightings, lambda sighting: sighting.member["address"])
     # A node that is absent from a partial view may still be in the ring.
     complete_viewers = {host.name for host in viewers if host.is_complete("cassandra", _STATUS_COMMAND_ID)}
     complaints = _credible_complaints(fleet, sightings_by_address, complete_viewers, len(viewers))
@@ -117,14 +119,6 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
             )
         )
     return ring
-
-
-def _sightings_by_address(viewers: list[Host]) -> dict[str, list[_Sighting]]:
-    sightings: dict[str, list[_Sighting]] = {}
-    for host in viewers:
-        for member in host.cassandra["ring"] or ():
-            sightings.setdefault(member["address"], []).append(_Sighting(host.name, member))
-    return sightings
 
 
 def _credible_complaints(

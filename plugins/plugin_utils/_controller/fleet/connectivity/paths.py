@@ -54,8 +54,6 @@ class _End(NamedTuple):
     probes: Mapping[str, Probe]
     batches: Mapping[tuple[str, int], Batch] | None
     forbidden_from: list[str]
-    sent_nothing: bool
-    received_nothing: bool
 
 
 NOT_RUN = "needs the connectivity test, which did not run"
@@ -94,8 +92,6 @@ def _ends(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Iterator[_E
             probes={probe["address"]: probe for probe in test["probes"] or () if probe["flows"]},
             batches=None if test["batches"] is None else batches,
             forbidden_from=test["forbidden_from"],
-            sent_nothing=host.tunnels_are_idle("tx_packets"),
-            received_nothing=host.tunnels_are_idle("rx_packets"),
         )
 
 
@@ -120,8 +116,8 @@ def _path(sender: _End, receiver: _End) -> ProbedPath:
         arrived=loss != "all",
         loss=loss,
         other_path_answered=loss == "whole_flows",
-        never_left=sender.sent_nothing,
-        never_came=receiver.received_nothing,
+        never_left=sender.host.tunnels_are_idle("tx_packets"),
+        never_came=receiver.host.tunnels_are_idle("rx_packets"),
         works_both_ways=loss == "none" and way_back is not None and pattern_of_loss(way_back) == "none",
         unanswered=[label for key, label in _SMALL_PROBES.items() if times.get(key) is None],
         mtu=sender.mtu if receiver.mtu else 0,

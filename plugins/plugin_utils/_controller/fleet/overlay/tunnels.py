@@ -188,8 +188,6 @@ def _interface_towards_zookeeper(host: Host) -> str | None:
 
 
 def _subnet(address: Address) -> str:
-    if not address["address"] or address["prefix_length"] is None:
-        return ""
     return ip.subnet(address["address"], address["prefix_length"])
 
 
