@@ -87,7 +87,8 @@ def build_bound_ports(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
-    return _bound_ports(fleet, transit_by_port), source
+    settled = (binding for binding in fleet.bindings if binding.host and binding.port not in transit_by_port)
+    return map(_CloudBindings(fleet).compare, settled), source
 
 
 def tap_name(port_id: str) -> str:
@@ -176,13 +177,6 @@ def _foreign_bridge(link: Link, in_datapath: bool | None) -> str | None:
 # --- each binding against all others
 
 
-def _bound_ports(fleet: Fleet, transits: Transits) -> Iterator[BoundPort]:
-    cloud = _CloudBindings(fleet)
-    for name, interface, port_id, host_id in fleet.bindings:
-        if name and port_id not in transits:
-            yield cloud.compare(fleet.by_name[name], interface, port_id, host_id)
-
-
 class _HostLists:
     """Up to 2015.06, NSDB also stores each binding in a list of its host, and the agent goes by that list."""
 
@@ -228,7 +222,9 @@ class _CloudBindings:
         self._api_omits_states = bool(fleet.topology.ports) and not self._active  # as some releases do
         self._nsdb_names = {host.id: host.name for host in fleet.topology.hosts.values()}
 
-    def compare(self, host: Host, interface: str, port_id: str, host_id: str) -> BoundPort:
+    def compare(self, binding: NsdbBinding) -> BoundPort:
+        name, interface, port_id, host_id = binding
+        host = self._fleet.by_name[name]
         other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
         dead_hosts = set(filter(self._fleet.is_dead, other_hosts))
         listing_hosts = self._host_lists.hosts_with(port_id, host_id)

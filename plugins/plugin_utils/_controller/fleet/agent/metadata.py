@@ -8,7 +8,7 @@ The agent redirects their requests to its own interface `metadata`, takes them o
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Annotated
 from urllib.parse import urlsplit
 
@@ -50,7 +50,23 @@ _SMALL_TABLE = 64  # half of the kernel's gc_thresh1, which also counts hidden e
 @fleet_fact("metadata_proxies")
 def build_metadata_proxies(fleet: Fleet) -> Built[Iterable[MetadataProxy]]:
     """The metadata proxy of every compute host, enabled or not."""
-    return _proxies(fleet), about(evidence=_EVIDENCE)
+    hosts = fleet.in_group("compute")
+    states = enabled_states(hosts)
+    enabled_hosts = states.count(True)
+    disabled_hosts = states.count(False)
+    results = Counter(host.facts["metadata"]["nova_result"] for host in hosts if host.facts["metadata"])
+    has_single_timeout = results["timeout"] == 1 and results.keys() - {None, "timeout"} == {"open"}
+    proxies = []
+    for host, enabled in zip(hosts, states, strict=True):
+        proxy = MetadataProxy(host=host.name, enabled=enabled, enabled_hosts=enabled_hosts, disabled_hosts=disabled_hosts)
+        if enabled:
+            _add_interface(proxy, host)
+            _add_services(proxy, host)
+        elif enabled is None:
+            proxy.reason = host.reason("agent") or "the agent's own settings could not be read from mn-conf"
+        proxy.nova_probe_lost = has_single_timeout and proxy.nova_result == "timeout"
+        proxies.append(proxy)
+    return proxies, about(evidence=_EVIDENCE)
 
 
 def is_enabled(host: Host) -> bool | None:
@@ -88,24 +104,6 @@ def new_packets(host: Host) -> int | None:
     """How many packets VMs sent to the host's proxy between the two samples."""
     counters = host.link(INTERFACE)
     return counters["delta"]["rx_packets"] if counters and counters["delta"] else None
-
-
-def _proxies(fleet: Fleet) -> Iterator[MetadataProxy]:
-    hosts = fleet.in_group("compute")
-    states = enabled_states(hosts)
-    enabled_hosts = states.count(True)
-    disabled_hosts = states.count(False)
-    results = Counter(host.facts["metadata"]["nova_result"] for host in hosts if host.facts["metadata"])
-    has_single_timeout = results["timeout"] == 1 and results.keys() - {None, "timeout"} == {"open"}
-    for host, enabled in zip(hosts, states, strict=True):
-        proxy = MetadataProxy(host=host.name, enabled=enabled, enabled_hosts=enabled_hosts, disabled_hosts=disabled_hosts)
-        if enabled:
-            _add_interface(proxy, host)
-            _add_services(proxy, host)
-        elif enabled is None:
-            proxy.reason = host.reason("agent") or "the agent's own settings could not be read from mn-conf"
-        proxy.nova_probe_lost = has_single_timeout and proxy.nova_result == "timeout"
-        yield proxy
 
 
 def _add_interface(proxy: MetadataProxy, host: Host) -> None:

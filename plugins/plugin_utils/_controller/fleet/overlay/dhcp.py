@@ -49,19 +49,16 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
             # A host without bridges is checked with the default MTU.
             bridges = bridges_by_host.get(host.name, {""})
             offers = [mtu_by_bridge.get(bridge, default) for bridge in bridges]
-        entries.append(_announced_mtu(fleet, host, endpoint, offers, has_all_subnets))
+        entry = AnnouncedMtu(
+            host=host.name,
+            told=_largest_vm_mtu(host, endpoint, offers, has_all_subnets),
+            room=_tunnel_room(endpoint),
+            link=endpoint.link,
+            mtu=endpoint.mtu,
+            reason=_why_unknown(fleet, host, endpoint, offers, has_all_subnets),
+        )
+        entries.append(entry)
     return entries, source
-
-
-def _announced_mtu(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> AnnouncedMtu:
-    return AnnouncedMtu(
-        host=host.name,
-        told=_largest_vm_mtu(host, endpoint, offers, has_all_subnets),
-        room=_tunnel_room(endpoint),
-        link=endpoint.link,
-        mtu=endpoint.mtu,
-        reason=_why_unknown(fleet, host, endpoint, offers, has_all_subnets),
-    )
 
 
 def _tunnel_room(endpoint: Endpoint) -> int | None:
