@@ -91,20 +91,14 @@ def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
     """
     names = {host.id: host.name for host in fleet.topology.hosts.values()}
     plan = {}
-    for zone_id in sorted(overlay_zones(fleet)):
-        addresses = _member_addresses(fleet, zone_id)
+    for _zone_id, zone in sorted(overlay_zones(fleet).items()):
+        addresses = {member.host_id: member.address for member in zone.members.known if member.address}
         host_ids = sorted(addresses, key=lambda host_id: (names.get(host_id) or "", host_id))
         for host_id, peer_ids in sample(host_ids).items():
             name = fleet.member(host_id)
             if name:
                 plan[name] = [addresses[peer_id] for peer_id in peer_ids]
     return plan
-
-
-def _member_addresses(fleet: Fleet, zone_id: str) -> dict[str, str]:
-    """The tunnel addresses in one zone, by host ID."""
-    members = fleet.topology.zone_members.known
-    return {member.host_id: member.address for member in members if member.zone_id == zone_id and member.address}
 
 
 def payload(endpoint: Endpoint) -> int | None:

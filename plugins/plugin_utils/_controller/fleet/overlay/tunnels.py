@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from operator import attrgetter
-from typing import Annotated, Literal, NamedTuple
+from typing import Annotated, Literal, NamedTuple, cast
 
 from msgspec.structs import replace
 
@@ -16,7 +16,7 @@ from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.links import Growth
 from ...network import ip
 from ...three_valued import certain
-from ...topology.model import ZoneMember
+from ...topology.model import Zone, ZoneMember
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -24,7 +24,7 @@ from ..index import Fleet
 from ..underlay.routing import RouteTable
 from ..values import most_common
 from .tunnel_timing import period_of
-from .zones import OverlayZone, overlay_zones
+from .zones import overlay_zones
 
 
 class Endpoint(HostEntry, kw_only=True):
@@ -126,20 +126,21 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
     return sorted(endpoints, key=attrgetter("host", "zone"))
 
 
-def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember) -> _Member:
+def _member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember) -> _Member:
     tunnel_address = nsdb_member.address or ""
     addresses = host.addresses
     assigned = next((address for address in addresses if address["address"] == tunnel_address), None)
     owner = fleet.named(tunnel_address)
+    zone_type = cast(Literal["gre", "vxlan"], zone.type)
     endpoint = Endpoint(
         host=host.name,
         zone=zone.id,
         zone_name=zone.name,
-        zone_type=zone.type,
+        zone_type=zone_type,
         address=tunnel_address or None,
         host_id=nsdb_member.host_id,
         address_on_host=certain(assigned is not None, host.lists_all("addresses")),
-        overhead=OVERHEAD[zone.type],
+        overhead=OVERHEAD[zone_type],
         owner=owner if owner != host.name else "",
         reason=_why_endpoint_unknown(host, assigned),
     )

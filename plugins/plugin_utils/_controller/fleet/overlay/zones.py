@@ -9,12 +9,12 @@ and gateways must reach hosts with VMs.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING, Annotated, Any, Literal
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Annotated, Any
 
 from msgspec import Struct
 
-from ...topology.model import Vtep, ZoneMember, group_by
+from ...topology.model import Vtep, Zone, ZoneMember, group_by
 from ...topology.model.fields import as_data, data_type
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -26,14 +26,6 @@ class Overlay(Struct, kw_only=True):
     zones: Annotated[int | None, "Tunnel zones of any type."] = None
     overlay_zones: Annotated[int | None, "Tunnel zones of type gre or vxlan, which carry the overlay."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
-
-
-class OverlayZone(Struct, kw_only=True):
-    """A tunnel zone that carries tunnels between agents."""
-
-    id: str
-    name: str | None = None
-    type: Literal["gre", "vxlan"]
 
 
 class ZoneMembership(Struct, kw_only=True):
@@ -54,8 +46,7 @@ class ZoneReachability(HostEntry, kw_only=True):
 
 
 _Zones = frozenset[str]  # the IDs of one host's zones
-# The zone types that carry tunnels between agents. The values have the type that Endpoint declares.
-_OVERLAY_TYPES: dict[str, Literal["gre", "vxlan"]] = {"gre": "gre", "vxlan": "vxlan"}
+_OVERLAY_TYPES = ("gre", "vxlan")  # the zone types that carry tunnels between agents
 _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _SHOWN_HOSTS = 3
 
@@ -65,27 +56,19 @@ def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
     """Tunnel zones as a whole."""
     zones = fleet.topology.zones
     source = fleet.about_list(fleet.topology.zone_members)
-    overlay = list(_listed_overlay_zones(fleet))
+    overlay = [zone for zone in zones.values() if zone.type in _OVERLAY_TYPES]
     may_be_truncated = not overlay and not fleet.knows_zones("topology.rest")
     if not zones.was_read or may_be_truncated:
         return Overlay(reason=fleet.topology.origin.reason), source
     return Overlay(zones=len(zones), overlay_zones=len(overlay)), source
 
 
-def overlay_zones(fleet: Fleet) -> dict[str, OverlayZone]:
+def overlay_zones(fleet: Fleet) -> dict[str, Zone]:
     """Zones that carry tunnels between agents, by ID."""
-    return {zone.id: zone for zone in _listed_overlay_zones(fleet) if zone.id}
+    return {zone.id: zone for zone in fleet.topology.zones.values() if zone.id and zone.type in _OVERLAY_TYPES}
 
 
-def _listed_overlay_zones(fleet: Fleet) -> Iterator[OverlayZone]:
-    """NSDB's zones, except those of type vtep."""
-    for zone in fleet.topology.zones.values():
-        tunnel_type = _OVERLAY_TYPES.get(str(zone.type).lower())
-        if tunnel_type:
-            yield OverlayZone(id=zone.id, name=zone.name, type=tunnel_type)
-
-
-def zone_label(zone: OverlayZone) -> str:
+def zone_label(zone: Zone) -> str:
     return zone.name or zone.id
 
 
@@ -109,7 +92,7 @@ def zone_memberships(fleet: Fleet) -> dict[str, ZoneMembership]:
         host_ids = fleet.identities.get(host.name, ())
         zones = [overlay[member.zone_id] for host_id in host_ids for member in by_id.get(host_id, ())]
         if zones:
-            memberships[host.name] = ZoneMembership(names=sorted(map(zone_label, zones)), types=sorted({zone.type for zone in zones}))
+            memberships[host.name] = ZoneMembership(names=sorted(map(zone_label, zones)), types=sorted({str(zone.type) for zone in zones}))
         elif host_ids and fleet.knows_zones(*_COMMAND_IDS):
             zone_id, address = _likely_membership(fleet, host)
             memberships[host.name] = ZoneMembership(names=[], types=[], likely_zone=zone_id, likely_address=address)
@@ -257,6 +240,6 @@ def build_vteps(fleet: Fleet) -> Built[Iterable[VtepEntry] | None]:
     zones = fleet.topology.zones
     if not zones.was_read:
         return None, about("unknown", fleet.topology.origin.reason, shared=shared)
-    if any(str(zone.type).lower() == "vtep" for zone in zones.values()):
+    if any(zone.type == "vtep" for zone in zones.values()):
         return None, about("unknown", "the REST API did not list the hardware VTEPs", shared=shared)
     return [], about(shared=shared)

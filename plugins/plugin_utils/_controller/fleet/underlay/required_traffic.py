@@ -93,7 +93,7 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
 
     If all zones have one type, that is used. Otherwise the tunnel port with traffic decides; if both or neither have any, both count.
     """
-    zone_types = {str(zone.type).lower() for zone in overlay_zones(fleet).values()}
+    zone_types = {str(zone.type) for zone in overlay_zones(fleet).values()}
     if len(zone_types) != 1:
         ports = host.tunnel_ports
         zone_types = {zone_type for zone_type, name in tunnels.PORT_OF_TYPE.items() if _has_traffic(ports.get(name))}
