@@ -29,6 +29,8 @@ from ....module_utils._host.underlay.stack import Stack
 from ....module_utils._host.zookeeper.facts import Zookeeper
 from ....module_utils._host.zookeeper.zoo_cfg import Config as ZookeeperConfig
 from ..network import ip
+from ..three_valued import certain
+from .entry import Facts
 
 # Interface types that lead to local VMs and containers.
 _GUEST_KINDS = ("veth", "tun", "dummy", "macvtap")
@@ -57,6 +59,7 @@ class SourceAddress(NamedTuple):
 class OwnAddress(NamedTuple):
     """An address that no other host may have."""
 
+    host: str
     address: str
     link: str
     prefix_length: int | None
@@ -168,7 +171,7 @@ class Host:
 
     def lacks_link(self, name: str) -> bool:
         """Whether an interface is known not to exist."""
-        return self.links is not None and self.is_complete("links") and self.link(name) is None
+        return self.lists_all("links") and self.link(name) is None
 
     # --- the datapath
 
@@ -204,9 +207,7 @@ class Host:
     def is_listening(self, port: int, namespace: str = "") -> bool | None:
         """Whether a TCP port is open; None if the namespace's ports are unknown, for example without root."""
         ports = {socket["port"] for socket in self.sockets("tcp", namespace)}
-        if port in ports:
-            return True
-        return False if ports and self.is_complete("sockets") else None
+        return certain(port in ports, is_complete=bool(ports) and self.is_complete("sockets"))
 
     def process_age_s(self, *programs: str) -> int | None:
         """How long the oldest process of these programs has been running; None if none runs."""
@@ -234,6 +235,10 @@ class Host:
         """Why a subsystem is not known."""
         return self.reason(subsystem) or f"no {subsystem} data from {self.name}"
 
+    def why_command(self, subsystem: str, command_id: str) -> str:
+        """The part of a subsystem's reason that is about one command; empty if there is none."""
+        return "; ".join(reason for reason in self.reason(subsystem).split("; ") if reason.startswith(command_id))
+
     def state(self, subsystem: str) -> str:
         """How well a subsystem is known: known, partial, unknown or not_applicable."""
         status = self.about.get(subsystem)
@@ -245,6 +250,10 @@ class Host:
         if not status or not status["cut"]:
             return True
         return bool(command_ids) and set(command_ids).isdisjoint(status["cut"])
+
+    def lists_all(self, subsystem: str) -> bool:
+        """Whether what the host did not list really is missing. An unknown or truncated list proves nothing."""
+        return cast(Facts, self.facts)[subsystem] is not None and self.is_complete(subsystem)
 
 
 def _source_addresses(facts: HostFacts) -> Iterator[SourceAddress]:
@@ -267,7 +276,7 @@ def _own_addresses(host: Host) -> Iterator[OwnAddress]:
         name = assigned["link"] or ""
         if not is_shared(host, assigned["address"], name):
             mac = links[name]["mac"] if name in links else None
-            yield OwnAddress(assigned["address"], name, assigned["prefix_length"], mac)
+            yield OwnAddress(host.name, assigned["address"], name, assigned["prefix_length"], mac)
 
 
 def routed_addresses(host: Host) -> Iterator[str]:

@@ -4,15 +4,16 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable
 from typing import Annotated, Literal
 
+from ...three_valued import certain
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.zones import ZoneMembership, zone_memberships
+from ..values import most_common
 from .zookeeper_settings import FleetSettings, ZookeeperSettings
 
 
@@ -51,7 +52,8 @@ def build_agents(fleet: Fleet) -> Built[Iterable[FleetAgent]]:
 @fleet_fact("agent_settings")
 def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
     """Each agent's tunnel and flow settings."""
-    common_port = _common_overlay_udp_port(fleet)
+    ports = (setting(host, "vxlan_overlay_udp_port") for host in fleet.agents)
+    common_port = most_common((port for port in ports if port is not None), preferred=_DEFAULT_OVERLAY_UDP_PORT)
     entries = []
     for host in fleet.agents:
         entry = AgentSettings(
@@ -76,8 +78,8 @@ def _why_unknown(fleet: Fleet, host: Host) -> str | None:
     reasons = []
     if not host.host_id and host.facts["agent"] is None:
         reasons = [host.why("agent")]
-    elif host.agent["config"] is None:
-        reasons = [reason for reason in host.why("agent").split("; ") if reason.startswith("agent.config")]
+    elif host.agent["config"] is None and (reason := host.why_command("agent", "agent.config")):
+        reasons = [reason]
     topology = fleet.topology
     if not (topology.hosts.was_read and topology.zone_members.was_read and topology.zones.was_read):
         reasons.append(fleet.topology.origin.reason)
@@ -134,25 +136,16 @@ def setting(host: Host, name: Literal["vxlan_overlay_udp_port", "vxlan_vtep_udp_
     return host.agent_config[name]
 
 
-def _common_overlay_udp_port(fleet: Fleet) -> int | None:
-    ports = (setting(host, "vxlan_overlay_udp_port") for host in fleet.agents)
-    counts = Counter(port for port in ports if port is not None)
-    # In a tie, prefer the agents' default.
-    return max(counts, key=lambda port: (counts[port], port == _DEFAULT_OVERLAY_UDP_PORT, port), default=None)
-
-
 def _taken_udp_ports(host: Host) -> list[str] | None:
     """Tunnel UDP ports that a program holds instead of the kernel."""
     owners = {socket["port"]: [str(owner["name"]) for owner in socket["owners"]] for socket in host.sockets("udp") if socket["owners"]}
-    if host.facts["sockets"] is None or not host.is_complete("sockets"):
+    if not host.lists_all("sockets"):
         return None
     overlay_port = setting(host, "vxlan_overlay_udp_port") or _DEFAULT_OVERLAY_UDP_PORT
     vtep_port = setting(host, "vxlan_vtep_udp_port") or _DEFAULT_VTEP_UDP_PORT
     taken = [f"{port} ({', '.join(owners[port])})" for port in (overlay_port, vtep_port) if port in owners]
     # Only root can see who owns a port.
-    if not taken and host.state("sockets") != "known":
-        return None
-    return taken
+    return certain(taken, is_complete=host.state("sockets") == "known")
 
 
 def tunnel_udp_port(host: Host) -> int:

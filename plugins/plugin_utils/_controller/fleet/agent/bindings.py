@@ -6,18 +6,18 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Annotated, Literal
 
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
 from ...model import UUID
-from ...three_valued import all_of
+from ...three_valued import all_of, certain
 from ...topology.guest_state import GuestState
-from ...topology.model import Port
+from ..bgp.daemons import as_numbers_by_router
 from ..builders import fleet_fact, intermediate
-from ..entry import Built, HostEntry, about
+from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
@@ -25,6 +25,7 @@ from .guests import Guests, shows_all_guests
 from .transits import Transits
 
 Purpose = Literal["vm", "container", "uplink"]
+Purposes = Mapping[NsdbBinding, Purpose]
 
 
 class Binding(HostEntry, kw_only=True):
@@ -72,23 +73,22 @@ _ONE_SLIP = 0.9
 
 
 @fleet_fact("bindings")
-def build_bindings(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Binding] | None]:
+def build_bindings(fleet: Fleet, purposes: Purposes, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Binding] | None]:
     """Virtual ports bound to interfaces of hosts of the inventory, but for those in transits; null when no topology was read."""
-    evidence = ("underlay.ip_link", "overlay.datapath")
-    shared = fleet.shared("topology.rest")
+    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
-        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    return _bindings(fleet, guest_lookup, transit_by_port), about("known", fleet.topology.origin.reason, evidence, shared)
+        return None, source
+    return _bindings(fleet, purposes, guest_lookup, transit_by_port), source
 
 
 @fleet_fact("bound_ports")
 def build_bound_ports(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[BoundPort] | None]:
     """The same bindings, compared with those of the whole cloud; null when no topology was read."""
-    evidence = ("underlay.ip_link",)
-    shared = fleet.shared("topology.rest")
+    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
-        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
-    return _bound_ports(fleet, transit_by_port), about("known", fleet.topology.origin.reason, evidence, shared)
+        return None, source
+    settled = (binding for binding in fleet.bindings if binding.host and binding.port not in transit_by_port)
+    return map(_CloudBindings(fleet).compare, settled), source
 
 
 def tap_name(port_id: str) -> str:
@@ -96,20 +96,14 @@ def tap_name(port_id: str) -> str:
     return "tap" + port_id[:11]
 
 
-def lists_all_links(host: Host) -> bool:
-    """Whether an interface that the host did not list really is missing. A truncated list proves nothing."""
-    return host.links is not None and host.is_complete("links")
-
-
 # --- each binding against its host
 
 
-def _bindings(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Binding]:
-    purposes = Purposes(fleet)
-    for bound in fleet.bindings:
-        if not bound.host or bound.port in transits:
+def _bindings(fleet: Fleet, purposes: Purposes, guests: Guests, transits: Transits) -> Iterator[Binding]:
+    for bound, purpose in purposes.items():
+        if bound.port in transits:
             continue
-        binding = _binding(fleet, bound, purposes.of(bound))
+        binding = _binding(fleet, bound, purpose)
         is_unattached = binding.link_exists is False or binding.carrier is False
         is_vm_tap = binding.purpose == "vm" and not binding.is_veth and not binding.meant_tap
         yield _with_guest(binding, fleet.by_name[bound.host], guests.of(bound)) if is_unattached and is_vm_tap else binding
@@ -125,17 +119,10 @@ def _with_guest(binding: Binding, host: Host, guest: GuestState | None) -> Bindi
 
 
 @intermediate("router_bindings")
-def router_bindings(fleet: Fleet) -> list[Binding]:
+def router_bindings(fleet: Fleet, purposes: Purposes) -> list[Binding]:
     """The bindings of router ports, and of all other uplinks."""
-    purposes = Purposes(fleet)
-    bindings = []
-    for binding in fleet.bindings:
-        if not binding.host:
-            continue
-        purpose = purposes.of(binding)
-        if purpose == "uplink" or binding.port in purposes.router_ports:
-            bindings.append(_binding(fleet, binding, purpose))
-    return bindings
+    router_ports = {port.id for port in fleet.topology.router_ports}
+    return [_binding(fleet, bound, purpose) for bound, purpose in purposes.items() if purpose == "uplink" or bound.port in router_ports]
 
 
 def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
@@ -159,7 +146,7 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         binding.carrier = link["carrier"]
         binding.is_veth = link["kind"] == "veth"
         binding.taken_by = _foreign_bridge(link, in_datapath)
-    elif lists_all_links(host):
+    elif host.lists_all("links"):
         binding.link_exists = False
         binding.meant_tap = _meant_tap(fleet, host, bound) if purpose == "vm" else None
     else:
@@ -188,13 +175,6 @@ def _foreign_bridge(link: Link, in_datapath: bool | None) -> str | None:
 
 
 # --- each binding against all others
-
-
-def _bound_ports(fleet: Fleet, transits: Transits) -> Iterator[BoundPort]:
-    cloud = _CloudBindings(fleet)
-    for name, interface, port_id, host_id in fleet.bindings:
-        if name and port_id not in transits:
-            yield cloud.compare(fleet.by_name[name], interface, port_id, host_id)
 
 
 class _HostLists:
@@ -240,19 +220,20 @@ class _CloudBindings:
         self._host_lists = _HostLists(fleet)
         self._active = {port.id: port.active for port in fleet.topology.ports.values() if port.active is not None}
         self._api_omits_states = bool(fleet.topology.ports) and not self._active  # as some releases do
-        nsdb_hosts = fleet.topology.hosts.values()
-        self._nsdb_names = {host.id: host.name for host in nsdb_hosts}
-        self._dead_host_ids = {host.id for host in nsdb_hosts if host.alive is False}
+        self._nsdb_names = {host.id: host.name for host in fleet.topology.hosts.values()}
 
-    def compare(self, host: Host, interface: str, port_id: str, host_id: str) -> BoundPort:
+    def compare(self, binding: NsdbBinding) -> BoundPort:
+        name, interface, port_id, host_id = binding
+        host = self._fleet.by_name[name]
         other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
+        dead_hosts = set(filter(self._fleet.is_dead, other_hosts))
         listing_hosts = self._host_lists.hosts_with(port_id, host_id)
         entry = BoundPort(
             host=host.name,
             interface=interface,
             key=port_id,
-            also_on=self._host_names(other_hosts - self._dead_host_ids, self._is_complete),
-            also_on_dead=self._host_names(other_hosts & self._dead_host_ids, self._is_complete),
+            also_on=self._host_names(other_hosts - dead_hosts, self._is_complete),
+            also_on_dead=self._host_names(dead_hosts, self._is_complete),
             more_ports=self._other_ports(host_id, interface, port_id),
             is_shared_device=_SHARED_DEVICE.fullmatch(interface) is not None,
             interface_up=_is_up(host, interface),
@@ -267,9 +248,7 @@ class _CloudBindings:
 
     def _host_names(self, host_ids: set[str], is_complete: bool) -> list[str] | None:
         """The sorted names; None if there are none and the list was truncated."""
-        if host_ids:
-            return sorted(map(self._host_name, host_ids))
-        return [] if is_complete else None
+        return certain(sorted(map(self._host_name, host_ids)), is_complete)
 
     def _host_name(self, host_id: str) -> str:
         return self._fleet.member(host_id) or self._nsdb_names.get(host_id) or host_id
@@ -311,7 +290,7 @@ def _is_up(host: Host, interface: str) -> bool | None:
     """Whether the interface exists, is up and has a carrier, which the agent requires to plug it in."""
     link = host.link(interface)
     if link is None:
-        return False if lists_all_links(host) else None
+        return False if host.lists_all("links") else None
     return all_of((link["admin_up"], link["carrier"]))
 
 
@@ -323,30 +302,27 @@ _LINK_LOCAL = "169.254."
 _TRUNK_KINDS = ("bond", "team", "vlan")
 
 
-class Purposes:
-    """Classifies bindings by their virtual ports. Names say little: only Nova calls the interface of a VM "tap"."""
+@intermediate("purposes")
+def classify_bindings(fleet: Fleet) -> Purposes:
+    """The bindings on inventory hosts, classified by their virtual ports. Names say little: only Nova calls the interface of a VM "tap"."""
+    bgp_ports = {peer.port_id for peer in fleet.topology.bgp_peers.known}
+    bgp_routers = as_numbers_by_router(fleet)
+    bgp_ports.update(port.id for port in fleet.topology.router_ports if port.device_id in bgp_routers)
+    return {binding: _purpose(fleet, binding, bgp_ports) for binding in fleet.bindings if binding.host}
 
-    def __init__(self, fleet: Fleet) -> None:
-        self._fleet = fleet
-        self.router_ports = {port.id: port for port in fleet.topology.router_ports}
-        self._bgp_routers = {router.id for router in fleet.topology.routers.values() if router.asn}
-        self._bgp_ports = {peer.port_id for peer in fleet.topology.bgp_peers.known}
 
-    def of(self, binding: NsdbBinding) -> Purpose:
-        """The purpose of a binding on an inventory host. A pod counts as a VM."""
-        if binding.interface.startswith("tap"):
-            return "vm"
-        # The cluster names a container's interface after its port.
-        if binding.interface.endswith(f"-{binding.port[:8]}"):
-            return "container"
-        router_port = self.router_ports.get(binding.port)
-        if router_port is not None:
-            return "container" if self._leads_to_container(router_port) else "uplink"
-        return "uplink" if leads_off_host(self._fleet.by_name[binding.host], binding.interface) else "vm"
-
-    def _leads_to_container(self, port: Port) -> bool:
-        speaks_bgp = port.device_id in self._bgp_routers or port.id in self._bgp_ports
-        return (port.address or "").startswith(_LINK_LOCAL) and not speaks_bgp
+def _purpose(fleet: Fleet, binding: NsdbBinding, bgp_ports: Container[str | None]) -> Purpose:
+    """The purpose of a binding on an inventory host. A pod counts as a VM."""
+    if binding.interface.startswith("tap"):
+        return "vm"
+    # The cluster names a container's interface after its port.
+    if binding.interface.endswith(f"-{binding.port[:8]}"):
+        return "container"
+    port = fleet.topology.ports.get(binding.port)
+    if port is not None and port.kind == "router":
+        leads_to_container = (port.address or "").startswith(_LINK_LOCAL) and port.id not in bgp_ports
+        return "container" if leads_to_container else "uplink"
+    return "uplink" if leads_off_host(fleet.by_name[binding.host], binding.interface) else "vm"
 
 
 def leads_off_host(host: Host, interface: str) -> bool:

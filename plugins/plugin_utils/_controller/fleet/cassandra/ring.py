@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from typing import Annotated, NamedTuple
 
 from msgspec.structs import replace
@@ -12,6 +11,8 @@ from msgspec.structs import replace
 from .....module_utils._host.cassandra.cassandra_yaml import Config
 from .....module_utils._host.cassandra.nodetool import RingMember
 from ...network import ip
+from ...three_valued import certain
+from ...topology.model import group_by
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -83,7 +84,8 @@ class _Complaints(NamedTuple):
 
 def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     """One entry per node, combining the views of all nodes that answered."""
-    sightings_by_address = _sightings_by_address(viewers)
+    all_sightings = (_Sighting(host.name, member) for host in viewers for member in host.cassandra["ring"] or ())
+    sightings_by_address = group_by(all_sightings, lambda sighting: sighting.member["address"])
     # A node that is absent from a partial view may still be in the ring.
     complete_viewers = {host.name for host in viewers if host.is_complete("cassandra", _STATUS_COMMAND_ID)}
     complaints = _credible_complaints(fleet, sightings_by_address, complete_viewers, len(viewers))
@@ -117,14 +119,6 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
             )
         )
     return ring
-
-
-def _sightings_by_address(viewers: list[Host]) -> dict[str, list[_Sighting]]:
-    sightings: dict[str, list[_Sighting]] = {}
-    for host in viewers:
-        for member in host.cassandra["ring"] or ():
-            sightings.setdefault(member["address"], []).append(_Sighting(host.name, member))
-    return sightings
 
 
 def _credible_complaints(
@@ -186,9 +180,8 @@ def build_cassandra_configs(fleet: Fleet) -> Built[list[CassandraConfig]]:
     """Each server's cassandra.yaml settings, compared with the others."""
     nodes = fleet.in_group("cassandra")
     names = (host.cassandra_config["cluster_name"] for host in nodes)
-    counts = Counter(filter(None, names))
     # In a tie, prefer the agents' default name.
-    common_name = max(counts, key=lambda name: (counts[name], name == "midonet", name), default=None)
+    common_name = most_common(filter(None, names), preferred="midonet")
     configs = [_config(fleet, host, common_name, is_only_node=len(nodes) == 1) for host in nodes]
     return configs, about(evidence=["cassandra.config", "underlay.ip_addr"])
 
@@ -221,12 +214,8 @@ def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool |
         return True
     if not ip.is_address(listen_address):
         return True if fleet.named(listen_address) == host.name else None
-    addresses = host.facts["addresses"]
-    if addresses is None:
-        return None
-    if any(address["address"] == listen_address for address in addresses):
-        return True
-    return False if host.is_complete("addresses") else None
+    addresses = {assigned["address"] for assigned in host.facts["addresses"] or ()}
+    return certain(listen_address in addresses, host.lists_all("addresses"))
 
 
 def _has_remote_clients(fleet: Fleet, node: Host) -> bool:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from operator import attrgetter
-from typing import Annotated, Literal, NamedTuple
+from typing import Annotated, Literal, NamedTuple, cast
 
 from msgspec.structs import replace
 
@@ -15,7 +15,8 @@ from .....module_utils._host.overlay.mm_dpctl import Port
 from .....module_utils._host.underlay.ip_addr import Address
 from .....module_utils._host.underlay.links import Growth
 from ...network import ip
-from ...topology.model import ZoneMember
+from ...three_valued import certain
+from ...topology.model import Zone, ZoneMember
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -23,7 +24,7 @@ from ..index import Fleet
 from ..underlay.routing import RouteTable
 from ..values import most_common
 from .tunnel_timing import period_of
-from .zones import OverlayZone, about_zones, overlay_zones
+from .zones import overlay_zones
 
 
 class Endpoint(HostEntry, kw_only=True):
@@ -71,7 +72,7 @@ def build_tunnel_endpoints(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Ite
     leaves, or with the interface towards the NSDB when its MTU is smaller than that of most in its network; null where no host runs
     MidoNet.
     """
-    return endpoints, about_zones(fleet, "underlay.ip_addr", "underlay.ip_link")
+    return endpoints, fleet.about_list(fleet.topology.zone_members, "underlay.ip_addr", "underlay.ip_link")
 
 
 @fleet_fact("tunnel_ports")
@@ -125,20 +126,21 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
     return sorted(endpoints, key=attrgetter("host", "zone"))
 
 
-def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember) -> _Member:
+def _member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember) -> _Member:
     tunnel_address = nsdb_member.address or ""
     addresses = host.addresses
     assigned = next((address for address in addresses if address["address"] == tunnel_address), None)
     owner = fleet.named(tunnel_address)
+    zone_type = cast(Literal["gre", "vxlan"], zone.type)
     endpoint = Endpoint(
         host=host.name,
         zone=zone.id,
         zone_name=zone.name,
-        zone_type=zone.type,
+        zone_type=zone_type,
         address=tunnel_address or None,
         host_id=nsdb_member.host_id,
-        address_on_host=_has_tunnel_address(host, assigned),
-        overhead=OVERHEAD[zone.type],
+        address_on_host=certain(assigned is not None, host.lists_all("addresses")),
+        overhead=OVERHEAD[zone_type],
         owner=owner if owner != host.name else "",
         reason=_why_endpoint_unknown(host, assigned),
     )
@@ -151,14 +153,6 @@ def _member(fleet: Fleet, host: Host, zone: OverlayZone, nsdb_member: ZoneMember
         endpoint.link_up = link["admin_up"]
         endpoint.mtu = link["mtu"]
     return _Member(endpoint, _subnet(assigned), other_addresses)
-
-
-def _has_tunnel_address(host: Host, assigned: Address | None) -> bool | None:
-    if assigned is not None:
-        return True
-    if host.facts["addresses"] is None or not host.is_complete("addresses"):
-        return None
-    return False
 
 
 def _why_endpoint_unknown(host: Host, assigned: Address | None) -> str | None:
@@ -195,8 +189,6 @@ def _interface_towards_zookeeper(host: Host) -> str | None:
 
 
 def _subnet(address: Address) -> str:
-    if not address["address"] or address["prefix_length"] is None:
-        return ""
     return ip.subnet(address["address"], address["prefix_length"])
 
 
@@ -328,9 +320,7 @@ def is_in_datapath(host: Host, name: str) -> bool | None:
     port_names = host.port_names
     if port_names is None:
         return None
-    if name in port_names:
-        return True
-    return False if host.is_complete("datapath") else None
+    return certain(name in port_names, host.is_complete("datapath"))
 
 
 # --- what each host's tunnel ports sent, against what those of all other hosts received

@@ -11,7 +11,7 @@ from .....module_utils._host.underlay.links import Link
 from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
 from ...topology.model import NeutronPort, Port, group_by
-from ..agent.bindings import lists_all_links, tap_name
+from ..agent.bindings import tap_name
 from ..agent.transits import Transits
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
@@ -47,12 +47,11 @@ def build_taps(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[Tap] |
     """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
     interfaces; null when no topology was read.
     """
-    evidence = ("underlay.ip_link",)
-    shared = fleet.shared("topology.rest")
+    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
-        return None, about("unknown", fleet.topology.origin.reason, evidence, shared)
+        return None, source
     settled = (tap for tap in _taps(fleet) if tap.key not in transit_by_port)
-    return settled, about("known", fleet.topology.origin.reason, evidence, shared)
+    return settled, source
 
 
 @fleet_fact("vm_ports")
@@ -129,7 +128,7 @@ def _has_vm_attached(host: Host, interface: str) -> bool | None:
     """Whether the host has the tap, with a VM attached."""
     link = host.link(interface)
     if link is None:
-        return False if lists_all_links(host) else None
+        return False if host.lists_all("links") else None
     return link["carrier"]
 
 
