@@ -66,22 +66,13 @@ class Scope:
 
 
 @dataclass(frozen=True)
-class Typed:
-    """A compiled part: what it computes and what is known about the result. Empty types means: anything."""
+class Expression:
+    """A compiled expression, or a part of one: what it computes and what is known about the result. Empty types means: anything."""
 
     run: Closure
     types: frozenset[str]
     shape: Shape | None = None
     literals: tuple[Any, ...] | None = None
-
-
-@dataclass(frozen=True)
-class Expression:
-    """A compiled expression with the text it came from."""
-
-    text: str
-    run: Closure
-    types: frozenset[str]
 
 
 _LONGEST = 2000  # characters
@@ -124,17 +115,16 @@ def compile_value(text: str, scope: Scope) -> Expression:
         raise ExpressionError(f"cannot be read: longer than {_LONGEST} characters", 1)
     try:
         tree = ast.parse(source, mode="eval")
-        typed = _compile(tree.body, scope)
+        return _compile(tree.body, scope)
     except SyntaxError as error:
         raise ExpressionError(f"cannot be read: {error.msg}", error.offset or 1) from None
     except ExpressionError:
         raise
     except (RecursionError, MemoryError, ValueError):
         raise ExpressionError("cannot be read: too deep or not text", 1) from None
-    return Expression(source, typed.run, typed.types)
 
 
-def _compile(node: ast.expr, scope: Scope) -> Typed:
+def _compile(node: ast.expr, scope: Scope) -> Expression:
     compiler = _COMPILERS.get(type(node))
     if compiler is None:
         raise _unsupported(node, node)
@@ -153,7 +143,7 @@ def _describe_types(types: frozenset[str]) -> str:
     return " or ".join(_NAMES_OF_TYPES.get(name, name) for name in sorted(types))
 
 
-def _require(part: Typed, wanted: frozenset[str], node: ast.expr) -> None:
+def _require(part: Expression, wanted: frozenset[str], node: ast.expr) -> None:
     if part.types and part.types.isdisjoint(wanted):
         raise _error(node, f"{ast.unparse(node)} is {_describe_types(part.types)}, not {_describe_types(wanted)}")
 
@@ -181,25 +171,25 @@ def _types_of_value(value: object) -> frozenset[str]:
 # --- literals and paths
 
 
-def _constant(node: ast.Constant, _scope: Scope) -> Typed:
+def _constant(node: ast.Constant, _scope: Scope) -> Expression:
     value = node.value
     types = _types_of_value(value)
     if not types:
         raise _error(node, f"{value!r} is not part of the check language; use known(…) to test for missing values")
-    return Typed(lambda _frame: value, types, literals=(value,))
+    return Expression(lambda _frame: value, types, literals=(value,))
 
 
-def _sequence(node: ast.List | ast.Tuple, scope: Scope) -> Typed:
+def _sequence(node: ast.List | ast.Tuple, scope: Scope) -> Expression:
     parts = [_compile(element, scope) for element in node.elts]
     values: tuple[Any, ...] = ()
     for part in parts:
         if part.literals is None:
             raise _error(node, "lists can only contain literals")
         values += part.literals
-    return Typed(lambda _frame: values, _ARRAY, literals=values)
+    return Expression(lambda _frame: values, _ARRAY, literals=values)
 
 
-def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Typed:
+def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Expression:
     root, attributes = _split_path(node)
     shape = scope.names.get(root.id)
     if shape is None:
@@ -215,7 +205,7 @@ def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Typed:
         shape = inner
         names.append(name)
     scope.paths.add(".".join(names))
-    return Typed(_reader(names), shape.types(), shape)
+    return Expression(_reader(names), shape.types(), shape)
 
 
 def _hint_for(unknown_name: str, scope: Scope) -> str:
@@ -254,9 +244,9 @@ def _reader(names: Sequence[str]) -> Closure:
 # --- operators
 
 
-def _bool_op(node: ast.BoolOp, scope: Scope) -> Typed:
+def _bool_op(node: ast.BoolOp, scope: Scope) -> Expression:
     operands = _operands(node.values, _BOOLEAN, scope)
-    return Typed(_short_circuit(operands, decisive=isinstance(node.op, ast.Or)), _BOOLEAN)
+    return Expression(_short_circuit(operands, decisive=isinstance(node.op, ast.Or)), _BOOLEAN)
 
 
 def _short_circuit(operands: list[Closure], decisive: bool) -> Closure:
@@ -275,23 +265,23 @@ def _short_circuit(operands: list[Closure], decisive: bool) -> Closure:
     return run
 
 
-def _unary(node: ast.UnaryOp, scope: Scope) -> Typed:
+def _unary(node: ast.UnaryOp, scope: Scope) -> Expression:
     operand = _compile(node.operand, scope)
     if isinstance(node.op, ast.Not):
         _require(operand, _BOOLEAN, node.operand)
-        return Typed(_unless_null(operator.not_, operand.run), _BOOLEAN)
+        return Expression(_unless_null(operator.not_, operand.run), _BOOLEAN)
     if isinstance(node.op, ast.USub):
         _require(operand, _NUMBER, node.operand)
-        return Typed(_unless_null(operator.neg, operand.run), _NUMBER)
+        return Expression(_unless_null(operator.neg, operand.run), _NUMBER)
     raise _unsupported(node, node.op)
 
 
-def _binary(node: ast.BinOp, scope: Scope) -> Typed:
+def _binary(node: ast.BinOp, scope: Scope) -> Expression:
     compute = _ARITHMETIC.get(type(node.op))
     if compute is None:
         raise _unsupported(node, node.op)
     left, right = _operands([node.left, node.right], _NUMBER, scope)
-    return Typed(_unless_either_null(compute, left, right), _NUMBER)
+    return Expression(_unless_either_null(compute, left, right), _NUMBER)
 
 
 def _unless_null(compute: Callable[[Any], Any], operand: Closure) -> Closure:
@@ -321,18 +311,18 @@ class _Side(NamedTuple):
     """One side of a comparison."""
 
     node: ast.expr
-    typed: Typed
+    compiled: Expression
 
 
-def _compare(node: ast.Compare, scope: Scope) -> Typed:
+def _compare(node: ast.Compare, scope: Scope) -> Expression:
     sides = [_Side(operand, _compile(operand, scope)) for operand in (node.left, *node.comparators)]
     # A middle operand is evaluated twice, so each level of nesting would double the time.
     if any(map(_contains_chained_comparison, node.comparators[:-1])):
         raise _error(node, "chained comparisons cannot be nested")
     comparisons = [_comparison(kind, left, right) for kind, (left, right) in zip(node.ops, pairwise(sides), strict=True)]
     if len(comparisons) == 1:
-        return Typed(comparisons[0], _BOOLEAN)
-    return Typed(_short_circuit(comparisons, decisive=False), _BOOLEAN)
+        return Expression(comparisons[0], _BOOLEAN)
+    return Expression(_short_circuit(comparisons, decisive=False), _BOOLEAN)
 
 
 def _contains_chained_comparison(node: ast.expr) -> bool:
@@ -348,25 +338,25 @@ def _comparison(kind: ast.cmpop, left: _Side, right: _Side) -> Closure:
     elif isinstance(kind, (ast.In, ast.NotIn)):
         _validate_membership(left, right)
     else:
-        _require(left.typed, _NUMBER, left.node)
-        _require(right.typed, _NUMBER, right.node)
-    return _unless_either_null(compute, left.typed.run, right.typed.run)
+        _require(left.compiled, _NUMBER, left.node)
+        _require(right.compiled, _NUMBER, right.node)
+    return _unless_either_null(compute, left.compiled.run, right.compiled.run)
 
 
 def _validate_equality(left: _Side, right: _Side) -> None:
-    left_types = left.typed.types
-    right_types = right.typed.types
+    left_types = left.compiled.types
+    right_types = right.compiled.types
     if left_types and right_types and left_types.isdisjoint(right_types):
         raise _error(right.node, f"{_describe_types(left_types)} is compared with {_describe_types(right_types)}")
-    _validate_literals(left.typed.shape, right)
-    _validate_literals(right.typed.shape, left)
+    _validate_literals(left.compiled.shape, right)
+    _validate_literals(right.compiled.shape, left)
 
 
 def _validate_membership(element: _Side, collection: _Side) -> None:
-    _require(collection.typed, _ARRAY, collection.node)
-    _validate_literals(element.typed.shape, collection)
-    if collection.typed.shape:
-        _validate_literals(collection.typed.shape.items(), element)
+    _require(collection.compiled, _ARRAY, collection.node)
+    _validate_literals(element.compiled.shape, collection)
+    if collection.compiled.shape:
+        _validate_literals(collection.compiled.shape.items(), element)
 
 
 def _validate_literals(field_shape: Shape | None, other: _Side) -> None:
@@ -374,12 +364,12 @@ def _validate_literals(field_shape: Shape | None, other: _Side) -> None:
     allowed = field_shape.enum() if field_shape else None
     if allowed is None:
         return
-    for value in other.typed.literals or ():
+    for value in other.compiled.literals or ():
         if value not in allowed:
             raise _error(other.node, f'"{value}" is never a value of this field{did_you_mean(str(value), map(str, allowed))}')
 
 
-def _choice(node: ast.IfExp, scope: Scope) -> Typed:
+def _choice(node: ast.IfExp, scope: Scope) -> Expression:
     test = _compile(node.test, scope)
     if_true = _compile(node.body, scope)
     if_false = _compile(node.orelse, scope)
@@ -392,14 +382,14 @@ def _choice(node: ast.IfExp, scope: Scope) -> Typed:
         return if_true.run(frame) if holds else if_false.run(frame)
 
     if if_true.types and if_false.types:
-        return Typed(run, if_true.types | if_false.types)
-    return Typed(run, _ANYTHING)
+        return Expression(run, if_true.types | if_false.types)
+    return Expression(run, _ANYTHING)
 
 
 # --- functions
 
 
-def _call(node: ast.Call, scope: Scope) -> Typed:
+def _call(node: ast.Call, scope: Scope) -> Expression:
     if not isinstance(node.func, ast.Name) or node.keywords:
         raise _error(node, "only plain function calls are part of the check language")
     name = node.func.id
@@ -412,7 +402,7 @@ def _call(node: ast.Call, scope: Scope) -> Typed:
     return build(node, scope)
 
 
-def _known(node: ast.Call, scope: Scope) -> Typed:
+def _known(node: ast.Call, scope: Scope) -> Expression:
     [argument] = node.args
     if not isinstance(argument, (ast.Name, ast.Attribute)):
         raise _error(argument, "this function takes a field")
@@ -424,10 +414,10 @@ def _known(node: ast.Call, scope: Scope) -> Typed:
             frame.guarded += (dotted,)
         return read(frame) is not None
 
-    return Typed(known, _BOOLEAN)
+    return Expression(known, _BOOLEAN)
 
 
-def _limit(node: ast.Call, scope: Scope) -> Typed:
+def _limit(node: ast.Call, scope: Scope) -> Expression:
     [argument] = node.args
     if not isinstance(argument, ast.Constant) or not isinstance(argument.value, str):
         raise _error(argument, "limit takes the name of a threshold in quotes")
@@ -443,31 +433,31 @@ def _limit(node: ast.Call, scope: Scope) -> Typed:
         frame.reads[path] = value
         return value
 
-    return Typed(run, _types_of_value(default))
+    return Expression(run, _types_of_value(default))
 
 
-def _len(node: ast.Call, scope: Scope) -> Typed:
+def _len(node: ast.Call, scope: Scope) -> Expression:
     [operand] = _operands(node.args, _ARRAY | _STRING, scope)
-    return Typed(_unless_null(len, operand), _NUMBER)
+    return Expression(_unless_null(len, operand), _NUMBER)
 
 
-def _abs(node: ast.Call, scope: Scope) -> Typed:
+def _abs(node: ast.Call, scope: Scope) -> Expression:
     [operand] = _operands(node.args, _NUMBER, scope)
-    return Typed(_unless_null(abs, operand), _NUMBER)
+    return Expression(_unless_null(abs, operand), _NUMBER)
 
 
-def _extreme(choose: Callable[[Any, Any], Any], node: ast.Call, scope: Scope) -> Typed:
+def _extreme(choose: Callable[[Any, Any], Any], node: ast.Call, scope: Scope) -> Expression:
     """min and max."""
     left, right = _operands(node.args, _NUMBER, scope)
-    return Typed(_unless_either_null(choose, left, right), _NUMBER)
+    return Expression(_unless_either_null(choose, left, right), _NUMBER)
 
 
-def _startswith(node: ast.Call, scope: Scope) -> Typed:
+def _startswith(node: ast.Call, scope: Scope) -> Expression:
     left, right = _operands(node.args, _STRING, scope)
-    return Typed(_unless_either_null(lambda text, prefix: text.startswith(prefix), left, right), _BOOLEAN)
+    return Expression(_unless_either_null(lambda text, prefix: text.startswith(prefix), left, right), _BOOLEAN)
 
 
-def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], node: ast.Call, scope: Scope) -> Typed:
+def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], node: ast.Call, scope: Scope) -> Expression:
     """any, all and count: ``any(peer.up for peer in ring if peer.state == 'normal')``."""
     [generator] = node.args
     if not isinstance(generator, ast.GeneratorExp) or len(generator.generators) != 1:
@@ -487,7 +477,7 @@ def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], nod
 
     inner = Scope({**scope.names, variable: element_shape}, scope.limits, variable, scope.paths)
     *filters, test = _operands([*loop.ifs, generator.elt], _BOOLEAN, inner)
-    return Typed(_unless_null(summarise, _loop(source.run, variable, filters, test)), types)
+    return Expression(_unless_null(summarise, _loop(source.run, variable, filters, test)), types)
 
 
 def _loop(source: Closure, variable: str, filters: list[Closure], test: Closure) -> Closure:
@@ -515,7 +505,7 @@ def _count(results: list[Any]) -> int | None:
 
 
 # By name: the number of arguments, and the compiler.
-_FUNCTIONS: dict[str, tuple[int, Callable[[ast.Call, Scope], Typed]]] = {
+_FUNCTIONS: dict[str, tuple[int, Callable[[ast.Call, Scope], Expression]]] = {
     "known": (1, _known),
     "limit": (1, _limit),
     "len": (1, _len),
@@ -528,7 +518,7 @@ _FUNCTIONS: dict[str, tuple[int, Callable[[ast.Call, Scope], Typed]]] = {
     "count": (1, partial(_over_list, _count, _NUMBER)),
 }
 
-_COMPILERS: dict[type[ast.expr], Callable[[Any, Scope], Typed]] = {
+_COMPILERS: dict[type[ast.expr], Callable[[Any, Scope], Expression]] = {
     ast.Constant: _constant,
     ast.List: _sequence,
     ast.Tuple: _sequence,

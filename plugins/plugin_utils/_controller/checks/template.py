@@ -51,9 +51,8 @@ class _Sentence(NamedTuple):
 
 @dataclass(frozen=True)
 class Template:
-    """A compiled message. text is the source of all its sentences and conditions."""
+    """A compiled message."""
 
-    text: str
     sentences: tuple[_Sentence, ...]
     has_commands: bool = False
 
@@ -95,12 +94,10 @@ def compile_template(source: Sentences, scope: Scope, has_commands: bool = False
         raise ExpressionError('the last sentence is the fallback and cannot have "when"')
 
     sentences = []
-    sources = []
     for alternative in alternatives:
         when = compile_condition(alternative.when, scope) if alternative.when else None
         sentences.append(_Sentence(when, _compile_pieces(alternative.text, scope)))
-        sources += [alternative.when, alternative.text]
-    return Template(" ".join(filter(None, sources)), tuple(sentences), has_commands)
+    return Template(tuple(sentences), has_commands)
 
 
 def _compile_pieces(text: str, scope: Scope) -> tuple[_Piece, ...]:
