@@ -436,25 +436,12 @@ def _limit(node: ast.Call, scope: Scope) -> Expression:
     return Expression(run, _types_of_value(default))
 
 
-def _len(node: ast.Call, scope: Scope) -> Expression:
-    [operand] = _operands(node.args, _ARRAY | _STRING, scope)
-    return Expression(_unless_null(len, operand), _NUMBER)
-
-
-def _abs(node: ast.Call, scope: Scope) -> Expression:
-    [operand] = _operands(node.args, _NUMBER, scope)
-    return Expression(_unless_null(abs, operand), _NUMBER)
-
-
-def _extreme(choose: Callable[[Any, Any], Any], node: ast.Call, scope: Scope) -> Expression:
-    """min and max."""
-    left, right = _operands(node.args, _NUMBER, scope)
-    return Expression(_unless_either_null(choose, left, right), _NUMBER)
-
-
-def _startswith(node: ast.Call, scope: Scope) -> Expression:
-    left, right = _operands(node.args, _STRING, scope)
-    return Expression(_unless_either_null(lambda text, prefix: text.startswith(prefix), left, right), _BOOLEAN)
+def _of_values(compute: Callable[..., Any], takes: frozenset[str], gives: frozenset[str], node: ast.Call, scope: Scope) -> Expression:
+    """A function of one or two values, such as len or max. takes, gives: the types of its arguments and of its result."""
+    operands = _operands(node.args, takes, scope)
+    if len(operands) == 1:
+        return Expression(_unless_null(compute, *operands), gives)
+    return Expression(_unless_either_null(compute, *operands), gives)
 
 
 def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], node: ast.Call, scope: Scope) -> Expression:
@@ -508,11 +495,11 @@ def _count(results: list[Any]) -> int | None:
 _FUNCTIONS: dict[str, tuple[int, Callable[[ast.Call, Scope], Expression]]] = {
     "known": (1, _known),
     "limit": (1, _limit),
-    "len": (1, _len),
-    "abs": (1, _abs),
-    "min": (2, partial(_extreme, min)),
-    "max": (2, partial(_extreme, max)),
-    "startswith": (2, _startswith),
+    "len": (1, partial(_of_values, len, _ARRAY | _STRING, _NUMBER)),
+    "abs": (1, partial(_of_values, abs, _NUMBER, _NUMBER)),
+    "min": (2, partial(_of_values, min, _NUMBER, _NUMBER)),
+    "max": (2, partial(_of_values, max, _NUMBER, _NUMBER)),
+    "startswith": (2, partial(_of_values, lambda text, prefix: text.startswith(prefix), _STRING, _BOOLEAN)),
     "any": (1, partial(_over_list, any_of, _BOOLEAN)),
     "all": (1, partial(_over_list, all_of, _BOOLEAN)),
     "count": (1, partial(_over_list, _count, _NUMBER)),
