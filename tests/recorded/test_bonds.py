@@ -14,7 +14,7 @@ from simulator import healthy
 
 BONDS = Path(__file__).parent / "kernel-6.1" / "bond"
 UNDERLAY = Path(__file__).parents[2] / "roles" / "underlay" / "checks.yml"
-BOND_CHECKS = [check for check in checks.load_checks([UNDERLAY]) if check.naming.kind == "bond"]
+BOND_CHECKS = [check for check in checks.load_checks([UNDERLAY]) if check.definition.subject.kind == "bond"]
 
 DEGRADED = {"underlay.link.bond": "warn"}
 UNBUNDLED = {"underlay.link.aggregation": "warn"}

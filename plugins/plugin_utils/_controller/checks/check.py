@@ -15,33 +15,14 @@ from .template import Template
 
 
 @dataclass(frozen=True)
-class Naming:
-    """How the Subject of a finding is built from an entry's fields; None leaves the field at the entry's own, or empty."""
-
-    kind: str
-    name: Expression | None = None
-    peer: Expression | None = None
-    key: Expression | None = None
-
-
-@dataclass(frozen=True)
-class Escalation:
-    """Turns a check's warnings into failures if all of its subjects warn and meet the condition.
-
-    consequence  what the cloud then lacks
-    """
-
-    condition: Expression | None
-    consequence: str
-
-
-@dataclass(frozen=True)
 class Check:
     """One check, with its expressions and texts compiled.
 
     subjects    path of the subjects, split: ("facts", "links"), ("fleet", "agents"), ("facts",)
+    naming      the name, peer and key of a finding's Subject; None leaves that field empty
     verdicts    status and condition, the worst first
     messages    by status; remedies likewise
+    escalates_when  the further condition of fails_when_all, if it has one
     proof_fields  the fields of an entry that its proof needs
     keeps       the fields of an entry that a finding keeps among its values, although no condition or text reads them
     paths       every path that its conditions, texts and proof read: "delta.error_ratio", "fleet.agents"
@@ -55,7 +36,7 @@ class Check:
     asserts: str
     layer: Layer
     subjects: tuple[str, ...]
-    naming: Naming
+    naming: tuple[Expression | None, ...]
     definition: Definition
     generations: tuple[str, ...] = ()
     where: Expression | None = None
@@ -63,7 +44,7 @@ class Check:
     verdicts: tuple[tuple[Status, Expression], ...] = ()
     messages: Mapping[str, Template] = field(default_factory=dict)
     remedies: Mapping[str, Template] = field(default_factory=dict)
-    escalation: Escalation | None = None
+    escalates_when: Expression | None = None
     proof_fields: tuple[Expression, ...] = ()
     keeps: tuple[Expression, ...] = ()
     paths: frozenset[str] = frozenset()

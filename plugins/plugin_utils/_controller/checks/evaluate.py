@@ -79,13 +79,12 @@ class Verdict(Struct):
         return self.frame.names.get("host") or field_of(self.frame.entry, "host") or ""
 
     def subject(self) -> Subject:
-        naming = self.check.naming
-        fields = [naming.kind, self.host]
+        fields = [self.check.definition.subject.kind, self.host]
         if self.frame.entry is None:
             return Subject(*fields)
         # What only names the subject does not belong among its values.
         frame = Frame(self.frame.names, self.frame.limits, self.frame.entry)
-        for expression in (naming.name, naming.peer, naming.key):
+        for expression in self.check.naming:
             value = expression.run(frame) if expression else None
             fields.append("" if value is None else str(value))
         return Subject._make(fields)
@@ -138,7 +137,7 @@ class Evaluator:
                     quiet.append(verdict)
                 else:
                     findings.append(verdict.finding())
-        if check.escalation:
+        if check.definition.fails_when_all:
             _escalate(findings, quiet)
         return Evaluation(findings, quiet)
 
@@ -291,7 +290,7 @@ def _escalate(findings: Sequence[Finding], quiet: Iterable[Verdict]) -> None:
 
 
 def crash_finding(check: Check, host: str, error: Exception) -> Finding:
-    return Finding(check.id, Subject(check.naming.kind, host), "error", check.layer, check.asserts, reason=_crashed(error))
+    return Finding(check.id, Subject(check.definition.subject.kind, host), "error", check.layer, check.asserts, reason=_crashed(error))
 
 
 def _finding(verdict: Verdict) -> Finding:
@@ -342,11 +341,11 @@ def _overrule_by_observed_traffic(finding: Finding, frame: Frame) -> None:
 
 def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
     """Record CONSEQUENCE for a warning or failure that meets the check's fails_when_all. _escalate() looks for that value."""
-    escalation = check.escalation
-    if escalation is None or finding.status not in ("warn", "fail"):
+    rule = check.definition.fails_when_all
+    if rule is None or finding.status not in ("warn", "fail"):
         return
-    if escalation.condition is None or escalation.condition.run(frame):
-        frame.reads[CONSEQUENCE] = escalation.consequence
+    if check.escalates_when is None or check.escalates_when.run(frame):
+        frame.reads[CONSEQUENCE] = rule.means
 
 
 def _with_last_error(verdict: Verdict, finding: Finding) -> Finding:

@@ -21,7 +21,7 @@ from ..check_files.definition import Definition, Sentences, SentencesByStatus, T
 from ..fleet import schema as fleet_schema
 from ..model import EARLIER_GENERATIONS, PLACEHOLDER, Layer, Status
 from ..schema import Schema, convert, did_you_mean, schema_of
-from .check import Check, Escalation, Naming
+from .check import Check
 from .errors import CheckError, ExpressionError
 from .expression import Expression, Scope, compile_condition, compile_value
 from .schema import Shape
@@ -165,14 +165,14 @@ class _Compiler:
             asserts=" ".join(definition.asserts.split()),
             layer=definition.layer or _LAYER_OF_ROLE.get(role, "underlay"),
             subjects=self.path,
-            naming=self._naming(),
+            naming=tuple(map(self._subject_part, ("name", "peer", "key"))),
             generations=tuple(EARLIER_GENERATIONS.get(name, name) for name in definition.generations),
             where=self._condition("where", definition.where),
             skip_when=self._condition("skip_when", definition.skip_when),
             verdicts=tuple(verdicts),
             messages=self._templates("message", definition.message, statuses),
             remedies=self._templates("remedy", definition.remedy, statuses),
-            escalation=self._escalation(),
+            escalates_when=self._escalates_when(),
             proof_fields=self._proof_fields(),
             keeps=self._kept_fields(),
             paths=frozenset(self.scope.paths),
@@ -238,22 +238,19 @@ class _Compiler:
         paths = [path for path in PLACEHOLDER.findall(proof.run + proof.module) if path.partition(".")[0] in fields - of_subject]
         return tuple(self._value("report.proof.run", path) for path in paths)
 
-    def _escalation(self) -> Escalation | None:
+    def _escalates_when(self) -> Expression | None:
         rule = self.definition.fails_when_all
         if rule is None:
             return None
         if not self.definition.warns_when:
             raise self._error("fails_when_all", "must be used with warns_when")
-        return Escalation(self._condition("fails_when_all.and", rule.condition), rule.means)
+        return self._condition("fails_when_all.and", rule.condition)
 
     def _condition(self, key: str, text: str) -> Expression | None:
         try:
             return compile_condition(text, self.scope) if text else None
         except ExpressionError as error:
             raise self._error(key, str(error), error.column, " ".join(text.split())) from None
-
-    def _naming(self) -> Naming:
-        return Naming(self.definition.subject.kind, self._subject_part("name"), self._subject_part("peer"), self._subject_part("key"))
 
     def _subject_part(self, part: str) -> Expression | None:
         """Compile the subject's "name", "peer" or "key"; None if unset. The last two default to the entry's fields of these names."""

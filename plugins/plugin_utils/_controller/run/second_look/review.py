@@ -162,7 +162,8 @@ class Review:
     def checks_to_repeat(self, rules: Rules) -> list[Check]:
         """All checks of the suspected kinds of subject, because a port may go from one fault to another."""
         kinds = {suspicion.kind for suspicion in self.open.values()}
-        return [check for check in rules.checks if check.id in self.rests_on and (check.naming.kind in kinds or "fleet" in kinds)]
+        repeatable = (check for check in rules.checks if check.id in self.rests_on)
+        return [check for check in repeatable if check.definition.subject.kind in kinds or "fleet" in kinds]
 
     def consider(self, look: Look) -> None:
         """Settle what this look confirms or rules out."""
