@@ -7,7 +7,7 @@ from __future__ import annotations
 import datetime
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import lru_cache, reduce
 from itertools import chain
 from operator import attrgetter
@@ -307,7 +307,8 @@ def _finding(verdict: Verdict) -> Finding:
     finding.values = verdict.values()
     finding.evidence = _evidence(verdict)
     if check.definition.log and finding.status == "fail":
-        return _with_obstacle(verdict, _with_last_error(verdict, finding))
+        _add_last_error(finding, verdict)
+        _add_obstacle(finding, verdict)
     return finding
 
 
@@ -348,43 +349,34 @@ def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
         frame.reads[CONSEQUENCE] = rule.means
 
 
-def _with_last_error(verdict: Verdict, finding: Finding) -> Finding:
+def _add_last_error(finding: Finding, verdict: Verdict) -> None:
     """Add the last error in the service's own log to a failure, and prefer that error's remedy."""
-    host = finding.subject.host
     error = _entry_of_service(verdict, "last_words")
     if error is None:
-        return finding
+        return
 
     if error.remedy:
-        remedy = error.remedy
+        finding.remedy = error.remedy
     elif finding.values.get("running") is False:
-        remedy = f"Fix the error in the log first, if it is why the service stopped. {finding.remedy}"
-    else:
-        remedy = finding.remedy
+        finding.remedy = f"Fix the error in the log first, if it is why the service stopped. {finding.remedy}"
     age = "" if error.age_s is None else duration(error.age_s)
-    return replace(
-        finding,
-        message=t("cause.logged", message=finding.message.rstrip("."), age=age, line=error.message),
-        remedy=remedy,
-        values={**finding.values, LAST_ERROR: error.message},
-        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(host, error.item)])),
-    )
+    finding.message = t("cause.logged", message=finding.message.rstrip("."), age=age, line=error.message)
+    finding.values[LAST_ERROR] = error.message
+    finding.evidence = tuple(dict.fromkeys([*finding.evidence, Evidence(finding.subject.host, error.item)]))
 
 
-def _with_obstacle(verdict: Verdict, finding: Finding) -> Finding:
+def _add_obstacle(finding: Finding, verdict: Verdict) -> None:
     """Add to a failure the first stage at which its service fails. That is the present state, so its remedy overrules the log's."""
     blocked = _entry_of_service(verdict, "obstacles")
     if blocked is None:
-        return finding
+        return
     obstacle = blocked.obstacle
-    return replace(
-        finding,
-        message=f"{finding.message}; {obstacle.reason}",
+    if obstacle.remedy:
         # It may name a process, and that name must not pass for a command.
-        remedy=obstacle.remedy.replace("`", "'") if obstacle.remedy else finding.remedy,
-        values={**finding.values, OBSTACLE: obstacle.reason},
-        evidence=tuple(dict.fromkeys([*finding.evidence, Evidence(obstacle.host, obstacle.item)])),
-    )
+        finding.remedy = obstacle.remedy.replace("`", "'")
+    finding.message += f"; {obstacle.reason}"
+    finding.values[OBSTACLE] = obstacle.reason
+    finding.evidence = tuple(dict.fromkeys([*finding.evidence, Evidence(obstacle.host, obstacle.item)]))
 
 
 def _entry_of_service(verdict: Verdict, fact: str) -> Any:
