@@ -38,13 +38,6 @@ class Hub(NamedTuple):
     effects: tuple[int, ...]
 
 
-class _Causes(NamedTuple):
-    """The causes that are published under one key."""
-
-    failures: list[int]
-    warnings: list[int]
-
-
 class Graph:
     """Which finding explains which.
 
@@ -161,22 +154,18 @@ class Graph:
                 if key in published:
                     effects_by_key[key].append(node)
         for key, joined in effects_by_key.items():
-            failures, warnings = published[key]
-            self._add_hub(Hub(edge, tuple(joined)), failures)
-            if warnings:
+            self._add_hub(Hub(edge, tuple(joined)), self._with_status("fail", published[key]))
+            if warnings := self._with_status("warn", published[key]):
                 explained = joined if from_warning else self._with_status("warn", joined)
                 self._add_hub(Hub(edge, tuple(explained)), warnings)
 
-    def _publish(self, edge: Edge, causes: Sequence[int]) -> dict[Key, _Causes]:
+    def _publish(self, edge: Edge, causes: Sequence[int]) -> dict[Key, list[int]]:
         """Index the causes that meet the edge's conditions by their join keys (joins.py)."""
-        published: dict[Key, _Causes] = defaultdict(lambda: _Causes([], []))
+        published: dict[Key, list[int]] = defaultdict(list)
         for node in self._meeting(edge.on_cause, causes):
             for key in self._keys_of(cause_keys, node, edge):
                 self.work += 1
-                if self.nodes[node].status == "fail":
-                    published[key].failures.append(node)
-                else:
-                    published[key].warnings.append(node)
+                published[key].append(node)
         return published
 
     def _keys_of(self, key_function: KeyFunction, node: int, edge: Edge) -> list[Key]:
