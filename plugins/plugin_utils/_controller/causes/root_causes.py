@@ -103,8 +103,7 @@ class _Analysis:
         self.unconfirmed = without(candidates, self.roots)
         doubtful = filter(self._is_doubtful, findings)
         explainers = filter(self._may_explain, self.nodes)
-        suspects_by_root = suspects(self.roots, edges, doubtful, explainers, self.fleet)
-        self.suspects = dict(zip(map(id, self.roots), suspects_by_root, strict=True))
+        self.suspects = suspects(self.roots, edges, doubtful, explainers, self.fleet)
         self._symptom_cache: dict[tuple[int, ...], tuple[Symptom, ...]] = {}
 
     def root_causes(self) -> RootCauses:

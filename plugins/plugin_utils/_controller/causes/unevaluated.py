@@ -11,7 +11,7 @@ A failed finding is also a suspect if only an unreadable value of the root preve
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 
 from ..model import Finding, PossibleCause
 from .conditions import AnyOf, Condition, HostCondition, Match, all_hold, elements, is_missing, value_of
@@ -22,8 +22,8 @@ from .joins import Key, cause_keys, effect_keys, links_of
 
 def suspects(
     roots: Sequence[Finding], edges: Edges, doubtful: Iterable[Finding], failed: Iterable[Finding], fleet: Fleet
-) -> list[list[PossibleCause]]:
-    """The unevaluated findings that could explain each root, in a fixed order. Empty for a certain root.
+) -> dict[int, list[PossibleCause]]:
+    """By id() of each root, the unevaluated findings that could explain it, in a fixed order. Empty for a certain root.
 
     doubtful  unknown or unconfirmed findings, in a fixed order
     failed    findings that may explain others
@@ -43,38 +43,19 @@ def suspects(
         ]
         for cause, root in links:
             by_root[id(root)].setdefault(id(cause), PossibleCause(cause, edge.because))
-    return [list(by_root[id(root)].values()) for root in roots]
+    return {id(root): list(by_root[id(root)].values()) for root in roots}
 
 
 def _links_from_unevaluated(
     edge: Edge, causes: Sequence[Finding], roots: Sequence[Finding], fleet: Fleet, passing: _Passing
 ) -> Iterator[tuple[Finding, Finding]]:
     """(cause, root) for each unevaluated finding that would explain a root if it had failed."""
-    published = _publish_unevaluated(edge, causes, fleet, passing)
-    if not published:
+    applicable = (cause for cause in causes if all(_may_hold(condition, cause, fleet) for condition in edge.on_cause))
+    unrefuted = [cause for cause in applicable if not passing.refutes(cause)]
+    if not unrefuted:
         return
-    for root in roots:
-        if not all_hold(edge.on_effect, root, fleet):
-            continue
-        for key in effect_keys(root, edge.join, (), fleet):
-            for cause in published.get(key, ()):
-                if _may_match(edge, cause, root, fleet):
-                    yield cause, root
-
-
-def _publish_unevaluated(edge: Edge, causes: Sequence[Finding], fleet: Fleet, passing: _Passing) -> dict[Key, list[Finding]]:
-    """Index the unevaluated causes by their join keys (joins.py), leaving out those that are ruled out."""
-    published: dict[Key, list[Finding]] = defaultdict(list)
-    for cause in causes:
-        may_apply = all(_may_hold(condition, cause, fleet) for condition in edge.on_cause)
-        if not may_apply or passing.refutes(cause):
-            continue
-        keys = set(cause_keys(cause, edge.join, (), fleet))
-        if edge.always:
-            keys = keys - passing.effects_of(edge)
-        for key in keys:
-            published[key].append(cause)
-    return published
+    effects = (root for root in roots if all_hold(edge.on_effect, root, fleet))
+    yield from _joined(edge, unrefuted, effects, fleet, ruled_out=passing.effects_of(edge) if edge.always else ())
 
 
 def _links_to_unread_roots(
@@ -86,13 +67,29 @@ def _links_to_unread_roots(
     unread_roots = [root for root in roots if _may_be_effect(edge, root, fleet)]
     if not unread_roots:
         return
-    causes = [(cause, set(cause_keys(cause, edge.join, (), fleet))) for cause in failures if all_hold(edge.on_cause, cause, fleet)]
-    for root in unread_roots:
-        wanted = set(effect_keys(root, edge.join, (), fleet))
-        for cause, keys in causes:
-            is_severe_enough = cause.status == "fail" or root.status == "warn"
-            if is_severe_enough and wanted & keys and _may_match(edge, cause, root, fleet):
-                yield cause, root
+    causes = (cause for cause in failures if all_hold(edge.on_cause, cause, fleet))
+    for cause, root in _joined(edge, causes, unread_roots, fleet):
+        is_severe_enough = cause.status == "fail" or root.status == "warn"
+        if is_severe_enough:
+            yield cause, root
+
+
+def _joined(
+    edge: Edge, causes: Iterable[Finding], roots: Iterable[Finding], fleet: Fleet, ruled_out: Container[Key] = ()
+) -> Iterator[tuple[Finding, Finding]]:
+    """(cause, root) wherever the two share a join key (joins.py) that is not ruled out, and their values may match."""
+    published: dict[Key, list[Finding]] = defaultdict(list)
+    for cause in causes:
+        for key in set(cause_keys(cause, edge.join, (), fleet)):
+            if key not in ruled_out:
+                published[key].append(cause)
+    if not published:
+        return
+    for root in roots:
+        for key in effect_keys(root, edge.join, (), fleet):
+            for cause in published.get(key, ()):
+                if _may_match(edge, cause, root, fleet):
+                    yield cause, root
 
 
 def _may_be_effect(edge: Edge, root: Finding, fleet: Fleet) -> bool:
