@@ -9,12 +9,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from operator import attrgetter
 
 from ..check_files import ByCheck
 from ..check_files.definition import Traits
-from ..model import Finding
+from ..model import EVALUATED, Finding
 from .groups import group_by, hosts_of
 from .labels import Labels
 
@@ -33,14 +32,6 @@ def is_historic(finding: Finding) -> bool:
 def by_check(findings: Iterable[Finding]) -> dict[str, list[Finding]]:
     """The findings of each check, in their order."""
     return group_by(findings, attrgetter("check"))
-
-
-@dataclass(slots=True)
-class Tally:
-    """The results of one check on one host."""
-
-    passed: int = 0
-    failed: int = 0  # or warned
 
 
 class Fleet:
@@ -64,7 +55,7 @@ class Fleet:
         self.hosts = tuple(sorted(hosts_of(findings).union(self.labels) - {""}))
         self._passed_findings_of = passed_findings_of
         self._by_check = by_check(findings)
-        self._tallies: dict[str, dict[str, Tally]] = {}
+        self._status_cache: dict[str, dict[str, set[str]]] = {}
         self._failed: dict[str, set[str]] = {}
         self._shares: dict[str, float] = {}
         self._on_host: dict[str, dict[str, list[Finding]]] = {}
@@ -92,10 +83,9 @@ class Fleet:
 
     def unanimous(self, check: str, host: str) -> bool:
         """Whether the check failed or warned on the host and never passed there. Reaching a server that is not serving is no pass."""
-        tally = self._tally(check).get(host)
-        if tally is None or tally.failed == 0:
+        if FAILED.isdisjoint(self._statuses(check).get(host, ())):
             return False
-        if tally.passed == 0:
+        if not self.passed(check, host):
             return True
         serving_check = self.traits[check].served_by
         if not serving_check:
@@ -105,15 +95,14 @@ class Fleet:
 
     def knows(self, check: str, host: str) -> bool:
         """Whether the check has any finding for the host."""
-        return host in self._tally(check)
+        return host in self._statuses(check)
 
     def passed(self, check: str, host: str) -> bool:
-        tally = self._tally(check).get(host)
-        return tally is not None and tally.passed > 0
+        return not PASSED.isdisjoint(self._statuses(check).get(host, ()))
 
     def evaluated_hosts(self, check: str) -> list[str]:
         """The hosts on which the check has a result, in order."""
-        return sorted(host for host, tally in self._tally(check).items() if host and (tally.passed or tally.failed))
+        return sorted(host for host, statuses in self._statuses(check).items() if host and not statuses.isdisjoint(EVALUATED))
 
     def share(self, check: str) -> float:
         """The fraction of checked hosts on which the check failed (0 to 1)."""
@@ -150,7 +139,7 @@ class Fleet:
         if not member_check:
             return self.hosts
         if check not in self._member_cache:
-            self._member_cache[check] = tuple(sorted(self._tally(member_check).keys() - {""}))
+            self._member_cache[check] = tuple(sorted(self._statuses(member_check).keys() - {""}))
         return self._member_cache[check]
 
     def hosts_of(self, finding: Finding) -> tuple[str, ...]:
@@ -174,13 +163,11 @@ class Fleet:
             return False
         return bool(self.traits[finding.check].members_from) or not finding.subject.key
 
-    def _tally(self, check: str) -> dict[str, Tally]:
-        if check not in self._tallies:
-            hosts = self._tallies[check] = defaultdict(Tally)
+    def _statuses(self, check: str) -> dict[str, set[str]]:
+        """The statuses of one check on each host. Failures and warnings that may no longer be true count as unknown."""
+        if check not in self._status_cache:
+            by_host = self._status_cache[check] = defaultdict(set)
             for finding in self.of_check(check):
-                tally = hosts[finding.subject.host]
-                if finding.status in PASSED:
-                    tally.passed += 1
-                elif finding.status in FAILED and not is_historic(finding):
-                    tally.failed += 1
-        return self._tallies[check]
+                is_outdated = finding.status in FAILED and is_historic(finding)
+                by_host[finding.subject.host].add("unknown" if is_outdated else finding.status)
+        return self._status_cache[check]
