@@ -27,8 +27,8 @@ from ..report import plain
 from ..run.rules import Rules
 from ..run.server_names import directory_of, late_names, owner_of, resolve_names, servers_on
 from ..texts import t
-from ..topology.model import Directory, Topology, group_by
-from ..trace.endpoints.resolve import ResolvedEndpoint, host_key, inventory_names
+from ..topology.model import Directory, group_by
+from ..trace.endpoints.resolve import ResolvedEndpoint, host_key
 from . import common
 from .current_run import chosen_cloud
 from .errors import one_line
@@ -89,12 +89,11 @@ def seek_unplugged(record: Record, ports: Iterable[ResolvedEndpoint]) -> list[st
     return _seek(record, sorted(servers)) if servers else []
 
 
-def finish_unplugged(record: Record, topology: Topology, server_id: str, task_vars: Mapping[str, Any]) -> None:
-    """Save which hosts have that server, and which do not. Raises RecordError."""
+def finish_unplugged(record: Record, hosts_by_id: Mapping[str, str | None], server_id: str, task_vars: Mapping[str, Any]) -> None:
+    """Save which hosts have that server, and which do not. hosts_by_id: their inventory names. Raises RecordError."""
     answers = _answers(record, task_vars)
     found = [server for answer in answers.values() for server in answer.get("servers", ()) if server["id"] == server_id]
     without_it = {host for host, answer in answers.items() if answer.get("listed")} - {server["host"] for server in found}
-    hosts_by_id = inventory_names(topology, {host: record.host(host).address for host in record.hosts()})
     lookup = record.run.lookup
     lookup.names = [sought for sought in lookup.names if sought.name != server_id]
     lookup.names.append(SoughtName(server_id, found))

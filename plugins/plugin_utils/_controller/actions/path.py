@@ -45,8 +45,8 @@ from ..trace.endpoints.resolve import (
     EndpointNotFound,
     PortlessServer,
     ResolvedEndpoint,
-    find_inventory_name,
     has_attachment,
+    inventory_names,
     labels_by_id,
     resolve_server,
     with_missing_ports,
@@ -91,22 +91,22 @@ class ActionModule(FleetAction):
             topology = _topology(record)
         past = common.past_of(record, options.since) if options.since else None
         endpoints, choices = _resolve_or_tell_past(topology, names, past, options.service)
-        addresses = {host: record.host(host).address for host in record.hosts()}
+        hosts_by_id = inventory_names(topology, {host: record.host(host).address for host in record.hosts()})
         if is_find:
             if arguments.get("searched"):
-                lookup.finish_unplugged(record, topology, str(endpoints[0]["server"]), task_vars)
+                lookup.finish_unplugged(record, hosts_by_id, str(endpoints[0]["server"]), task_vars)
             elif options.vm and (searched := lookup.seek_unplugged(record, endpoints)):
                 return _pass_on(record, searched=searched)
             # Traffic is only followed between taps and uplinks.
             followed = list(filter(has_attachment, endpoints))
-            attachments = [_attachments_in_inventory(topology, endpoint, addresses) for endpoint in followed]
+            attachments = [_attachments_in_inventory(topology, endpoint, hosts_by_id) for endpoint in followed]
             return _pass_on(record, **self._plan(record, followed, attachments, options))
-        hosts = [find_inventory_name(endpoint, topology, addresses) for endpoint in endpoints]
+        with_hosts = [(endpoint, hosts_by_id.get(endpoint["host_id"] or "")) for endpoint in endpoints]
         for choice in choices:
             self.note(plain(choice))
         if options.vm:
-            return self._locate(record, topology, list(zip(endpoints, hosts, strict=True)), options, past)
-        return self._trace(record, topology, list(zip(endpoints, hosts, strict=True)), options, past)
+            return self._locate(record, topology, with_hosts, options, past)
+        return self._trace(record, topology, with_hosts, options, past)
 
     def _plan(
         self,
@@ -287,10 +287,10 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[R
     return [source, destination], choices
 
 
-def _attachments_in_inventory(topology: Topology, endpoint: ResolvedEndpoint, addresses: Mapping[str, str | None]) -> list[Attachment]:
+def _attachments_in_inventory(topology: Topology, endpoint: ResolvedEndpoint, hosts_by_id: Mapping[str, str | None]) -> list[Attachment]:
     """The attachments of an endpoint, each with its host's name in the inventory."""
     attachments = find_attachments(topology, {}, endpoint, None)
-    return [replace(attachment, host=find_inventory_name(attachment.endpoint, topology, addresses) or "") for attachment in attachments]
+    return [replace(attachment, host=hosts_by_id.get(attachment.endpoint["host_id"] or "") or "") for attachment in attachments]
 
 
 def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:

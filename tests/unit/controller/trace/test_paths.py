@@ -31,7 +31,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
     ResolvedEndpoint,
-    find_inventory_name,
+    inventory_names,
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import LossReason
@@ -342,7 +342,7 @@ def test_a_machine_is_found_by_all_its_names(asked: str) -> None:
     told = topology()
     end = resolve_endpoint(built(told), asked)
     assert (end["port"], end["host"], end["network_name"]) == (port_of("10.0.0.2"), "c2.example.org", "blue")
-    assert find_inventory_name(end, built(told), {"c1": None, "c2": "192.0.2.7"}) == "c2"
+    assert inventory_names(built(told), {"c1": None, "c2": "192.0.2.7"})[end["host_id"]] == "c2"
 
 
 def test_causes_that_explain_a_path() -> None:

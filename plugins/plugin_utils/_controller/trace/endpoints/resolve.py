@@ -323,16 +323,11 @@ def _names_by_id(objects: Mapping[str, Any]) -> dict[str, str]:
     return {uuid: named.name or uuid for uuid, named in objects.items()}
 
 
-def find_inventory_name(endpoint: ResolvedEndpoint, topology: Topology, addresses: Mapping[str, str | None]) -> str | None:
-    """The inventory name of the host that an endpoint is bound to, matched by name, then by address; None if there is none.
+def inventory_names(topology: Topology, addresses: Mapping[str, str | None]) -> dict[str, str | None]:
+    """The inventory name of each host by its UUID, matched by name, then by address; None if there is none.
 
     addresses  by inventory name, the address that Ansible connects to, if one is set
     """
-    return inventory_names(topology, addresses).get(endpoint["host_id"] or "")
-
-
-def inventory_names(topology: Topology, addresses: Mapping[str, str | None]) -> dict[str, str | None]:
-    """As find_inventory_name(), for each host by its UUID."""
     last_first = sorted(addresses, reverse=True)  # so that the alphabetically first name wins a clash
     by_name = {host_key(name): name for name in last_first}
     by_address = {addresses[name]: name for name in last_first}
