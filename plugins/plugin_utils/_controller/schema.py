@@ -214,8 +214,7 @@ def _not_one_of(value: Any, kind: Any) -> str:
     literals = [alternative for alternative in _unwrap(kind) if get_origin(alternative) is Literal]
     words = [str(word) for literal in literals for word in get_args(literal)]
     message = f'"{value}" is not one of {", ".join(words)}'
-    hint = did_you_mean(str(value), words)
-    return message + hint if "did you mean" in hint else message
+    return message + did_you_mean(str(value), words, lists_known=False)
 
 
 def _types_in_words(union: str) -> str:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from .....module_utils._host.bgp.model import Router
 from ...network.ip import is_in_network
+from ...three_valued import any_of
 from ..observe.attachment import Attachment
 from ..observe.observation import BGP, FLOWS, TOOL_OUTPUT, unchecked_observations
 from ..phrases import Phrase, phrase
@@ -102,10 +103,9 @@ def _has_learnt_no_prefixes(router: Router) -> bool:
 
 def _gateway_announces(gateway: Attachment, address: str) -> bool | None:
     """Whether a gateway originates a route for the address and sends it to a peer; None: not known, or it has no BGP."""
-    states = {_router_announces(router, address) for router in gateway.bgp_routers}
-    if True in states:
-        return True
-    return False if states == {False} else None
+    if not gateway.bgp_routers:
+        return None
+    return any_of(_router_announces(router, address) for router in gateway.bgp_routers)
 
 
 def _router_announces(router: Router, address: str) -> bool | None:
