@@ -8,3 +8,5 @@ bugfixes:
   - A function that fails only on hosts without VMs names them, instead of being shown as working on all hosts.
   - The ``trace`` commands of the matrix page have the inventory and login, or the record.
   - If no security group rule allows a service, ``trace`` no longer cites logged changes of rules for other services.
+  - The firewall check reads the port of a server with an IPv6 address, and fixes for ICMPv6 rules use ``--icmp-type``.
+  - A single-quoted last setting of ``midolman-env.sh`` needs no final newline.

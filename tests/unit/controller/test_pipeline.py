@@ -339,6 +339,20 @@ def test_the_report_describes_the_values_of_a_views_source(record: Record) -> No
     assert "The fraction of non-reserved space in use" in (record.path / "report.html").read_text()
 
 
+def test_a_stale_edge_of_an_own_check_names_the_way_out(record: Record) -> None:
+    own = {"id": "site.disk", "asserts": "Disks are empty.", "subjects": "fleet.used_filesystems", "subject": {"kind": "disk"}}
+    own |= {"fails_when": "filesystem.used_ratio > 0.2", "message": "it is used"}
+    own |= {"explains": [{"checks": ["agent.gone"], "join": "same", "because": "It was removed."}]}
+    record.update_manifest({"checks": [{"file": "site.yml", "checks": [own]}]})
+    with pytest.raises(CheckError, match=r"midonet_rules=ours: 1-site.yml.*agent.gone"):
+        pipeline.diagnose(record)
+
+
+def test_a_directory_in_place_of_evidence_is_no_crash(record: Record) -> None:
+    (record.path / "hosts/stray/a.evidence").mkdir(parents=True)
+    assert "stray" in Record.open(record.path).hosts()
+
+
 def test_a_proof_names_the_field_of_a_views_source(record: Record) -> None:
     def diagnose_with(command: str) -> dict:
         own = {"id": "site.disk", "asserts": "Disks are empty.", "subjects": "fleet.used_filesystems", "subject": {"kind": "disk"}}

@@ -45,7 +45,9 @@ def parse(text: str) -> Parsed[dict[str, str]]:
 
 
 def _may_be_truncated(raw: str) -> bool:
-    return raw.startswith(("'", '"')) and _closing_double_quote(raw) is None
+    if raw.startswith("'"):
+        return "'" not in raw[1:]
+    return raw.startswith('"') and _closing_double_quote(raw) is None
 
 
 def _value(raw: str, variables: dict[str, str]) -> str:

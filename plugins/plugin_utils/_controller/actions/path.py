@@ -101,7 +101,7 @@ class ActionModule(FleetAction):
             followed = list(filter(has_attachment, endpoints))
             attachments = [_attachments_in_inventory(topology, endpoint, hosts_by_id) for endpoint in followed]
             return _pass_on(record, **self._plan(record, followed, attachments, options))
-        with_hosts = [(endpoint, hosts_by_id.get(endpoint["host_id"] or "")) for endpoint in endpoints]
+        with_hosts = [(endpoint, _host_of(endpoint, hosts_by_id)) for endpoint in endpoints]
         for choice in choices:
             self.note(plain(choice))
         if options.vm:
@@ -287,10 +287,14 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[R
     return [source, destination], choices
 
 
+def _host_of(endpoint: ResolvedEndpoint, hosts_by_id: Mapping[str, str | None]) -> str | None:
+    return hosts_by_id.get(endpoint["host_id"] or "")
+
+
 def _attachments_in_inventory(topology: Topology, endpoint: ResolvedEndpoint, hosts_by_id: Mapping[str, str | None]) -> list[Attachment]:
     """The attachments of an endpoint, each with its host's name in the inventory."""
     attachments = find_attachments(topology, {}, endpoint, None)
-    return [replace(attachment, host=hosts_by_id.get(attachment.endpoint["host_id"] or "") or "") for attachment in attachments]
+    return [replace(attachment, host=_host_of(attachment.endpoint, hosts_by_id) or "") for attachment in attachments]
 
 
 def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:

@@ -84,8 +84,7 @@ def _suites(
     diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount]
 ) -> dict[str, dict[tuple[str, str], _Case]]:
     """The cases by layer, and by check and role."""
-    roots = {entry_key(root): cause["title"] for cause in diagnosis["causes"] for root in cause["findings"]}
-    causes = {key: title for key, title in cause_titles(diagnosis).items() if key not in roots}
+    roots, causes = _titles(diagnosis)
     doubts = _doubts(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
@@ -117,6 +116,12 @@ def _function_outcome(function: FunctionStatus) -> str:
     if function["required"] or function["state"] == "broken":
         return "failed"
     return {"configured": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
+
+
+def _titles(diagnosis: Mapping[str, Any]) -> tuple[dict[FindingKey, str], dict[FindingKey, str]]:
+    """The title of the cause of each root, and of each symptom."""
+    roots = {entry_key(root): cause["title"] for cause in diagnosis["causes"] for root in cause["findings"]}
+    return roots, {key: title for key, title in cause_titles(diagnosis).items() if key not in roots}
 
 
 def _doubts(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:

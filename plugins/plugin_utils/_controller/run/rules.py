@@ -23,6 +23,7 @@ from ..record.names import safe_name
 from ..record.record import Record
 from ..report.check_details import CheckDetails
 from ..report.pictures import checks_drawn
+from ..schema import FileError
 from . import stamps
 from .garbage import without_garbage_collection
 
@@ -186,7 +187,7 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
             paths.append(path)
         try:
             return with_own_checks(paths)
-        except CheckError as error:
+        except FileError as error:
             mistake = str(error).replace(f"{directory}/", "")
             raise CheckError(f"{record.path}: its own checks cannot be used; analyse it with midonet_rules=ours: {mistake}") from None
 

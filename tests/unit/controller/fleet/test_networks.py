@@ -6,6 +6,7 @@ import ipaddress
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.hosts import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import Fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.required_traffic import _split_server
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import Networks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from hypothesis import given
@@ -52,3 +53,8 @@ def test_inside(addresses: list[list[str]], network: str) -> None:
     found = Fleet(hosts, Topology()).inside(network)
     assert [(host.name, address) for _number, host, address in found] == wanted
     assert found == sorted(found, key=lambda one: one[0])
+
+
+def test_a_server_s_port_is_read_behind_any_kind_of_address():
+    ports = {"zk1:2182": 2182, "[fd00::1]:2182": 2182, "zk1": 2181, "fd00::1": 2181, "[fd00::1]": 2181}
+    assert {server: _split_server(server, 2181)[1] for server in ports} == ports

@@ -125,3 +125,7 @@ def test_nonsense_is_reported_and_the_rest_read() -> None:
 def test_never_raises(content: str) -> None:
     text.load(content)
     text.load("# midonet.diagnostics evidence 1\n# host " + content)
+
+
+def test_a_header_may_have_a_long_run_of_blanks():
+    assert text.load("==== a.b round=2" + " " * 100_000 + "rc=3 \r\n").outputs[0].exit_code == 3

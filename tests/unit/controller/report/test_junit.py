@@ -31,7 +31,9 @@ def test_a_case_for_each_check_and_role() -> None:
         "midonet.underlay.zk underlay.ping.peer",
         "midonet.underlay.zk underlay.resource.disk",
     }
-    assert cases["midonet.simulation.zk", "zookeeper.process"] == {"failure": "1 of 3 failed: ZooKeeper has no quorum: zk2 and zk3 do not serve"}
+    assert cases["midonet.simulation.zk", "zookeeper.process"] == {
+        "failure": "1 of 3 failed: ZooKeeper has no quorum: zk2 and zk3 do not serve"
+    }
     quorum = "ZooKeeper has no quorum: zk2 and zk3 do not serve"
     assert cases["midonet.simulation.compute", "agent.process.midolman"] == {"skipped": f"2 of 2 explained: follows from: {quorum}"}
     assert cases["midonet.underlay.compute", "underlay.time.offset"]["system-out"].startswith("2 of 2 warned")

@@ -11,6 +11,8 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import confirm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import catalogue
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.security_groups import create_command
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import GroupRule
 from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof
 from recorded_cloud import ROLES
 
@@ -50,3 +52,9 @@ def test_the_matrix_s_trace_reads_the_same_source():
     given = {"inventory": ["my hosts.ini"], "become": True, "subset": "api1"}
     assert confirm.trace_options(given) == "-i 'my hosts.ini' --become"
     assert confirm.trace_options({**given, "midonet_record": "records/a"}) == "-e midonet_record=records/a"
+
+
+def test_an_icmp_rule_has_a_type_under_any_of_its_names():
+    for protocol in ("icmp", "58", "icmpv6", "ipv6-icmp"):
+        rule = GroupRule(id="", group="g", direction="ingress", protocol=protocol, ports="128")
+        assert "--icmp-type 128" in str(create_command(rule))

@@ -525,3 +525,8 @@ def test_sessions_of_a_log_without_its_end_are_unknown() -> None:
     assert built("compute", agent__log=text)["nsdb"]["events"]["disconnects_last_hour"] == 0
     cut = built("compute", agent__log=text + "2026.11.22 22:0")["nsdb"]["events"]
     assert (cut["disconnects_last_hour"], cut["expirations_last_hour"], cut["last"], cut["last_age_s"]) == (None, None, None, None)
+
+
+def test_a_last_line_without_a_newline_is_cut_only_if_its_quote_is_open():
+    assert shell_variables.parse("MAX_HEAP_SIZE='2G'").data == {"MAX_HEAP_SIZE": "2G"}
+    assert not shell_variables.parse("MAX_HEAP_SIZE='2").data

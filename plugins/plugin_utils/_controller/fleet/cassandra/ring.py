@@ -84,8 +84,7 @@ class _Complaints(NamedTuple):
 
 def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     """One entry per node, combining the views of all nodes that answered."""
-    all_sightings = (_Sighting(host.name, member) for host in viewers for member in host.cassandra["ring"] or ())
-    sightings_by_address = group_by(all_sightings, lambda sighting: sighting.member["address"])
+    sightings_by_address = _sightings_by_address(viewers)
     # A node that is absent from a partial view may still be in the ring.
     complete_viewers = {host.name for host in viewers if host.is_complete("cassandra", _STATUS_COMMAND_ID)}
     complaints = _credible_complaints(fleet, sightings_by_address, complete_viewers, len(viewers))
@@ -119,6 +118,11 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
             )
         )
     return ring
+
+
+def _sightings_by_address(viewers: list[Host]) -> dict[str, list[_Sighting]]:
+    sightings = (_Sighting(host.name, member) for host in viewers for member in host.cassandra["ring"] or ())
+    return group_by(sightings, lambda sighting: sighting.member["address"])
 
 
 def _credible_complaints(

@@ -250,6 +250,6 @@ def client_services(host: Host, one_per_port: bool) -> Iterator[list[RequiredTra
 
 @lru_cache(maxsize=256)
 def _split_server(server: str, default_port: int) -> tuple[str, int]:
-    _host, _colon, port = server.rpartition(":")
-    has_port = server.count(":") == 1 and port.isdecimal()
+    port = server.rpartition(":")[2]
+    has_port = host_of(server) != server and port.isdecimal()
     return host_of(server), (int(port) if has_port else default_port)

@@ -109,7 +109,7 @@ def create_command(rule: GroupRule) -> Command:
 
 def _port_options(rule: GroupRule) -> dict[str, str | None]:
     bounds = rule.ports.split(":") if rule.ports else []
-    if rule.protocol in ("icmp", "1", "58"):
+    if protocol_number(rule) in (ICMP, REFUSED_PROTOCOLS["ipv6-icmp"]):
         return dict(zip(("--icmp-type", "--icmp-code"), bounds, strict=False))
     return {"--dst-port": ":".join(dict.fromkeys(bounds))}
 
