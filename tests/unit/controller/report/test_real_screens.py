@@ -31,6 +31,7 @@ def record_named(tmp_path):
         ("connectivity-no-route-back", ["the way out and in broken"]),
         ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),
         ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),
+        ("cloud-changed-while-cluster-down", ["Changed in the topology in the last hour"]),
         ("nova-two-unbound-one-crashed", ["`openstack server start 06c5c38e-0126-44d4-9546-1c2d0fc00403`"]),
     ],
 )

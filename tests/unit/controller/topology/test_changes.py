@@ -86,8 +86,8 @@ def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):
     [cause], [change] = diagnosis["causes"], diagnosis["changes"]
     assert change["text"] == f"the ingress chain of security group {change['name']} last changed {BY_HAND}"
     assert rule.id in cause["description"] and change["text"] in cause["description"]
-    assert " ".join(screen({**diagnosis, "causes": [cause] * 2, "changes": []}).split()).count(change["text"]) == 2
-    assert all("Changed in the topology in the last hour" in render(diagnosis) for render in (screen, markdown, html))
+    assert " ".join(screen(diagnosis).split()).count(change["text"]) == 1
+    assert all("Changed in the topology in the last hour" in render(diagnosis) for render in (markdown, html))
 
 
 @pytest.mark.parametrize(("name", "shown"), [("cloud-path-mtu-1400", set()), ("cloud-wrong-half-announced", {"edge"})])

@@ -9,6 +9,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import shell_variables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from fact_support import FIXTURES, built, fixture, printed
 
