@@ -25,7 +25,9 @@ options:
         that, and the objects that C(midonet) made of it. A side that lacks it is empty, and one that could not be read is null.
     type: str
   port:
-    description: Like O(id) for a port, but faster. It does not ask Neutron, and reads only the port's part of NSDB on MidoNet 5.
+    description:
+      - The UUID of one port. The task then returns only C(port), with C(admin_up), C(active), C(bound_to) and C(bindings), and
+        RV(about) if it was not found. This is faster than O(id), because it skips Neutron, and on MidoNet 5 most of NSDB.
     type: str
 notes:
   - Runs the commands C(api.http), C(topology.host_bindings), C(topology.machines), C(topology.neutron), C(topology.neutron_copy),

@@ -135,7 +135,7 @@ checks:
     report:
       label: VMs on disabled ports
       breaks: [connections]
-      proof: {output: topology.rest, line: '{key}'}
+      proof: {module: 'topology_info -a port={key}', look_for: admin_up is false, output: topology.rest, line: '{key}'}
       volatile: [changed]
 
   - id: topology.port.bound

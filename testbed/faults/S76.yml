@@ -20,3 +20,4 @@ lab:
       run: ip netns exec vm0 ping -n -q -c 2 -W 1 10.0.0.43
       healthy: ' 0% packet loss'
       broken: ' 100% packet loss'
+  proof_shows: '"bound_to": null'

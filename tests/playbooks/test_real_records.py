@@ -60,6 +60,10 @@ def test_every_record_has_a_truth() -> None:
     assert archives == {real.archive for real in RECORDS.values()}
 
 
+def json_in(output: str) -> dict:
+    return json.loads(output[output.index("{") :])
+
+
 def replay_a_drift(shop: Shop) -> None:
     record = RECORDS["cloud-changed-while-cluster-down"].unpack(shop.path)
     inventory = (ROOT / "inventories/real.yml").read_text().replace("    cassandra: {hosts: {controller: {}}}\n", "")
@@ -71,11 +75,21 @@ def test_the_proof_of_a_drift_shows_both_sides_of_that_object(shop: Shop) -> Non
     shop.play("troubleshoot", "--become")
     causes = json.loads((shop.records()[-1] / "diagnosis.json").read_text())["causes"]
     [proof] = next(cause["prove"] for cause in causes if "203.0.113.22" in cause["title"])
-    output = shop.run(*shlex.split(proof)).output
-    sides = json.loads(output[output.index("{") :])
+    sides = json_in(shop.run(*shlex.split(proof)).output)
     [in_neutron], [in_midonet] = sides["neutron"], sides["midonets_copy"]
     assert in_neutron["id"] == in_midonet["id"]
     assert in_neutron["port_id"] != in_midonet["port_id"]
+
+
+def test_the_proof_of_a_wrong_binding_has_only_the_state_of_the_port(shop: Shop) -> None:
+    replay_a_drift(shop)
+    ask = ("ansible", "controller", "-i", "fleet.yml", "-m", "midonet.diagnostics.topology_info", "-a")
+    binding = json_in(shop.run(*ask, "query=topology.bindings[0]").output)["result"]
+    result = json_in(shop.run(*ask, f"port={binding['port_id']}").output)
+    port = result.pop("port")
+    assert result == {"changed": False}
+    assert set(port) == {"admin_up", "active", "bound_to", "bindings"}
+    assert port["bindings"] == [f"{binding['interface']} on {port['bound_to']}: port {binding['port_id']}"]
 
 
 def test_no_repair_is_made_from_a_record(shop: Shop) -> None:

@@ -30,7 +30,7 @@ from ..record.record import ANSWERED
 from ..run.garbage import without_garbage_collection
 from ..schema import did_you_mean
 from ..topology import sources
-from ..topology.explain.one_object import sides_of
+from ..topology.explain.one_object import port_state, sides_of
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
 from ..trace.inquiry import Inquiry
@@ -84,47 +84,28 @@ class InfoQuery:
 def _bindings_view(facts: QueryFacts) -> dict[str, Any]:
     """This host's bindings and the state of their interfaces; all bindings if it has no host ID."""
     host_id = facts["agent"]["host_id"] if facts["agent"] else None
-    datapath_ports = _datapath_port_names(facts)
-    return {
-        "host_id": host_id,
-        "bindings": _bindings_of(facts, host_id),
-        "ports": None if datapath_ports is None else sorted(datapath_ports),
-    }
+    ports = facts["datapath"]["ports"] if facts["datapath"] else None
+    names = None if ports is None else sorted({port["name"] for port in ports})
+    return {"host_id": host_id, "bindings": _bindings_of(facts, host_id, names), "ports": names}
 
 
-def _bindings_of(facts: QueryFacts, host_id: str | None) -> list[dict[str, Any]] | None:
+def _bindings_of(facts: QueryFacts, host_id: str | None, datapath_ports: list[str] | None) -> list[dict[str, Any]] | None:
     topology = facts["topology"]
     if topology is None or not topology.bindings.was_read:
         return None
     admin_up = None if facts["links"] is None else {link["name"]: link["admin_up"] for link in facts["links"]}
-    datapath_ports = _datapath_port_names(facts)
     bindings: list[dict[str, Any]] = []
     for binding in topology.bindings.known:
-        entry = {"host_id": binding.host_id, "interface": binding.interface, "port": binding.port_id}
-        if binding.host_id == host_id:
-            bindings.append({**entry, **_interface_state(binding.interface, admin_up, datapath_ports)})
-        elif host_id is None:
-            # It may belong to another host, so this host's interfaces say nothing about it.
-            bindings.append({**entry, **_interface_state(binding.interface, None, None)})
+        is_own = binding.host_id == host_id  # this host's interfaces say nothing about another's binding
+        state: dict[str, bool | None] = {"link_exists": None, "link_up": None, "in_datapath": None}
+        if is_own and admin_up is not None:
+            state["link_exists"] = binding.interface in admin_up
+            state["link_up"] = admin_up.get(binding.interface or "")
+        if is_own and datapath_ports is not None:
+            state["in_datapath"] = binding.interface in datapath_ports
+        if is_own or host_id is None:
+            bindings.append({"host_id": binding.host_id, "interface": binding.interface, "port": binding.port_id, **state})
     return bindings
-
-
-def _datapath_port_names(facts: HostFacts) -> set[str] | None:
-    datapath = facts["datapath"]
-    if datapath is None or datapath["ports"] is None:
-        return None
-    return {port["name"] for port in datapath["ports"]}
-
-
-def _interface_state(interface: str | None, admin_up: Mapping[str, bool] | None, datapath_ports: set[str] | None) -> dict[str, bool | None]:
-    """Whether an interface exists, is up and is in the datapath; None where unknown."""
-    state: dict[str, bool | None] = {"link_exists": None, "link_up": None, "in_datapath": None}
-    if admin_up is not None:
-        state["link_exists"] = interface in admin_up
-        state["link_up"] = admin_up.get(interface or "")
-    if datapath_ports is not None:
-        state["in_datapath"] = interface in datapath_ports
-    return state
 
 
 def _zones_view(facts: QueryFacts) -> dict[str, Any]:
@@ -285,6 +266,8 @@ def answer(action: BaseAction, name: str, arguments: Mapping[str, Any], task_var
     if isinstance(facts, str):
         return internal_error_result(facts)
     result = query.view(facts) if query.view else {subsystem: as_data(facts.get(subsystem)) for subsystem in query.subsystems}
+    if result.get("port"):  # `about` would only say that the rest of NSDB was not read
+        return result
     if len(query.subsystems) == 1:
         return {**result, "about": facts["about"][query.subsystems[0]]}
     return {**result, "about": {subsystem: facts["about"][subsystem] for subsystem in query.subsystems}}
@@ -300,8 +283,10 @@ def _for_one_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQuery
         raise UserError("topology_info takes only one of id, port and query")
     if not UUID.fullmatch(uuid) and not ip.is_ipv4_address(uuid):
         raise UserError(f"topology_info: {uuid!r} is not a whole UUID")
-    query = replace(query, view=lambda facts: sides_of(facts["topology"] or Topology(), uuid))
-    return replace(query, leaves_out=(readers.NEUTRON_COMMAND,), inquiries=(Inquiry((uuid,), ANY),)) if port else query
+    if not port:
+        return replace(query, view=lambda facts: sides_of(facts["topology"] or Topology(), uuid))
+    query = replace(query, view=lambda facts: {"port": port_state(facts["topology"] or Topology(), uuid)})
+    return replace(query, leaves_out=(readers.NEUTRON_COMMAND,), inquiries=(Inquiry((uuid,), ANY),))
 
 
 def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:

@@ -10,7 +10,7 @@ import pytest
 import real_fixes
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import sides_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import port_state, sides_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
@@ -32,6 +32,8 @@ def test_the_subject_of_each_real_fault_shows_it():
 def test_a_side_that_lacks_the_object_differs_from_one_that_was_not_read():
     assert sides_of(recorded_cloud.topology(), "unknown") == {"midonet": {}, "midonets_copy": [], "neutron": None}
     assert set(sides_of(Topology(), "unknown").values()) == {None}
+    assert port_state(recorded_cloud.topology(), "unknown") == {}
+    assert port_state(Topology(), "unknown") is None
 
 
 def test_a_port_is_shown_with_its_hosts_name():

@@ -20,6 +20,15 @@ def sides_of(topology: Topology, uuid: str) -> dict[str, Any]:
     }
 
 
+def port_state(topology: Topology, uuid: str) -> dict[str, Any] | None:
+    """Whether the port works, and where it is bound. Empty if there is no such port, and None if ports were not read."""
+    port = topology.ports.get(uuid)
+    if port is None:
+        return {} if topology.ports.was_read else None
+    host = port.host_id and (topology.hosts.resolve(port.host_id).name or port.host_id)
+    return {"admin_up": port.admin_up, "active": port.active, "bound_to": host, "bindings": _bindings(topology, uuid)}
+
+
 def _in_neutron(side: NeutronObjects, uuid: str) -> Any:
     own = [objects[uuid] for objects in side.catalogs.values() if uuid in objects]
     parts = [*side.subnets_by_network.get(uuid, ()), *side.rules_by_group.get(uuid, ())]
