@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -13,9 +14,16 @@ LONGEST_TITLE = 120
 LOGIN = "-i hosts.ini --become"
 # Only the API knows whether a VTEP is connected.
 _ABOUT_THE_API = ("api.", "overlay.vtep.")
-_NESTED_QUOTE = re.compile(r"""'"'"'|\\['"]""")
 _WHOLE_ID_OR_CUT = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{32}|…")
 _SHELL_PROGRAM = re.compile(r"\$\(|\(\) \{|; (do|then) ")
+
+
+def nests_quotes(command: str) -> bool:
+    """Whether a quote is left once the shell has removed its own, or is never closed."""
+    try:
+        return any("'" in word or '"' in word for word in shlex.split(command))
+    except ValueError:
+        return True
 
 
 def flaws_of_proof(proof: str, check: str) -> Iterator[str]:
@@ -23,7 +31,7 @@ def flaws_of_proof(proof: str, check: str) -> Iterator[str]:
     calls = re.sub(r"(ansible \S+) .*? -m ", rf"\1 {LOGIN} -m ", proof).split("; ansible ")
     if max(map(len, calls)) > LONGEST_PROOF:
         yield f"too long: {proof}"
-    if _NESTED_QUOTE.search(proof):
+    if nests_quotes(proof):
         yield f"nests quotes: {proof}"
     if "midonet-cli" in proof and not check.startswith(_ABOUT_THE_API):
         yield f"needs midonet-cli: {proof}"
@@ -31,7 +39,7 @@ def flaws_of_proof(proof: str, check: str) -> Iterator[str]:
 
 def flaws_of_fix(fix: str) -> Iterator[str]:
     for command in fix.split("`")[1::2]:
-        if _NESTED_QUOTE.search(command) or _SHELL_PROGRAM.search(command):
+        if nests_quotes(command) or _SHELL_PROGRAM.search(command):
             yield f"not a plain command: {command}"
 
 

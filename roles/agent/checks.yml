@@ -51,7 +51,7 @@ checks:
     report:
       label: agents stopped
       needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
-      proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
+      proof: {run: 'pgrep -lf [M]idolman || echo stopped', output: agent.processes}
     causes:
       effect: true
       failure: {modes: [agent_start]}
@@ -140,7 +140,7 @@ checks:
     remedy: While ZooKeeper is serving, run `service midolman restart` on {host}, which interrupts the VM traffic that still flows.
     report:
       label: agents that hang in their shutdown
-      proof: {run: 'grep -iE "shutting down|exiting" /var/log/midolman/midolman*.log | tail -n 5', output: agent.log, line: 'hutting down|exiting'}
+      proof: {run: 'grep -i -e shutting.down -e exiting /var/log/midolman/midolman*.log | tail -n 5', output: agent.log, line: 'hutting down|exiting'}
     explains:
       - checks: [nsdb.zookeeper.session, overlay.host.alive, agent.packets.processed, agent.bindings.port_active]
         join: same
@@ -163,7 +163,7 @@ checks:
     unknown_reason: the process list or midolman-env.sh was not read
     report:
       label: missing watchdogs
-      proof: {run: 'pgrep -a -f "[M]idolman" || echo stopped', output: agent.processes}
+      proof: {run: 'pgrep -lf [M]idolman || echo stopped', output: agent.processes}
 
   - id: agent.process.uptime
     asserts: The agent is not in a restart loop.
@@ -906,7 +906,7 @@ checks:
         changes: {signature: [zookeeper_refuses]}
       merges_healthy: true
       proof:
-        run: grep -she WARN -e ERROR /var/log/midolman/minions.log /var/log/midolman/midolman.log | tail
+        run: grep -she WARN. -e ERROR. /var/log/midolman/minions.log /var/log/midolman/midolman.log | sort | tail
         look_for: the same message, again and again
         output: agent.log
         line: '{message}'

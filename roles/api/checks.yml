@@ -21,7 +21,7 @@ checks:
       breaks: [changes]
       redundant: true
       proof:
-        run: pgrep -a -f "[C]lusterNode|[c]atalina" || echo stopped
+        run: pgrep -lf [C]lusterNode || pgrep -lf [c]atalina || echo stopped
         look_for: stopped
         output: agent.processes
     causes:
@@ -212,6 +212,7 @@ checks:
       label: API login problems
       breaks: {changes: {login.blamed: [identity_service, silence, own_credentials, token]}}
       proof:
+        module: midonet_facts -a gather_subset=api query=api.login
         look_for: a refused login, a failed connection to Keystone, or no answer
 
   - id: api.neutron
@@ -255,7 +256,8 @@ checks:
       breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
       merges_healthy: true
       proof:
-        run: grep -sh -e WARN -e ERROR /var/log/midonet-cluster/m*.log /var/log/tomcat*/mido*.log | tail -n 20
+        # The dots skip lines such as "Set logging level of org.hibernate to WARN".
+        run: grep -sh -e WARN. -e ERROR. /var/log/midonet-cluster/m*.log /var/log/tomcat*/mido*.log | tail -n 20
         look_for: the same message, again and again
         output: api.log
         line: '{message}'

@@ -470,9 +470,8 @@ checks:
     report:
       label: BGP misconfigured
       proof:
-        # Without the pipe, vtysh waits in a pager.
-        run: ip netns exec {name} vtysh -c "show ip bgp neighbors" | cat
-        look_for: the remote and local AS, and Opens and Notifications that grow without a new connection
+        module: bgp_info -a query=bgp.routers[].[peers,sessions][][]
+        look_for: remote_as and local_as, and opens and notifications that grow without a new connection
         line: '^({other_as_peers}|{listed_as_peers}|{refused_as_peers})|local AS number'
     causes:
       conclusive: true
@@ -534,7 +533,7 @@ checks:
       needed_for: [outside]
       redundant: true
       proof:
-        run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
+        module: bgp_info -a query=bgp.routers[].sessions[]
         look_for: the state and last reset of {name}
         line: ^{name}
       picture: bgp_sessions
@@ -589,8 +588,8 @@ checks:
       label: flapping BGP sessions
       rate: true
       proof:
-        run: ip netns exec {namespace} vtysh -c "show ip bgp neighbors {name}" | cat
-        look_for: the uptime and drops of {name}
+        module: bgp_info -a query=bgp.routers[].sessions[]
+        look_for: the dropped connections and last reset of {name}
         line: ^{name}
     causes:
       effect: true
@@ -640,7 +639,7 @@ checks:
       breaks: [outside]
       redundant: true
       proof:
-        run: ip netns exec {namespace} vtysh -c "show ip bgp summary" | cat
+        module: bgp_info -a query=bgp.routers[].peers[]
         look_for: the number of prefixes from {name}
         line: ^{name}
       picture: bgp_prefixes
@@ -721,8 +720,8 @@ checks:
       needed_for: [outside]
       redundant: true
       proof:
-        run: ip netns exec {name} vtysh -c "show ip bgp" | cat
-        look_for: no line with *> and weight 32768 for {missing_networks}, unless a filter holds it back
+        module: bgp_info -a query=bgp.routers[].[namespace,routes.own]
+        look_for: no valid and best route to {missing_networks}, unless a filter holds it back
         output: bgp.routes
     causes:
       effect: true
@@ -779,8 +778,8 @@ checks:
       label: default routes not learned
       needed_for: [outside]
       proof:
-        run: ip netns exec {name} vtysh -c "show ip bgp" | cat
-        look_for: no line with *> for 0.0.0.0
+        module: bgp_info -a query=bgp.routers[].[namespace,routes.default]
+        look_for: no valid and best route in {name}
         output: bgp.routes
     causes:
       effect: true

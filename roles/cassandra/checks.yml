@@ -24,7 +24,7 @@ checks:
       - Read the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
     report:
       label: Cassandra stopped
-      proof: {run: 'pgrep -a -f "[C]assandraDaemon" || echo stopped', output: agent.processes}
+      proof: {run: 'pgrep -lf [C]assandraDaemon || echo stopped', output: agent.processes}
     causes:
       effect: true
       failure: {modes: [cassandra_start]}

@@ -125,7 +125,7 @@ checks:
       label: wrong zone addresses
       breaks: [tunnels]
       proof:
-        module: topology_info -a id={key}
+        module: tunnel_zone_info
         look_for: the member with the address {name}
         group: api
         output: topology.nsdb
@@ -218,8 +218,8 @@ checks:
       label: agents dead in NSDB
       breaks: [tunnels, connections, outside, dhcp, metadata, changes]
       proof:
-        module: topology_info -a id={key}
-        look_for: alive is false
+        module: topology_info -a query=topology.hosts[?alive].id
+        look_for: no {key} among the live hosts
         group: api
         output: topology.nsdb
         section: Host$

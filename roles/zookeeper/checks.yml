@@ -16,7 +16,7 @@ checks:
     remedy: Read the end of the ZooKeeper log on {host}, then run `service zookeeper start`.
     report:
       label: ZooKeeper stopped
-      proof: {output: agent.processes, run: 'pgrep -a -f "[Q]uorumPeerMain" || echo stopped'}
+      proof: {output: agent.processes, run: 'pgrep -lf [Q]uorumPeerMain || echo stopped'}
     causes:
       effect: true
       failure: {modes: [zookeeper_start]}
@@ -802,7 +802,7 @@ checks:
       rate: true
       needed_for: [changes]
       redundant: true
-      proof: {run: 'grep -iE "fsync|pause|shutdown" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
+      proof: {run: 'grep -i -e fsync -e pause -e shutdown /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
     explains:
       - checks: [zookeeper.process, zookeeper.ruok, zookeeper.mode, zookeeper.latency, zookeeper.outstanding, zookeeper.watch.serving,
                  underlay.process.state]
@@ -832,7 +832,7 @@ checks:
       rate: true
       needed_for: [changes]
       redundant: true
-      proof: {run: 'grep -E "LOOKING|LEADING|FOLLOWING" /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
+      proof: {run: 'grep -e LOOKING -e LEADING -e FOLLOWING /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
     causes:
       effect: true
       failure: {modes: [zookeeper_member]}

@@ -15,4 +15,4 @@ lab:
     - on: api1
       run: midonet-cli -e 'list tunnel-zone' | awk '{print "tunnel-zone", $2, "list member"}' | midonet-cli
       healthy: ' address 172\.16\.1\.42$'
-  proof_shows: '\A(?![\s\S]*172\.16\.1\.42")[\s\S]*"members"'
+  proof_shows: '\A(?![\s\S]*172\.16\.1\.42 )[\s\S]* 172\.16\.1\.41 '

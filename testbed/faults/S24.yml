@@ -16,4 +16,4 @@ lab:
     - on: api1
       run: midonet-cli -e 'list tunnel-zone' | awk '{print "tunnel-zone", $2, "list member"}' | midonet-cli
       healthy: ' address 172\.16\.1\.42$'
-  proof_shows: '"172\.16\.1\.41"[\s\S]*"172\.16\.1\.41"'
+  proof_shows: ' 172\.16\.1\.41 [\s\S]* 172\.16\.1\.41 '

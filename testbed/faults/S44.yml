@@ -25,4 +25,4 @@ lab:
       item: bgp.sessions
       healthy: 'BGP state = Established'
       broken: 'BGP state = (?!Established)[\s\S]*Bad Peer AS'
-  proof_shows: 'remote AS 64999'
+  proof_shows: '"remote_as": 64999'

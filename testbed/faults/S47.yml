@@ -22,4 +22,4 @@ lab:
     - on: gw2
       item: bgp.routes
       healthy: '^ *\*>? +0\.0\.0\.0/0 '
-  proof_shows: '^203\.0\.113\.2 +(\S+ +){8}0 '
+  proof_shows: '"prefixes_received": 0'

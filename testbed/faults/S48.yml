@@ -24,4 +24,4 @@ lab:
     - on: rtr1
       run: vtysh -c 'show ip bgp 198.51.100.0/24'
       healthy: 'from 203\.0\.113\.31 '
-  proof_shows: '\A(?![\s\S]*198\.51\.100\.0)[\s\S]*0\.0\.0\.0/0'
+  proof_shows: '"m?bgp[^"]*",\s+\[\]'

@@ -142,7 +142,7 @@ class Traits(Strict, frozen=True):
 
 # ---- under `report`
 
-_Module = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_. =,{}-]*$", description="the short name of a module of this collection")]
+_Module = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_. =,?{}\[\]-]*$", description="the short name of a module of this collection")]
 
 
 class Proof(Strict, frozen=True):

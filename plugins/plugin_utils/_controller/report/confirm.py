@@ -149,8 +149,8 @@ def _proof(
         calls = [on_hosts(adapted, [host.name for host in alike], login) for adapted, alike in by_command.items()]
         return "; ".join(filter(None, calls))
     module = _filled_in(proof.module, first) or proof.module.split()[0]
-    # Without arguments or -v, a table would only sum up the data.
-    return _ad_hoc(f"midonet.diagnostics.{module}{'' if ' -a ' in module else ' -v'}", hosts, login)
+    verbose = "" if " -a " in module or module == "tunnel_zone_info" else " -v"  # the other modules' tables only sum up the data
+    return _ad_hoc(f"midonet.diagnostics.{shlex.join(module.split(maxsplit=2))}{verbose}", hosts, login)
 
 
 def _hosts_to_ask(proof: Proof, findings: Sequence[Mapping[str, Any]], members: Mapping[str, str]) -> list[str]:

@@ -16,7 +16,7 @@ def gateway(entry: str) -> HostSummary:
     ("command", "adapted"),
     [
         ("mm-ctl -u a && sleep 5 && mm-ctl -b a", f"{DOCKER} mm-ctl -u a && sleep 5 && {DOCKER} mm-ctl -b a"),
-        ('ip netns exec a vtysh -c "show ip bgp" | cat', f'{DOCKER} ip netns exec a vtysh -c "show ip bgp" | cat'),
+        ("ip netns exec a ip neigh | tail", f"{DOCKER} ip netns exec a ip neigh | tail"),
         ("tail /var/log/midolman/*.log", "tail /proc/7/root/var/log/midolman/*.log"),
         ("service midolman restart", "docker restart 0123456789ab"),
         ("ip link; nodetool status; ls /etc/cassandra", "ip link; nodetool status; ls /etc/cassandra"),

@@ -200,7 +200,7 @@ def test_lost_tunnel_packets_are_proved_at_both_ends() -> None:
 def test_a_proof_that_needs_the_api_runs_once_on_its_host() -> None:
     found = [finding("overlay.zone.member", host) for host in "abcd"]
     (command,) = proofs(entries(*found), {"api": "api1"}, {})
-    assert command == "ansible api1 -i x -m midonet.diagnostics.tunnel_zone_info -v"
+    assert command == "ansible api1 -i x -m midonet.diagnostics.tunnel_zone_info"
 
 
 def test_commands_are_as_the_run_was_started_and_nothing_else() -> None:

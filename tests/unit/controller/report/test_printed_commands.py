@@ -7,14 +7,17 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
+import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import Query, documented
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import confirm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import catalogue
 from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof
 from recorded_cloud import ROLES
 
 FILES = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROLES.glob("*/checks.yml"), *ROLES.glob("*/log_messages.yml"))]
+CHECKS = [check["id"] for file in FILES for check in file.get("checks", ())]
+CONTROLLER = ROLES.parent / "plugins/plugin_utils/_controller"
 
 
 def texts_in(data: object) -> Iterator[str]:
@@ -29,15 +32,34 @@ def test_every_proof_is_short_and_plain():
     values = defaultdict(lambda: "203.0.113.100", key="0" * 36)
     details = CheckDetails()
     flaws = []
-    for check in (check["id"] for file in FILES for check in file.get("checks", ())):
+    for check in CHECKS:
         proof = details[check].proof
         for command in (proof.run, proof.run_legacy):
             flaws += flaws_of_proof(confirm.on_hosts(command.format_map(values), ["compute1"], LOGIN), check)
     assert not flaws, "\n".join(flaws)
 
 
+def test_every_query_names_real_fields_and_is_safe_from_globbing():
+    details = CheckDetails()
+    for check in CHECKS:
+        module, _option, query = details[check].proof.module.partition(" -a query=")
+        if query and not details[check].proof.run:
+            Query(query, documented(module))
+            finding = {"check": check, "values": {}, "subject": {"host": "gw1", "name": "", "key": ""}}
+            [proof] = confirm.prove({"findings": [finding]}, LOGIN, {"api": "api1"}, {}, details)
+            assert "[" not in query or proof.endswith(f" 'query={query}'")
+            assert not list(flaws_of_proof(proof, check))
+
+
+@pytest.mark.parametrize("command", ["""sh -c 'grep "a b" c'""", """sh -c "grep 'a b' c\"""", r'echo "a \"b\""', "echo 'a"])
+def test_any_quote_inside_quotes_is_a_flaw(command):
+    assert list(flaws_of_proof(command, "agent.log.errors"))
+    assert list(flaws_of_fix(f"Run `{command}`."))
+
+
 def test_every_fix_is_plain():
-    assert [flaw for text in texts_in([FILES, catalogue()]) for flaw in flaws_of_fix(text)] == []
+    texts = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in CONTROLLER.rglob("*.yml")]
+    assert [flaw for text in texts_in([FILES, texts]) for flaw in flaws_of_fix(text)] == []
 
 
 def test_a_repair_gets_only_the_options_that_reach_the_hosts():
