@@ -256,8 +256,8 @@ checks:
       breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
       merges_healthy: true
       proof:
-        # The dots skip lines such as "Set logging level of org.hibernate to WARN".
-        run: grep -sh -e WARN. -e ERROR. /var/log/midonet-cluster/m*.log /var/log/tomcat*/mido*.log | tail -n 20
+        # The dots skip the lines that only report a logging level, which end with it.
+        run: grep -sh -e WARN... -e ERROR /var/log/midonet-cluster/m*.log /var/log/tomcat*/mido*.log | tail -n 20
         look_for: the same message, again and again
         output: api.log
         line: '{message}'

@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections import defaultdict
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 import yaml
@@ -55,6 +57,30 @@ def test_every_query_names_real_fields_and_is_safe_from_globbing():
 def test_any_quote_inside_quotes_is_a_flaw(command):
     assert list(flaws_of_proof(command, "agent.log.errors"))
     assert list(flaws_of_fix(f"Run `{command}`."))
+
+
+def output_of_proof(check: str, directory: Path, logs: dict[str, list[str]]) -> list[str]:
+    """Run the check's command on these files in place of /var/log."""
+    for name, lines in logs.items():
+        (directory / name).parent.mkdir(exist_ok=True)
+        (directory / name).write_text("\n".join([*lines, ""]))
+    return subprocess.getoutput(CheckDetails()[check].proof.run.replace("/var/log", str(directory))).splitlines()
+
+
+def test_a_logging_level_is_not_shown_as_a_warning(tmp_path):
+    lines = ["03:38:02 WARN [main] Ignored service", "03:56:59 INFO Set logging level of org.hibernate to WARN", '"jersey" : "WARN",']
+    assert output_of_proof("api.log.errors", tmp_path, {"midonet-cluster/midonet-cluster.log": lines}) == lines[:1]
+
+
+def test_old_warnings_of_the_agent_do_not_hide_a_new_error_of_its_minions(tmp_path):
+    error = "2027.01.02 ERROR [main] new"
+    logs = {"midolman/minions.log": [error], "midolman/midolman.log": ["2027.01.01 WARN  [main] old"] * 30}
+    assert output_of_proof("agent.log.errors", tmp_path, logs)[-1] == error
+
+
+def test_a_denial_by_selinux_is_shown(tmp_path):
+    lines = ["type=AVC msg=audit(1.2:3): avc:  denied  { read } for  pid=1", "type=SYSCALL msg=audit(1.2:3): success=no"]
+    assert output_of_proof("underlay.access.selinux", tmp_path, {"audit/audit.log": lines}) == lines[:1]
 
 
 def test_every_fix_is_plain():
