@@ -84,12 +84,12 @@ def test_the_proof_of_a_drift_shows_both_sides_of_that_object(shop: Shop) -> Non
 def test_the_proof_of_a_wrong_binding_has_only_the_state_of_the_port(shop: Shop) -> None:
     replay_a_drift(shop)
     ask = ("ansible", "controller", "-i", "fleet.yml", "-m", "midonet.diagnostics.topology_info", "-a")
-    binding = json_in(shop.run(*ask, "query=topology.bindings[0]").output)["result"]
-    result = json_in(shop.run(*ask, f"port={binding['port_id']}").output)
+    bound = json_in(shop.run(*ask, "query=topology.ports[?interface]|[0]").output)["result"]
+    result = json_in(shop.run(*ask, f"port={bound['id']}").output)
     port = result.pop("port")
     assert result == {"changed": False}
     assert set(port) == {"admin_up", "active", "bound_to", "bindings"}
-    assert port["bindings"] == [f"{binding['interface']} on {port['bound_to']}: port {binding['port_id']}"]
+    assert port["bindings"] == [f"{bound['interface']} on {port['bound_to']}: port {bound['id']}"]
 
 
 def test_no_repair_is_made_from_a_record(shop: Shop) -> None:
