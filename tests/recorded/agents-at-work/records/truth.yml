@@ -52,4 +52,4 @@ contained-session-down:
   vars: *no_time_daemon
   exit: 2
   causes: [bgp.session gw1]
-  says: [nsenter -t 10065 -m -p ip netns exec bgp-0413b6b vtysh]
+  says: [midonet.diagnostics.bgp_info]
