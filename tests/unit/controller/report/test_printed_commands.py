@@ -4,19 +4,24 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections import defaultdict
 from collections.abc import Iterator
+from pathlib import Path
 
+import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import Query, documented
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import confirm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts import catalogue
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.security_groups import create_command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import GroupRule
 from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof
 from recorded_cloud import ROLES
 
 FILES = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROLES.glob("*/checks.yml"), *ROLES.glob("*/log_messages.yml"))]
+CHECKS = [check["id"] for file in FILES for check in file.get("checks", ())]
+CONTROLLER = ROLES.parent / "plugins/plugin_utils/_controller"
 
 
 def texts_in(data: object) -> Iterator[str]:
@@ -31,15 +36,58 @@ def test_every_proof_is_short_and_plain():
     values = defaultdict(lambda: "203.0.113.100", key="0" * 36)
     details = CheckDetails()
     flaws = []
-    for check in (check["id"] for file in FILES for check in file.get("checks", ())):
+    for check in CHECKS:
         proof = details[check].proof
         for command in (proof.run, proof.run_legacy):
             flaws += flaws_of_proof(confirm.on_hosts(command.format_map(values), ["compute1"], LOGIN), check)
     assert not flaws, "\n".join(flaws)
 
 
+def test_every_query_names_real_fields_and_is_safe_from_globbing():
+    details = CheckDetails()
+    for check in CHECKS:
+        module, _option, query = details[check].proof.module.partition(" -a query=")
+        if query and not details[check].proof.run:
+            Query(query, documented(module))
+            finding = {"check": check, "values": {}, "subject": {"host": "gw1", "name": "", "key": ""}}
+            [proof] = confirm.prove({"findings": [finding]}, LOGIN, {"api": "api1"}, {}, details)
+            assert "[" not in query or proof.endswith(f" 'query={query}'")
+            assert not list(flaws_of_proof(proof, check))
+
+
+@pytest.mark.parametrize("command", ["""sh -c 'grep "a b" c'""", """sh -c "grep 'a b' c\"""", r'echo "a \"b\""', "echo 'a"])
+def test_any_quote_inside_quotes_is_a_flaw(command):
+    assert list(flaws_of_proof(command, "agent.log.errors"))
+    assert list(flaws_of_fix(f"Run `{command}`."))
+
+
+def output_of_proof(check: str, directory: Path, logs: dict[str, list[str]]) -> list[str]:
+    """Run the check's command on these files in place of /var/log."""
+    for name, lines in logs.items():
+        (directory / name).parent.mkdir(exist_ok=True)
+        (directory / name).write_text("\n".join([*lines, ""]))
+    return subprocess.getoutput(CheckDetails()[check].proof.run.replace("/var/log", str(directory))).splitlines()
+
+
+def test_a_logging_level_is_not_shown_as_a_warning(tmp_path):
+    lines = ["03:38:02 WARN [main] Ignored service", "03:56:59 INFO Set logging level of org.hibernate to WARN", '"jersey" : "WARN",']
+    assert output_of_proof("api.log.errors", tmp_path, {"midonet-cluster/midonet-cluster.log": lines}) == lines[:1]
+
+
+def test_old_warnings_of_the_agent_do_not_hide_a_new_error_of_its_minions(tmp_path):
+    error = "2027.01.02 ERROR [main] new"
+    logs = {"midolman/minions.log": [error], "midolman/midolman.log": ["2027.01.01 WARN  [main] old"] * 30}
+    assert output_of_proof("agent.log.errors", tmp_path, logs)[-1] == error
+
+
+def test_a_denial_by_selinux_is_shown(tmp_path):
+    lines = ["type=AVC msg=audit(1.2:3): avc:  denied  { read } for  pid=1", "type=SYSCALL msg=audit(1.2:3): success=no"]
+    assert output_of_proof("underlay.access.selinux", tmp_path, {"audit/audit.log": lines}) == lines[:1]
+
+
 def test_every_fix_is_plain():
-    assert [flaw for text in texts_in([FILES, catalogue()]) for flaw in flaws_of_fix(text)] == []
+    texts = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in CONTROLLER.rglob("*.yml")]
+    assert [flaw for text in texts_in([FILES, texts]) for flaw in flaws_of_fix(text)] == []
 
 
 def test_a_repair_gets_only_the_options_that_reach_the_hosts():
