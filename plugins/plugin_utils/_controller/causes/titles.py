@@ -143,7 +143,17 @@ def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
     others = [host for host in unmentioned if host != first.subject.host]
     if len(hosts) > 1 and not others:  # "Change it on either a or b" already covers b
         return text
-    return t("title.fix_likewise", fix=text, hosts=listed(others), names=_other_names(findings), n=len(findings) - 1)
+    rest = {"hosts": listed(others), "commands": _other_commands(findings), "names": _other_names(findings), "n": len(findings) - 1}
+    return t("title.fix_likewise", fix=text, **rest)
+
+
+def _other_commands(findings: Sequence[Finding]) -> str:
+    """The commands of all remedies but the first, if they are few and each has just one. Several may be alternatives."""
+    by_remedy = [re.findall("`[^`]+`", finding.remedy) for finding in findings]
+    if len(findings) > _MAX_NAMES or any(len(commands) != 1 for commands in by_remedy):
+        return ""
+    _first, *others = dict.fromkeys(commands[0] for commands in by_remedy)
+    return listed(others)
 
 
 def _other_names(findings: Sequence[Finding]) -> str:

@@ -125,7 +125,8 @@ def _whose(impact: Mapping[str, Any]) -> str:
     projects = impact["projects"]
     if impact["vm_count"] == 1:
         vm = impact["vms"][0]
-        return names.owner(Owner(vm["server"], vm["server_name"], vm["project"], projects[0]["name"] if projects else None))
+        owner = names.owner(Owner(vm["server"], vm["server_name"], vm["project"], projects[0]["name"] if projects else None))
+        return owner or str(vm["name"])
     listed = [
         t("cause.impact_project", n=project["vm_count"], project=names.owner(Owner(project=project["id"], project_name=project["name"])))
         for project in projects[:_MOST_PROJECTS]

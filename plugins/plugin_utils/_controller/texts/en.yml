@@ -242,7 +242,12 @@ title:
     members out of service one at a time, and run again.
   around: to and from {host}
   in_network: in the network
-  fix_likewise: ["{fix} Do the same on {hosts}.", "{fix} Do the same for {names}.", "{fix} Do the same for {n:other}.", "{fix}"]
+  fix_likewise:
+    - "{fix} Do the same on {hosts}."
+    - "{fix} Do the same for {n:other}: {commands}."
+    - "{fix} Do the same for {names}."
+    - "{fix} Do the same for {n:other}."
+    - "{fix}"
   fix_on: ["On {hosts}: {fix}", "{fix}"]
   fix_more: diagnosis.json lists {n} more.
 
