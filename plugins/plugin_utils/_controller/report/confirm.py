@@ -12,6 +12,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+import yaml
+
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..check_files.definition import Proof
 from ..model import PLACEHOLDER, Finding
@@ -77,11 +79,13 @@ def _option_words(option: str, given: object) -> list[str]:
 
 
 def _extra_variable(name: str, value: object) -> str:
-    """NAME=VALUE where Ansible reads that back unchanged, else JSON."""
+    """NAME=VALUE where Ansible reads that back unchanged, else YAML if that needs no quotes, else JSON."""
     is_scalar = isinstance(value, str | int) and not isinstance(value, bool)
     if is_scalar and _PLAIN_VALUE.fullmatch(str(value)):
         return f"{name}={value}"
-    return json.dumps({name: value})
+    as_json = json.dumps({name: value})
+    as_yaml: str = yaml.safe_dump(json.loads(as_json), default_flow_style=True, width=len(as_json)).strip()
+    return as_json if "'" in as_yaml else as_yaml
 
 
 def rerun(login: str, options: str, record: str) -> str:
@@ -176,7 +180,8 @@ def _for_generation(proof: Proof, generation: str | None) -> str:
         return proof.run
     if generation == "legacy":
         return proof.run_legacy
-    return f"{proof.run} || {proof.run_legacy}"
+    hides_its_failure = " | " in proof.run
+    return f"{proof.run}{';' if hides_its_failure else ' ||'} {proof.run_legacy}"
 
 
 def look_for(cause: Mapping[str, Any], details: CheckDetails) -> str:

@@ -145,7 +145,8 @@ class _Screen(Page):
         self._title(cause, keep_certainty=False)
         if cause["may_follow_from"]:
             self.put("    ?   ", perhaps_from(cause["may_follow_from"][0], self._details), "yellow", most=1)
-        self._impact(cause)
+        if age_of(cause) or cause["impact"]["vm_count"] or cause["impact"]["only_capacity"]:  # there is no room for "not known"
+            self._impact(cause)
         self._advice(cause)
 
     def _old_cause(self, cause: Mapping[str, Any]) -> None:

@@ -208,7 +208,7 @@ def test_commands_are_as_the_run_was_started_and_nothing_else() -> None:
         "inventory": ["prod; reboot"], "become": True, "subset": "rack1:!a", "midonet_layers": ["bgp"], "midonet_compute_group": "nova",
         "ansible_ssh_executable": "/tmp/evil", "midonet_x -e y": "z",
     }  # fmt: skip
-    options = """--limit 'rack1:!a' -e '{"midonet_layers": ["bgp"]}' -e midonet_compute_group=nova"""
+    options = """--limit 'rack1:!a' -e '{midonet_layers: [bgp]}' -e midonet_compute_group=nova"""
     assert as_given(given) == ("-i 'prod; reboot' --become", options)
     assert as_given({"remote_user": "{{ 6 * 7 }}", "midonet_layers": ["{% x %}"]}) == ("-i INVENTORY", "")
 

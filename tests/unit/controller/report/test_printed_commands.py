@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import shlex
 import subprocess
 from collections import defaultdict
 from collections.abc import Iterator
@@ -12,11 +13,12 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import Query, documented
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Proof
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import confirm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.security_groups import create_command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import GroupRule
-from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof
+from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof, nests_quotes
 from recorded_cloud import ROLES
 
 FILES = [yaml.load(path.read_bytes(), yaml.CSafeLoader) for path in (*ROLES.glob("*/checks.yml"), *ROLES.glob("*/log_messages.yml"))]
@@ -106,3 +108,15 @@ def test_an_icmp_rule_has_a_type_under_any_of_its_names():
     for protocol in ("icmp", "58", "icmpv6", "ipv6-icmp"):
         rule = GroupRule(id="", group="g", direction="ingress", protocol=protocol, ports="128")
         assert "--icmp-type 128" in str(create_command(rule))
+
+
+@pytest.mark.parametrize("value", [True, "my waivers.yml", ["bgp", "agent"]])
+def test_a_repeated_option_nests_no_quotes(value):
+    _login, options = confirm.as_given({"midonet_x": value})
+    assert not nests_quotes(options)
+    assert yaml.safe_load(shlex.split(options)[1]) == {"midonet_x": value}
+
+
+def test_a_pipeline_does_not_hide_the_proof_for_the_other_generation():
+    command = confirm._for_generation(Proof(run="false | tail", run_legacy="echo shown"), None)
+    assert subprocess.check_output(["sh", "-c", command], text=True) == "shown\n"
