@@ -14,6 +14,7 @@ from .plain import with_short_ids
 LONGEST_TITLE = 120  # characters
 
 _PORT = re.compile(rf"(?<![\w/=@])(?:the VM of port )?({UUID.pattern})")
+_NAMELESS = re.compile(rf'(?P<addresses>\b[\da-f.:]+(?:, [\da-f.:]+)*) \(server (?P<server>{UUID.pattern}) of project (?:"[^"]*"|\w+)\)')
 _QUOTING_VALUES = (LAST_ERROR, "message", "changed")
 
 
@@ -24,8 +25,12 @@ def title_and_details(cause: Cause, vms: Mapping[str, Vm]) -> list[str]:
         vm = vms.get(port[1])
         return vm.name if vm and vm.name not in (vm.port, vm.interface) else port[0]
 
+    def server_name(port: re.Match[str]) -> str:
+        named = (vm for vm in vms.values() if vm.server == port["server"] and vm.server_name)
+        return next((f"{vm.name} ({port['addresses']})" for vm in named), port[0])
+
     def in_names(text: str) -> str:
-        return with_short_ids(_PORT.sub(vm_name, text))
+        return with_short_ids(_PORT.sub(vm_name, _NAMELESS.sub(server_name, text)))
 
     quotations = [str(root.values.get(name) or "") for root in cause.findings[:1] for name in _QUOTING_VALUES]
     statement, *details = map(in_names, split_details(cause.description, quotations))

@@ -74,3 +74,11 @@ def test_evidence_from_the_topology_is_a_few_fields_with_names(tmp_path):
     record = Record.open(real_records()["demo-broken"].unpack(tmp_path))
     pipeline.render(record, pipeline.diagnose(record))
     assert "<samp>Port: host_id compute1 · interface_name tap9a56d4f9-e1 · admin_state_up true" in record.read_text("report.html")
+
+
+@pytest.mark.parametrize("project", ['"acme"', "1e09f3b0604f428cbae09bacb2fc269c"])
+def test_a_port_gets_the_name_that_nova_told_after_the_checks(project):
+    server = "9ea5663c-c713-45a6-a161-b3df9c79b19b"
+    vm = Vm(PORT, '"acme/db"', "", "", "", "", [], server=server, server_name="db")
+    cause = Cause(f"port 10.0.3.12, fd00::c (server {server} of project {project}) is down", ())
+    assert title_and_details(cause, {PORT: vm}) == ['port "acme/db" (10.0.3.12, fd00::c) is down']
