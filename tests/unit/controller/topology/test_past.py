@@ -138,3 +138,17 @@ def test_the_forms_of_midonet_since():
     for wrong in ("2", "0h", "yesterday", "2999-01-01T03:00", ""):
         with pytest.raises(UserError, match="such as 2h"):
             read(wrong)
+
+
+def test_a_change_is_not_blamed_for_the_address_in_its_ports_name():
+    topology = cloud(READING.replace('"name":"web1"', '"name":""'))
+    port = next(port.id for port in topology.neutron.ports.values() if port.addresses == ["10.0.1.11"])
+    bridge = topology.ports[port].device_id
+
+    def disabling(second: int, kind: str, uuid: str) -> Transaction:
+        up, down = ({"at": [uuid], "id": uuid, "admin_state_up": state} for state in (True, False))
+        return Transaction(second, second * 1000, "api", None, [Write(kind, up, down, up)])
+
+    topology.history = replace(topology.history, transactions=[disabling(1, "Port", port), disabling(2, "Network", bridge)])
+    assert events.likeliest(topology, [port]).former.startswith("port 10.0.1.11")
+    assert events.likeliest(topology, [port, bridge], "10.0.1.11 is cut off").owner.id == bridge

@@ -79,7 +79,9 @@ def likeliest(topology: Topology, uuids: Sequence[str | None], problem: str = ""
 
     def rank(transaction: Transaction) -> tuple[int, int]:
         written = " ".join(uuid_of(write.node) for write in transaction.writes if write.new is None)
-        shared = marks.intersection(_MARK.findall(f"{narrator.event(transaction).former} {written}"))
+        event = narrator.event(transaction)
+        former = event.former.removeprefix(f"{event.owner} ")  # a port's name has its address, whatever was changed
+        shared = marks.intersection(_MARK.findall(f"{former} {written}"))
         return len(shared), transaction.zxid
 
     touching = (transaction for uuid in uuids for transaction in history.by_object.get(uuid, ()))
