@@ -41,3 +41,17 @@ def test_a_port_is_shown_with_its_hosts_name():
     port = topology.ports[recorded_cloud.uuid("port:web1")]
     [binding] = sides_of(topology, port.id)["midonet"]["bindings"]
     assert binding.startswith(f"{port.interface} on {topology.hosts[port.host_id].name}:")
+
+
+def test_a_group_and_a_subnet_are_shown_with_the_addresses_of_their_ports():
+    topology = recorded_cloud.topology()
+    port = topology.neutron.ports[recorded_cloud.uuid("port:web1")]
+    subnet = topology.neutron.subnets_by_network[port.network_id][0]
+    for uuid in (subnet.id, recorded_cloud.uuid("sg:web")):
+        assert f"port {port.id}: {port.mac} 10.0.1.11" in sides_of(topology, uuid)["midonets_copy"]
+
+
+def test_a_rule_for_later_fragments_does_not_seem_to_open_every_port():
+    chains = sides_of(recorded_cloud.topology(), recorded_cloud.uuid("sg:web"))["midonet"]["chains"]
+    without_port = [rule for rules in chains.values() for rule in rules if "tcp" in rule and "to port" not in rule]
+    assert without_port and all("later fragments only" in rule for rule in without_port)

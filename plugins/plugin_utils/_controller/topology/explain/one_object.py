@@ -32,7 +32,10 @@ def port_state(topology: Topology, uuid: str) -> dict[str, Any] | None:
 def _in_neutron(side: NeutronObjects, uuid: str) -> Any:
     own = [objects[uuid] for objects in side.catalogs.values() if uuid in objects]
     parts = [*side.subnets_by_network.get(uuid, ()), *side.rules_by_group.get(uuid, ())]
-    return _without_blanks(as_data([*own, *parts])) if side.was_read else None
+    on_subnet = [port for port in side.ports.values() if uuid in side.subnets and port.network_id == side.subnets[uuid].network_id]
+    members = side.ports_by_group.get(uuid, on_subnet)
+    ports = [f"port {port.id}: {port.mac} {' '.join(port.addresses or ())}" for port in members]
+    return _without_blanks(as_data([*own, *parts, *ports])) if side.was_read else None
 
 
 def _in_midonet(topology: Topology, uuid: str) -> Any:
@@ -90,7 +93,8 @@ def _translates(rule: Rule, address: str) -> bool:
 
 def _rule(topology: Topology, rule: Rule) -> str:
     targets = [_chain_name(topology, rule.jump_chain)] if rule.jump_chain else rule.targets
-    return f"{' to '.join([rule.type, *targets])}: {names.conditions(topology, rule)} ({rule.id})"
+    fragments = ", later fragments only" if rule.condition.fragments == "nonheader" else ""
+    return f"{' to '.join([rule.type, *targets])}: {names.conditions(topology, rule)}{fragments} ({rule.id})"
 
 
 def _chain_name(topology: Topology, chain: str) -> str:
