@@ -110,7 +110,9 @@ class Fixes:
     def _left_over(self, kind: kinds.Kind, copied: NeutronObject, ids: Sequence[str]) -> str:
         """The fix for an object that only MidoNet has: delete it, unless a VM or port still uses it."""
         uuid = copied.id
-        if kind is kinds.PORTS and self._vm_host(uuid):
+        port = self._topology.ports.get(uuid)
+        is_active = port and port.host_id and port.active  # NSDB knows this even of a host that did not answer
+        if kind is kinds.PORTS and (self._vm_host(uuid) or is_active):
             return f"Do not delete it: a VM is running on it. {_NEUTRON_IS_BEHIND} Give the VM a new port, or delete the VM."
         if kind is kinds.NETWORKS and any(port.network_id == uuid for port in self._copy.ports.values()):
             return f"Do not delete it while it has ports. {_NEUTRON_IS_BEHIND}"
