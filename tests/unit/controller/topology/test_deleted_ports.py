@@ -9,7 +9,6 @@ import tarfile
 from pathlib import Path
 
 import pytest
-import real_fixes
 import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -46,11 +45,12 @@ def found(topology: Topology) -> dict[Kind, Problem]:
     return by_kind
 
 
-def cleaned_up(bodies: Listings) -> list[str]:
+def cleaned_up(bodies: Listings, repair: str = "addresses") -> list[str]:
     """The addresses that the repair deletes."""
     with api_repairs.collecting_offers() as offers:
         found(topology_of(bodies))
-    return [request.path.rpartition("/")[2] for offer in offers for request in offer.requests]
+    requests = next((offer.requests for offer in offers if offer.name == repair), [])
+    return [request.path.rpartition("/")[2] for request in requests]
 
 
 def only_warning(bodies: Listings) -> Problem:
@@ -108,7 +108,8 @@ def test_access_by_a_list_that_was_edited_by_hand_is_a_fault(writer, is_fault):
 
 def test_an_address_from_outside_is_a_fault_beside_a_leftover():
     problems = found(topology_of(with_extra("10.0.1.77", "198.18.7.7")))
-    assert real_fixes.commands(problems[Kind.TOO_OPEN].fix) == [f"midonet-cli -e ip-address-group {WEB} delete ip address 198.18.7.7"]
+    assert f"midonet_repair=delete -e midonet_object={WEB}" in problems[Kind.TOO_OPEN].fix
+    assert cleaned_up(with_extra("10.0.1.77", "198.18.7.7"), "delete") == ["198.18.7.7"]
     assert cleaned_up(with_extra("10.0.1.77", "198.18.7.7")) == ["10.0.1.77"]
 
 
@@ -184,3 +185,8 @@ def test_a_floating_ip_loses_the_services_that_the_replacement_lacks():
     assert "tcp/80" in lost[0].services and not lost[0].sources[0].id
     assert {end.label for change in lost for end in change.destinations} == {"web1 at 203.0.113.21"}
     assert {change.cause.edit[1:3] for change in lost} == {("floating IP 203.0.113.21 now belongs to port web3", True)}
+
+
+def test_many_addresses_from_outside_leave_room_for_a_short_title():
+    text = found(topology_of(with_extra(*(f"198.18.100.{last}" for last in range(100, 105)))))[Kind.TOO_OPEN].text
+    assert text.startswith("MidoNet's list of security group web has addresses that none of its ports has (198.18.100.100, ")

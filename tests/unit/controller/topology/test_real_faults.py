@@ -47,7 +47,7 @@ def test_the_healthy_cloud_has_no_problem():
         ("dhcp-gateway-wrong", ("batch1", "shop1", 80), "10.20.2.254 instead of 10.20.2.1", BACK, "repair=update"),
         ("dhcp-gateway-wrong", ("shop1", "store1", 5432), "10.20.2.254 instead of 10.20.2.1", BACK, "repair=update"),
         ("arp-entry-wrong", ("batch1", "shop2", 22), "has fa:16:3e:00:00:99 for 10.20.1.12", ["shop2"], "repair=arp"),
-        ("reverse-snat-lost", ("batch1", "outside", 80), "translates replies", WITHOUT_FLOATING_IP, "type rev_snat"),
+        ("reverse-snat-lost", ("batch1", "outside", 80), "translates replies", WITHOUT_FLOATING_IP, "repair=rebuild"),
         ("interface-unlinked", ("shop1", "store1", 5432), "is not linked", BACK, "set peer 3ed8d318"),
     ],
 )

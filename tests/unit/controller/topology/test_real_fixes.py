@@ -70,3 +70,19 @@ def test_a_partly_lost_object_gets_no_command_before_5_0(tmp_path):
 def test_the_document_has_the_result_of_each_trial():
     rows = [line.strip("| ").split(" | ") for line in BEHAVIOUR.read_text().splitlines() if line.startswith("| ")]
     assert {(trial["fault"], trial["result"]) for trial in TRIALS.values()} <= {(row[0], row[-1]) for row in rows}
+
+
+def test_a_port_that_is_active_on_a_silent_host_is_not_deleted(tmp_path, monkeypatch):
+    monkeypatch.setattr(real_neutron, "_host_outputs", lambda _listings, _host: [])
+    fixes = [fix for _finding, fix in real_fixes.advice(real_fixes.cloud("neutron-restored"), None, tmp_path)]
+    assert any(fix.startswith("Do not delete it: a VM is running") for fix in fixes)
+
+
+def test_a_repair_of_snat_keeps_other_rules_for_the_gateways_address(tmp_path):
+    cloud = real_fixes.cloud("snat-left", "drifts")
+    for path, rules in cloud.midonet.items():
+        if path.endswith("/rules"):
+            by_hand = [{**rule, "id": "by-hand", "type": "accept", "position": 99} for rule in rules if rule["type"] == "rev_snat"]
+            cloud.midonet[path] = [*rules, *by_hand]
+    [fix] = (fix for _finding, fix in real_fixes.advice(cloud, None, tmp_path) if "repair=nat" in fix)
+    assert steps_of(real_fixes.commands(fix)[0], tmp_path) == TRIALS["snat-left"]["same_as"]

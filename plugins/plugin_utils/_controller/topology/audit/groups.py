@@ -11,7 +11,7 @@ from ..explain import api_repairs, drops, names, security_groups
 from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild, resend
 from ..explain.changes import listed_in
 from ..explain.names import Named
-from ..explain.remedies import delete_rules, midonet_cli, remedy
+from ..explain.remedies import delete_rule, midonet_cli, remedy
 from ..links import floating_ips
 from ..model import Port, Rule, Topology
 from .cloud import Cloud, Kind, Problem
@@ -55,13 +55,12 @@ def lost_group(topology: Topology, group: str) -> tuple[Named, str]:
     if topology.chain_for("OS_SG_INGRESS", group):
         fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
         return names.group(topology, group), fix
-    subject, purpose = Named("group", group, group), "Do not restart any agent yet. Delete the rules that name it"
-    # Neutron deletes them with the group, without telling MidoNet. midonet-cli would leave them in the copy.
+    # Neutron deletes them with the group, without telling MidoNet. Deleting them from their chains would leave them in the copy.
     copied = [rule.id for rule in topology.neutron.security_group_rules.values() if rule.remote_group == group]
-    if copied:
-        deletions = [api_repairs.delete_leftover(SECURITY_GROUP_RULES, rule) for rule in copied]
-        return subject, api_repairs.repair("delete", [group], f"{purpose}.", deletions)
-    return subject, delete_rules([rule for rule in topology.rules.known if group in rule.condition.groups], purpose)
+    from_copy = [api_repairs.delete_leftover(SECURITY_GROUP_RULES, rule) for rule in copied]
+    from_chains = [api_repairs.delete_rule(rule) for rule in topology.rules.known if group in rule.condition.groups]
+    purpose = "Do not restart any agent yet. Delete the rules that name it."
+    return Named("group", group, group), api_repairs.repair("delete", [group], purpose, from_copy or from_chains)
 
 
 def _depending_on(cloud: Cloud, group: str) -> list[str]:
@@ -166,7 +165,7 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             kind = Kind.TOO_OPEN if rule.type == "accept" else Kind.NOT_MADE
             subject = names.group(topology, group)
             text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule.type} {names.conditions(topology, rule)}"
-            fix = delete_rules([rule], "Unless it was added on purpose, delete it")
+            fix = delete_rule(rule, "Unless it was added on purpose, delete it")
             vms = _members(cloud, group)
             yield Problem(kind, subject, text, fix, vms, nodes=[rule.id], suspect=rule.id)
 

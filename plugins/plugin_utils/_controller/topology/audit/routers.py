@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from uuid import UUID
 
 from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
@@ -23,7 +24,8 @@ from .cloud import Cloud, Kind, Problem
 
 _ANYWHERE = "0.0.0.0/0"
 _NO_COMMAND = "No safe command is known, because MidoNet has lost more of this router. Search Neutron's log for the call that failed."
-_SNAT_PORTS = "1024-65535"  # the cluster's default
+_ROUTING_CHAINS = ("OS_PRE_ROUTING", "OS_POST_ROUTING")
+_EXEMPTION_MASKS = (0x6F90386F458E02FF2EC14164BDE7CEE6, 0x6A68EACAEC7E0075221D868B7315973B)
 
 
 def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
@@ -139,10 +141,10 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
     elif wanted.snat is False:
         yield _disabled_snat(cloud, router, port, neutron_port)
     elif wanted.snat and not _has_snat(_rules(topology, made.out_filters), port):
-        fix = _restore_snat(topology, made, port)
+        fix = _restore_snat(topology, router, port)
         yield lacks(f"no SNAT rule for {port.address}", fix, cloud.using_snat(router), made.out_filters)
     elif wanted.snat and not _has_reverse_snat(_rules(topology, made.in_filters), port):
-        fix = _restore_snat(topology, made, port)
+        fix = _restore_snat(topology, router, port)
         yield lacks(f"no rule that translates replies to {port.address} back", fix, cloud.using_snat(router), made.in_filters)
 
 
@@ -175,7 +177,9 @@ def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronP
         text = (
             f"SNAT is disabled on {subject} in Neutron, but MidoNet still translates, so its VMs cannot be reached at their own addresses"
         )
-        return Problem(Kind.NOT_MADE, subject, text, _remove_snat(topology, router, port), cloud.using_snat(router), router, [_ANYWHERE])
+        purpose = "Delete the rules of its SNAT, which interrupts the connections that use it."
+        fix = api_repairs.repair("nat", [router], purpose, _snat_deletions(topology, router, port))
+        return Problem(Kind.NOT_MADE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
     text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
     external = neutron_port.network_id if neutron_port else "NETWORK"
     command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
@@ -189,44 +193,30 @@ def _restore_gateway(topology: Topology, router: str, port: NeutronPort) -> str:
     return _relink(topology, port, router) or rebuild(topology, port.id, purpose, api_repairs.recreate_gateway(router, port.id))
 
 
-def _restore_snat(topology: Topology, router: Router, port: Port) -> str:
-    """The fix that adds the missing SNAT rules by hand. Switching SNAT off and on in Neutron would fail on the remaining rules."""
-    address = port.address
-    translate = ("type", "snat", "action", "accept", "target", f"{address}:{_SNAT_PORTS}")
-    additions = []
-    outbound = _rules(topology, router.out_filters)
-    if chain := topology.chain_for("OS_POST_ROUTING", router.id):
-        has_hairpin = any(rule.condition.destination_rewritten and rule.targets == [address] for rule in outbound)
-        if topology.chain_for("OS_SKIP_SNAT", router.id) and not has_hairpin:
-            additions.append(_add_rule(topology, chain, "match-nw-dst-rewritten", "true", *translate))
-        if not _has_snat(outbound, port):
-            additions.append(_add_rule(topology, chain, "src", f"!{address}/32", "out-ports", port.id, *translate))
-    chain = topology.chain_for("OS_PRE_ROUTING", router.id)
-    if chain and not _has_reverse_snat(_rules(topology, router.in_filters), port):
-        additions.append(_add_rule(topology, chain, "dst", f"{address}/32", "type", "rev_snat", "action", "accept"))
-    if not additions:
+def _restore_snat(topology: Topology, router: str, port: Port) -> str:
+    """The fix that has MidoNet make all SNAT rules again. It refuses to while some of them remain."""
+    if not all(topology.chain_for(role, router) for role in _ROUTING_CHAINS):
         return _NO_COMMAND
-    return remedy(
-        "Add what is missing: `{}` on an API host. Neutron will not remove these rules, so do not switch this router's SNAT off and on.",
-        midonet_cli(*additions),
-    )
+    requests = [*_snat_deletions(topology, router, port), *api_repairs.switch_snat_off_and_on(router, str(port.peer_id))]
+    return rebuild(topology, router, "Delete what is left of its SNAT rules, and have MidoNet make them again.", requests)
 
 
-def _remove_snat(topology: Topology, router: str, port: Port) -> str:
+def _snat_deletions(topology: Topology, router: str, port: Port) -> list[api_repairs.Request]:
+    """Other rules for the gateway's address stay, such as a firewall's or a forwarded port's."""
     rules = _rules(topology, topology.device(router).filters)
-    own = [rule for rule in rules if rule.targets == [port.address] or rule.condition.destination == f"{port.address}/32"]
-    guards = [rule for rule in rules if drops.guards_snat(topology, rule) and rule not in own]
-    purpose = "Delete the rules of its SNAT, which interrupts the connections that use it."
-    fix = api_repairs.repair("nat", [router], purpose, map(api_repairs.delete_rule, [*guards, *own]))
-    # Two rules of OS_SKIP_SNAT stay, because they look like those of a floating IP. MidoNet 5.6 refuses to create them again.
-    return f"{fix} Neutron may then fail to enable SNAT on this router again."
+    guards = [rule for rule in rules if rule.type == "drop" and drops.guards_snat(topology, rule)]
+    translations = [rule for rule in rules if rule.type == "snat" and rule.targets == [port.address]]
+    reversals = [rule for rule in rules if _has_reverse_snat([rule], port)]
+    exemptions = [rule for rule in rules if _is_gateway_exemption(rule, router)]
+    return list(map(api_repairs.delete_rule, [*guards, *translations, *reversals, *exemptions]))
 
 
-def _add_rule(topology: Topology, chain: str, *fields: str) -> tuple[object, ...]:
-    """The midonet-cli arguments that add a NAT rule after those of floating IPs, and before the rule that drops untranslated packets."""
-    rules = topology.rules_of(chain).all()
-    position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
-    return ("chain", chain, "add", "rule", *fields, "pos", position)
+def _is_gateway_exemption(rule: Rule, router: str) -> bool:
+    """SNAT's two rules in OS_SKIP_SNAT differ from a floating IP's only by their IDs, which MidoNet derives from the router's."""
+    try:
+        return (UUID(rule.id).int ^ UUID(router).int) in _EXEMPTION_MASKS
+    except ValueError:
+        return False
 
 
 def _has_snat(rules: Sequence[Rule], port: Port) -> bool:

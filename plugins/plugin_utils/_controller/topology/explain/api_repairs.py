@@ -152,6 +152,12 @@ def set_gateway(router: str, port: str) -> Request:
     return update(ROUTERS, router)._replace(body={"gw_port_id": port})
 
 
+def switch_snat_off_and_on(router: str, port: str) -> list[Request]:
+    as_in_neutron = set_gateway(router, port)
+    without_snat = as_in_neutron._replace(body={"gw_port_id": port, "external_gateway_info": {"enable_snat": False}})
+    return [without_snat, as_in_neutron]
+
+
 def bind(port: str, host: str, interface: str) -> Request:
     return Request("POST", f"hosts/{host}/ports", "HostInterfacePort-v1", body={"portId": port, "interfaceName": interface})
 

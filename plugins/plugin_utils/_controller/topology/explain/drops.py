@@ -17,7 +17,7 @@ from . import admin_state, names, security_groups
 from .api_repairs import resend
 from .changes import behind_missing_rule, listed_in
 from .names import Named
-from .remedies import Command, delete_route, delete_rules, midonet_cli, remedy, route_addition
+from .remedies import Command, delete_route, delete_rule, midonet_cli, remedy, route_addition
 
 
 @dataclass(frozen=True)
@@ -215,7 +215,7 @@ def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
     chain = names.chain(topology, rule.chain_id)
     place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
     text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
-    fix = delete_rules([rule], "If it is not wanted, delete it")
+    fix = delete_rule(rule, "If it is not wanted, delete it")
     return Decision(Named("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
 
 

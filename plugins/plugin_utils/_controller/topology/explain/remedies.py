@@ -46,9 +46,9 @@ def delete_route(route: Route) -> str:
     return remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", route.router_id, route.id)
 
 
-def delete_rules(rules: Iterable[Rule], purpose: str) -> str:
-    """The fix that deletes these rules with midonet-cli. purpose: its opening sentence, without the full stop."""
-    return purpose + remedy(": `{}` on an API host.", midonet_cli(*(("chain", rule.chain_id, "delete", "rule", rule.id) for rule in rules)))
+def delete_rule(rule: Rule, purpose: str) -> str:
+    """The fix that deletes a rule with midonet-cli. purpose: its opening sentence, without the full stop."""
+    return purpose + remedy(": `{}` on an API host.", midonet_cli(("chain", rule.chain_id, "delete", "rule", rule.id)))
 
 
 def associate_again(floating_ip: str, port: str | None, fixed_address: str | None) -> str:

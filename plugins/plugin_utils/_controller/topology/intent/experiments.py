@@ -16,7 +16,7 @@ from typing import NamedTuple
 from ...network.ip import contains
 from ..explain import drops, names
 from ..explain.drops import Decision
-from ..explain.remedies import delete_rules, midonet_cli, remedy, rules_query
+from ..explain.remedies import delete_rule, midonet_cli, remedy, rules_query
 from ..links import nat_rules, translated_prefixes
 from ..model import Condition, Route, Rule, Topology
 from ..reachability import Reachability, Undecided, round_trips, verdict_of
@@ -116,12 +116,12 @@ class Experiments:
 
     def _stray_translation(self, router: str, rule: Rule) -> Decision:
         what = f"diverts packets ({names.conditions(self._topology, rule)}) to {names.listing(rule.targets)}"
-        fix = delete_rules([rule], "In the simulation it works without this rule. If it is not wanted, delete it")
+        fix = delete_rule(rule, "In the simulation it works without this rule. If it is not wanted, delete it")
         return self._of_rule(router, rule, what, fix)
 
     def _early_drop(self, router: str, rule: Rule) -> Decision:
         what = f"drops packets ({names.conditions(self._topology, rule)}) before NAT has translated them"
-        return self._of_rule(router, rule, what, delete_rules([rule], "Add the same rule behind the NAT rules, and then delete this one"))
+        return self._of_rule(router, rule, what, delete_rule(rule, "Add the same rule behind the NAT rules, and then delete this one"))
 
     def _narrow_rule(self, router: str, rule: Rule, unmet: Condition) -> Decision:
         condition = names.conditions(self._topology, replace(rule, condition=unmet))

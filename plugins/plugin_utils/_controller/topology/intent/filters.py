@@ -16,9 +16,9 @@ from ...network.packet import ARP, ARP_REQUEST, REMOTE_MAC, Packet, first_packet
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule
 from ..explain import drops, names, security_groups
-from ..explain.api_repairs import resend
+from ..explain.api_repairs import delete_address, repair, resend
 from ..explain.drops import Decision
-from ..explain.remedies import delete_rules, midonet_cli, remedy
+from ..explain.remedies import delete_rule
 from ..guests import Guest, Guests
 from ..model import GroupRule, NotSimulated, Port, Rule
 from ..progress import tracked
@@ -195,7 +195,7 @@ class Filters:
         wanted = next((rule for rule in self._grants.rules(vm.id, part.direction) if rule.id == accepting.id), None)
         if wanted is None:
             text = f"{vm} has a rule that Neutron does not know, in {names.chain(topology, accepting.chain_id)} (rule {accepting.id})"
-            fix = delete_rules([accepting], "Unless it was added on purpose, delete it")
+            fix = delete_rule(accepting, "Unless it was added on purpose, delete it")
             return Decision(names.Named("rule", accepting.id, accepting.id), text, fix, nodes=[accepting.id])
         listed = accepting.condition.source_group if part.direction == "ingress" else accepting.condition.destination_group
         if listed and listed == wanted.remote_group and not security_groups.admits_remote(topology, wanted, remote):
@@ -206,9 +206,9 @@ class Filters:
         topology = self._topology
         extra = sorted(topology.extra_addresses(group) - topology.leftover_addresses.get(group, set()))
         subject = names.group(topology, group)
-        text = f"MidoNet's address list of {subject} has {names.listing(extra)} although no port of the group does"
-        deletions = [("ip-address-group", group, "delete", "ip", "address", address) for address in extra]
-        return Decision(subject, text, remedy("Delete what is left over: `{}` on an API host.", midonet_cli(*deletions)), nodes=[group])
+        text = f"MidoNet's list of {subject} has addresses that none of its ports has ({names.listing(extra)})"
+        deletions = [delete_address(group, address) for address in extra]
+        return Decision(subject, text, repair("delete", [group], "Delete what is left over in the list.", deletions), nodes=[group])
 
     def _is_operators_own(self, rule: Rule) -> bool:
         """Whether the operator's build of MidoNet adds this accepting rule to the filters of ports, whatever their security groups.
