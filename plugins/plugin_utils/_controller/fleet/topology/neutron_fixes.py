@@ -13,7 +13,7 @@ from ...topology.audit.groups import restore_rule
 from ...topology.audit.networks import after_subnet_update
 from ...topology.explain import api_repairs, security_groups
 from ...topology.explain.admin_state import enable_in_neutron, keep_or_cut
-from ...topology.explain.api_repairs import Request, rebuild, repair, resend
+from ...topology.explain.api_repairs import Request, create_network, rebuild, repair, resend
 from ...topology.explain.remedies import Command, associate_again, remedy
 from ...topology.model import GroupRule, NeutronObjects, NeutronPort, NotSimulated, Topology
 from ..agent.bindings import tap_name
@@ -56,7 +56,7 @@ class Fixes:
         if kind is kinds.PORTS:
             return self._missing_port(wanted)
         if kind is kinds.NETWORKS:
-            return repair("copy", ids, "Copy it and its subnets from Neutron. This does not cover its router.", _create_network(wanted.id))
+            return repair("copy", ids, "Copy it and its subnets from Neutron. This does not cover its router.", create_network(wanted.id))
         if kind is kinds.ROUTERS:
             return repair("copy", ids, "Once MidoNet has its networks, copy it with its ports.", self._create_router(wanted.id))
         if kind is kinds.FLOATING_IPS and wanted.router_id in self._missing_routers:
@@ -69,7 +69,7 @@ class Fixes:
     def _create_router(self, router: str) -> list[Request]:
         """Requests that create a router, attach its ports, then update it: extra routes need an update, and ports that exist."""
         interfaces, gateways = self._ports_of(router, kinds.INTERFACE), self._ports_of(router, kinds.GATEWAY)
-        requests = [api_repairs.create_bare_router(router)]
+        requests = [api_repairs.create(api_repairs.ROUTERS, router)._replace(body={"routes": []})]
         requests += [request for port in (*interfaces, *gateways) for request in self._attach(port)]
         return requests if gateways else [*requests, api_repairs.update(api_repairs.ROUTERS, router)]
 
@@ -100,7 +100,7 @@ class Fixes:
         if port.network_id is None or port.network_id in self._copied:
             return repair("copy", [port.id], "Copy it from Neutron.", requests)
         purpose = "Copy it from Neutron, with its network and subnets, which MidoNet lacks too. This does not cover their router."
-        return repair("copy", [port.id], purpose, [*_create_network(port.network_id), *requests])
+        return repair("copy", [port.id], purpose, [*create_network(port.network_id), *requests])
 
     def _bind(self, port_id: str) -> list[Request]:
         """The request that binds the port where its VM is running, if it is. Nova binds a port only when it starts the VM."""
@@ -166,10 +166,6 @@ class Fixes:
         name = self._hosts[vm_host].name if vm_host in self._hosts else None
         text = "If Nova has its VM on {} too, and it is not migrating, run `openstack port set --host {} {}`."
         return remedy(text, vm_host, name or vm_host, port_id)
-
-
-def _create_network(network: str) -> list[Request]:
-    return [api_repairs.create(api_repairs.NETWORKS, network), api_repairs.create_subnets_of(network)]
 
 
 def _lost_its_protocol(wanted: NeutronObject, copied: NeutronObject) -> bool:

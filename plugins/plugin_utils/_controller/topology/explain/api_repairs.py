@@ -126,8 +126,8 @@ def recreate(resource: Resource, uuid: str) -> list[Request]:
     return [delete(resource, uuid), create(resource, uuid)]
 
 
-def create_subnets_of(network: str) -> Request:
-    return Request("POST", "neutron/subnets", "neutron.Subnets-v1", f"subnets?network_id={network}")
+def create_network(network: str) -> list[Request]:
+    return [create(NETWORKS, network), Request("POST", "neutron/subnets", "neutron.Subnets-v1", f"subnets?network_id={network}")]
 
 
 def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:
@@ -136,11 +136,6 @@ def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:
     deletions = [delete(FLOATING_IPS, floating) for floating in floating_ips]
     creations = [create(FLOATING_IPS, floating) for floating in floating_ips]
     return [*deletions, *recreate(PORTS, port), *creations]
-
-
-def create_bare_router(router: str) -> Request:
-    """Create a router without its extra routes."""
-    return create(ROUTERS, router)._replace(body={"routes": []})
 
 
 def recreate_gateway(router: str, port: str) -> list[Request]:
