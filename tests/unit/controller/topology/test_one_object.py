@@ -55,3 +55,9 @@ def test_a_rule_for_later_fragments_does_not_seem_to_open_every_port():
     chains = sides_of(recorded_cloud.topology(), recorded_cloud.uuid("sg:web"))["midonet"]["chains"]
     without_port = [rule for rules in chains.values() for rule in rules if "tcp" in rule and "to port" not in rule]
     assert without_port and all("later fragments only" in rule for rule in without_port)
+
+
+def test_a_group_that_is_gone_is_shown_with_the_rules_that_name_it():
+    topology = recorded_cloud.topology_of(real_fixes.cloud("group-rules-left", "drifts").midonet)
+    [group] = {group for rule in topology.rules.known for group in rule.condition.groups if topology.is_missing_group(group)}
+    assert list(sides_of(topology, group)["midonet"]) == ["named_by"]

@@ -57,6 +57,7 @@ def _in_midonet(topology: Topology, uuid: str) -> Any:
         "bindings": _bindings(topology, uuid),
         "table_entries": _table_entries(topology, uuid, address),
         "rules": [_rule(topology, rule) for rule in topology.rules.known if rule.id == uuid or _translates(rule, address)],
+        "named_by": [_rule(topology, rule) for rule in topology.rules.known if uuid in rule.condition.groups],
         "chains": _chains(topology, uuid),
     }
     return _without_blanks({kind: as_data(value) for kind, value in found.items()})
