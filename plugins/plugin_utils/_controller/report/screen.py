@@ -342,7 +342,7 @@ class _Screen(Page):
             text = plain(warning["title"])
             right = warning["check"] if cell_len(text) + len(warning["check"]) + 6 <= self.width else ""
             self.put(" ~  ", text, most=_WARNING_LINES if with_details else 2, right=right)
-            if with_details and warning["details"]:
+            if warning["details"] and (with_details or _names_its_change(warning)):
                 self.put("      ", plain("; ".join(warning["details"])), most=_WARNING_LINES)
         self.more(" ~  ", warnings[_WARNINGS:], text_key="screen.more_warnings")
 
@@ -358,9 +358,13 @@ def _message_pattern(finding: Mapping[str, Any]) -> str:
     return without_names(finding["message"], (finding["subject"][part] for part in ("host", "peer", "name")))
 
 
+def _names_its_change(cause_or_warning: Mapping[str, Any]) -> bool:
+    return bool(cause_or_warning["findings"][0]["values"].get("changed"))
+
+
 def _untold_changes(causes: Sequence[Mapping[str, Any]], changes: Sequence[Any]) -> list[Mapping[str, Any]]:
     """The changes around the causes that do not name their own. Of the log's many events, only losses and those about agents count."""
-    without_change = (cause for cause in causes if not cause["findings"][0]["values"].get("changed"))
+    without_change = (cause for cause in causes if not _names_its_change(cause))
     touching = changes_touching(without_change, changes)
     return [change for change in touching if not change.get("time") or change["former"] or change["kind"] == "host"]
 
