@@ -906,7 +906,7 @@ checks:
         changes: {signature: [zookeeper_refuses]}
       merges_healthy: true
       proof:
-        run: grep -she WARN... -e ERROR /var/log/midolman/minions.log /var/log/midolman/midolman.log | sort | tail
+        run: grep -she WARN... -e ERROR /var/log/midolman/mi*.log | sort | tail
         look_for: the same message, again and again
         output: agent.log
         line: '{message}'
