@@ -489,6 +489,7 @@ checks:
     guide: [G38, G42]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
+    keeps: [namespace]
     none_reason: no gateway has a BGP session
     # After a start of the agent a session may need one connect-retry interval.
     fails_when: >-
@@ -560,6 +561,7 @@ checks:
     guide: [G42]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
+    keeps: [namespace]
     none_reason: no gateway has a BGP session
     skip_when: session.state != 'established'
     skip_reason: the session is not established
@@ -600,6 +602,7 @@ checks:
     guide: [G38]
     subjects: fleet.bgp_peers
     subject: {kind: peer, name: address, key: key}
+    keeps: [namespace]
     none_reason: no gateway has a BGP session
     skip_when: session.state != 'established'
     skip_reason: the session is not established

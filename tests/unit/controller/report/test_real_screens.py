@@ -41,6 +41,12 @@ def test_each_phrase_is_there_once(record_named, name, phrases):
     assert {phrase: text.count(phrase) for phrase in phrases} == dict.fromkeys(phrases, 1), text
 
 
+def test_a_session_keeps_the_namespace_by_which_its_causes_are_joined(record_named):
+    [root] = pipeline.diagnose(record_named("bgp-peer-down"))["causes"][0]["findings"]
+    assert root["check"] == "bgp.session"
+    assert root["values"]["namespace"]
+
+
 def test_a_guest_s_name_cannot_mark_a_command(record_named):
     libvirt = facts_of(record_named("nova-two-unbound-one-crashed"), "gw1")["libvirt"]
     port = GuestPort("gw1", "tapc1f1f8f4-2b")

@@ -57,10 +57,14 @@ def _in_midonet(topology: Topology, uuid: str) -> Any:
         "bindings": _bindings(topology, uuid),
         "table_entries": _table_entries(topology, uuid, address),
         "rules": [_rule(topology, rule) for rule in topology.rules.known if rule.id == uuid or _translates(rule, address)],
-        "named_by": [_rule(topology, rule) for rule in topology.rules.known if uuid in rule.condition.groups],
+        "named_by": _rules_naming(topology, uuid),
         "chains": _chains(topology, uuid),
     }
     return _without_blanks({kind: as_data(value) for kind, value in found.items()})
+
+
+def _rules_naming(topology: Topology, group: str) -> list[str]:
+    return [_rule(topology, rule) for rule in topology.rules.known if group in rule.condition.groups]
 
 
 def _chains(topology: Topology, uuid: str) -> dict[str, list[str]]:
