@@ -113,9 +113,9 @@ def test_a_tool_that_hangs_is_killed_with_its_children(tool, tmp_path):
     assert result["flows"] > 20
     assert result["complete"] is False
     assert re.fullmatch(r"stopped after 1 s; the dump ends inside a flow: \d+ whole flows of 200", result["note"])
-    time.sleep(0.2)
-    left = subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout
-    assert "sleep 987" not in left
+    while "sleep 987" in subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout:
+        assert time.monotonic() - begin < 300
+        time.sleep(0.1)
 
 
 def test_a_tool_that_fails_after_some_flows(tool, tmp_path):

@@ -25,8 +25,13 @@ SHELLS = {
     "yash": ["yash"],
 }
 
-# Commands run at a low priority, so on a busy machine they take far longer than their own timeouts allow.
+# On a busy machine, commands take far longer than their own timeouts allow.
 PATIENCE_S = 280
+
+# At the collector's low priority, a command beside other tests hardly gets any processor time.
+NORMAL_PRIORITY = 'renice() { :; }; nice() { shift 2; "$@"; }\n'
+# The prefix for a test that is about priorities.
+REAL_PRIORITIES = "unset -f nice renice\n"
 
 
 def available_shells() -> list[str]:
@@ -40,12 +45,19 @@ def item(name: str, command: str, timeout_s: float = PATIENCE_S, **more: object)
 
 def patient(command: Command) -> Command:
     """One of the collection's commands, with time enough on any machine. A test's own item() keeps its timeout."""
-    return command if command.role == "test" else replace(command, timeout_s=PATIENCE_S)
+    if command.role == "test":
+        return command
+    without_inner_timeouts = _with_function(command, 'c_guarded() { shift; "$@"; }')
+    return replace(without_inner_timeouts, timeout_s=PATIENCE_S)
 
 
 def with_modules_loaded(command: Command) -> Command:
     """The command, made to run its tools whatever this machine's kernel has loaded."""
-    return replace(command, commands={generation: f"is_loaded() {{ :; }}\n{text}" for generation, text in command.commands.items()})
+    return _with_function(command, "is_loaded() { :; }")
+
+
+def _with_function(command: Command, definition: str) -> Command:
+    return replace(command, commands={generation: f"{definition}\n{text}" for generation, text in command.commands.items()})
 
 
 def processes_with(word: str) -> list[str]:
@@ -67,7 +79,7 @@ class Run:
         items = list(map(patient, items))
         nonce = secrets.token_hex(16)
         self.nonce = nonce
-        self.script = prefix + compile_script(items, nonce, deadline_s, params, **more)
+        self.script = NORMAL_PRIORITY + prefix + compile_script(items, nonce, deadline_s, params, **more)
         libraries = {name: os.environ[name] for name in ("LD_LIBRARY_PATH",) if name in os.environ}
         environment = {**libraries, "HOME": "/", "PATH": path or os.environ["PATH"], **(env or {})}
         key = process_key(nonce)

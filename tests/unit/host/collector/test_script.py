@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from support import SHELLS, Run, available_shells, item, processes_with
+from support import REAL_PRIORITIES, SHELLS, Run, available_shells, item, processes_with
 
 ROOT = Path(__file__).resolve().parents[4]
 
@@ -486,7 +486,7 @@ def test_priorities():
     """Commands run at low priority unless they measure time."""
     for lane in ("serial", "slow"):
         items = [item("low", "nice", lane=lane), item("clock", "nice", lane=lane, priority="normal")]
-        said = Run(items, "dash").outputs
+        said = Run(items, "dash", prefix=REAL_PRIORITIES).outputs
         assert int(said["low"].stdout) > int(said["clock"].stdout)
 
 

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows im
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows, tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 
-from .support import Run, available_shells, item, with_modules_loaded
+from .support import NORMAL_PRIORITY, REAL_PRIORITIES, Run, available_shells, with_modules_loaded
 
 ROOT = Path(__file__).parents[4]
 DUMPS = sorted((ROOT / "tests" / "golden" / "data").rglob("dump-*.txt"))
@@ -42,7 +42,7 @@ def summed(awk: list[str], text: bytes, directory: Path) -> tunnels.TunnelFlows:
     """The output of tunnel_flows for a dump."""
     (directory / "awk").write_text(f'#!/bin/sh\nexec {" ".join([shutil.which(awk[0]) or "", *awk[1:]])} "$@"\n')
     (directory / "awk").chmod(0o755)
-    script = f"{sections()['tunnel_flows']}tunnel_flows 400017 '#1 #2 #3 '\n"
+    script = f"{NORMAL_PRIORITY}{sections()['tunnel_flows']}tunnel_flows 400017 '#1 #2 #3 '\n"
     environment = {**os.environ, "PATH": f"{directory}:{os.environ['PATH']}"}
     ran = subprocess.run(["sh", "-c", script], input=text, capture_output=True, check=True, env=environment)
     assert ran.stderr == b""
@@ -105,9 +105,9 @@ def test_too_many_flows_are_left_alone(shell: str, flows: str, calls: int, tmp_p
     (tmp_path / "mm-dpctl").chmod(0o755)
     (tmp_path / "show").write_text(f"Name: midonet\nIndex: 5\nStats:\n  Flows  {flows}\n  Hits   1\n")
     (tmp_path / "dump").write_bytes((golden / "dump-06.txt").read_bytes())
-    show = with_modules_loaded(item("datapath", command.commands["any"], lane="slow"))
-    run = Run([show], shell, path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)})
-    output = run.outputs["datapath"]
+    show = with_modules_loaded(command)
+    run = Run([show], shell, path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)}, prefix=REAL_PRIORITIES)
+    output = run.outputs[command.id]
     assert (output.state, output.stderr) == ("ok", "")
     shown, _unused, sums = output.stdout.partition("### tunnels\n")
     assert shown == (tmp_path / "show").read_text()
@@ -129,8 +129,8 @@ def test_only_the_overlay_leads_to_peers(generation: str, name: str, tmp_path: P
     (tmp_path / "mm-dpctl").chmod(0o755)
     (tmp_path / "show").write_text("  Flows  200\n" + "".join(f"Port #{port} 'tnvxlan-{name}' VXLan Stats{{}}\n" for port in ports))
     (tmp_path / "dump").write_text(dump)
-    show = with_modules_loaded(item("datapath", command.commands["any"], lane="slow"))
-    output = Run([show], available_shells()[0], path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)}).outputs["datapath"]
+    show = with_modules_loaded(command)
+    output = Run([show], available_shells()[0], path=f"{tmp_path}:{os.environ['PATH']}", env={"DATA": str(tmp_path)}).outputs[command.id]
     peers = tunnels.parse_tunnel_flows(output.stdout.partition("### tunnels\n")[2]).data["peers"]
     assert {one["direction"] for one in peers} == ({"from", "to"} if name == "overlay" else {"from"})
 
