@@ -133,7 +133,7 @@ def build(evidence: Evidence) -> PathFlows:
     if not dumps:
         return path_flows
     try:
-        first, second = _read_dumps(dumps)
+        first, second = _read_dumps(dumps, is_cut=any(section.name == "cut" for section in all_sections))
     except Missing as missing:
         path_flows["unread"] = str(missing)
         return path_flows
@@ -201,13 +201,15 @@ def _key_totals(text: str) -> list[KeyTotals]:
 # The two dumps
 
 
-def _read_dumps(dumps: list[Section]) -> list[_Dump]:
-    """Both dumps. Raises Missing unless there are two and every flow is understood."""
+def _read_dumps(dumps: list[Section], is_cut: bool) -> list[_Dump]:
+    """Both dumps. Raises Missing unless there are two whole ones and every flow is understood."""
     # A failed dump does not even have a flow count.
     if len(dumps) != 2 or not all(dump.text.strip() for dump in dumps):
         raise Missing(f"{_COMMAND}: the flows could not be read twice")
     if not all(map(_is_flow_list, dumps)):
         raise Missing(f"{_COMMAND}: mm-dpctl printed no list of flows")
+    if is_cut:
+        raise Missing(f"{_COMMAND}: a dump of the flows was cut off")
     return [_read_dump(dump) for dump in dumps]
 
 

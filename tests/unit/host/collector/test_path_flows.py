@@ -113,3 +113,13 @@ def test_what_is_left_of_a_fallen_total_is_not_new(tmp_path: Path) -> None:
     shared = dump.replace("KeyIPv4{src=255.255.255.255, dst=0.0.0.0", "KeyIPv4{src=0.0.0.0, dst=0.0.0.0")
     every_flow_twice = shared + shared.partition("\n")[2]
     assert {flow["more"] for flow in sampled(tmp_path, [every_flow_twice, shared])["flows"]} == {0}
+
+
+@pytest.mark.parametrize("cut", [0, 1])
+def test_a_dump_that_was_cut_off_is_not_compared(cut: int, tmp_path: Path) -> None:
+    """Flows that the first dump lacks would count as new traffic, and those that the second lacks as none."""
+    dumps = 2 * [(ROOT / "tests/recorded/agent-5.6.0/dpctl/dump.pings.txt").read_text()]
+    dumps[cut] = dumps[cut].rpartition("  Flow\n")[0]
+    told = sampled(tmp_path, dumps)
+    assert (told["flows"], told["unread"]) == (None, "overlay.path: a dump of the flows was cut off")
+    assert told["counters"]

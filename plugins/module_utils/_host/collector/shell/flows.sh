@@ -63,7 +63,7 @@ dump_flows() {
 # addresses), as dump_flows prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
 # the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port. Below "### ports", lines
 # "PORT received|sent PACKETS" and "KEY tunnel PACKETS" sum up the growth of all flows, if there are at most 20,000 and none was cut off.
-# With $path_dump=no only counters are read.
+# "### cut" says that some were. With $path_dump=no only counters are read.
 path_flows() {
   # "INTERFACE COUNTER PACKETS". The two readings enclose both dumps, so they include all that the flows count.
   c_counters() {

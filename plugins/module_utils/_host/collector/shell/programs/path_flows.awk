@@ -79,6 +79,7 @@ NF { flow = flow $0 "\n" }
 
 END {
   finish()
+  if (unread > 0) print "### cut"
   if (sample && !many && !unread) {
     print "### ports"
     for (port in grown) printf "%s %.0f\n", port, grown[port]
