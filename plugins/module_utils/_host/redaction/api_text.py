@@ -30,12 +30,17 @@ _FIELDS = frozenset(
 _UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
 _ADDRESS = r"/?(?:\d+\.\d+\.\d+\.\d+|[0-9a-fA-F]{0,4}:[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]*(?:%[\w.-]+)?)(?:/\d+)?"
 _HARMLESS = re.compile(rf"|[A-Z_]*{_UUID}[A-Z_]*|{_ADDRESS}")
+_SECRET_ENDING = r"(?:pin|otp|(?<!tunnel)(?<!gre)key|token|secret|pass\w*|pwd?|psk)"
+# Each follows its opening quote.
+_PLAIN_MEMBER = rf'\w+":(?:[tfn\[{{]|(?<=[iI]d":)"{_UUID}"|\d\d?,)'
+_ADDRESS_MEMBER = rf'(?=\w+":"{_ADDRESS}")(?!\w*(?i:{_SECRET_ENDING})")\w+":"[^"]*"'
+_PLAIN_ELEMENT = rf'(?:{_UUID}|{_ADDRESS})"(?=[,\]])'
 # Skips a run of members that cannot be secret, which is nearly all of them, and stops at the next value. The bound limits memory.
 _VALUE = re.compile(
-    rf'(?P<skipped>(?:[^"]*"(?:\w+":(?:[tfn\[{{]|(?<=[iI]d":)"{_UUID}"|\d\d?,|"{_ADDRESS}")|(?:{_UUID}|{_ADDRESS})"(?=[,\]]))){{0,100}}[^"]*)'
+    rf'(?P<skipped>(?:[^"]*"(?:{_PLAIN_MEMBER}|{_ADDRESS_MEMBER}|{_PLAIN_ELEMENT})){{0,100}}[^"]*)'
     r'(?P<member>"(?P<key>[^"\\]*(?:\\.[^"\\]*)*)" ?: ?)?(?P<value>"[^"\\]*(?:\\.?[^"\\]*)*"?|-?\d[\d.eE+-]*)?'
 )
-_CODE = re.compile(r"(?:pin|otp|(?<!tunnel)(?<!gre)key|token|secret|pass\w*|pwd?|psk)$")
+_CODE = re.compile(f"{_SECRET_ENDING}$")
 # An MTU, or a list of addresses and networks.
 _PLAIN_DHCP_OPTION = re.compile(rf"\d{{1,4}}|{_ADDRESS}(?:, ?{_ADDRESS})*")
 _MALFORMED_ID = re.compile(r"[0-9a-f]+-[0-9a-f-]+")

@@ -88,6 +88,13 @@ def test_an_api_response_keeps_its_structure(value: object) -> None:
         assert "marmalade" not in clean
 
 
+@pytest.mark.parametrize("key", ["password", "authKey", "admin_pass"])
+def test_a_secret_that_looks_like_an_address_is_masked_in_a_long_list(key: str) -> None:
+    rows = [{key: "12:34:56", "address": "10.0.0.1", "name": "x" * 2000}]
+    [row] = json.loads(scrubbed(json.dumps(rows, separators=(",", ":")), "topology.rest"))
+    assert (row[key], row["address"]) == ("***", "10.0.0.1")
+
+
 def test_every_known_message_survives_in_a_sensitive_line() -> None:
     assert [phrase for phrase in signatures.PHRASES if phrase not in scrubbed(f"login, {phrase}")] == []
 
