@@ -12,7 +12,7 @@ from typing import Any
 import jsonschema
 import pytest
 import topology_sketch
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables, routing_rules
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import values
@@ -357,6 +357,23 @@ def test_longest_prefix(address: str, link: str | None) -> None:
         ]
     )
     assert (table.lookup(address) or {}).get("link") == link
+
+
+@pytest.mark.parametrize(
+    ("rule", "address", "kind"),
+    [
+        ("100: from all nop", "10.0.0.2", "unicast"),
+        ("100: from all prohibit", "10.0.0.2", "prohibit"),
+        ("40000: from all prohibit", "10.0.0.2", "unicast"),
+        ("40000: from all prohibit", "10.9.0.2", "prohibit"),
+    ],
+)
+def test_the_main_table_takes_its_turn_among_the_rules(rule: str, address: str, kind: str) -> None:
+    parsed = routing_rules.parse_ip_rule(f"{rule}\n32766: from all lookup main\n").data
+    rules = [{**one, "usual": one["table"] == "main", "routes": None} for one in sorted(parsed, key=lambda one: one["priority"])]
+    table = routing.RouteTable([{"destination": "10.0.0.0/24", "type": "unicast", "link": "eth0", "metric": 0}], rules)
+    route, is_certain = table.decide(address)
+    assert (route["type"], is_certain) == (kind, True)
 
 
 @pytest.mark.parametrize(

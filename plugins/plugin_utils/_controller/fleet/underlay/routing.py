@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import cached_property, lru_cache
 from typing import NamedTuple
 
@@ -46,9 +46,11 @@ def is_default(route: Route) -> bool:
 class RouteTable:
     """Routes a host's outgoing packets: policy rules, then longest prefix match in the selected table."""
 
-    def __init__(self, routes: Iterable[Route], rules: Iterable[RoutingRule] = ()) -> None:
+    def __init__(self, routes: Iterable[Route], rules: Sequence[RoutingRule] = ()) -> None:
         self._main = PrefixTable(routes)
-        self._rules = [(rule, self._table_of(rule)) for rule in rules if not rule["usual"]]
+        # Without rules of its own a host has only the main table, which is much faster to ask directly.
+        has_own_rules = not all(rule["usual"] for rule in rules)
+        self._rules = [(rule, self._table_of(rule)) for rule in rules if has_own_rules and _can_decide(rule)]
 
     @classmethod
     def of(cls, host: Host) -> RouteTable:
@@ -85,6 +87,11 @@ class RouteTable:
                 return route, is_certain
             is_certain = False
         return self._main.lookup(address, link), is_certain
+
+
+def _can_decide(rule: RoutingRule) -> bool:
+    """Of the kernel's three default rules, only that of the main table leads to other hosts."""
+    return rule["table"] == "main" if rule["usual"] else rule["action"] != "nop"
 
 
 def _route_for_action(action: str) -> Route:
