@@ -293,3 +293,13 @@ def test_what_arrives_without_a_reply_is_listed_as_that():
     case = compare_cases.CASES["untracked-reply-to-one-network"]
     matrix = access.matrix(compare_cases.cloud(case["before"], case["after"]))
     assert from_outside(matrix, "198.18.0.11", "without_reply") == {"a-web1": ["protocol 47"]}
+
+
+@pytest.mark.parametrize(("prefix", "is_loss"), [("10.77.0", False), ("100.64.0", False), ("198.18.7", True)])
+def test_a_new_subnet_hides_a_part_of_the_outside_only_if_it_is_public(prefix, is_loss):
+    def with_subnet(subnet: str) -> Topology:
+        return recorded_cloud.topology_of(json.loads(json.dumps(recorded_cloud.listings()).replace("10.0.2.", f"{subnet}.")))
+
+    found = access.changes(with_subnet("10.0.2"), with_subnet(prefix))
+    walk = uuid("port:web1"), "", f"{prefix}.200", Service(6, 80)
+    assert any(change.kind == "lost" and covers(change, walk) for change in found.changes) == is_loss

@@ -13,7 +13,8 @@ from ..reachability import Undecided
 from ..symbolic import Connections, Disposition, Engine, Reach, Space
 from ..symbolic.sets import AddressVariable
 
-_PRIVATE = ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
+# What tenants number their networks from (RFC 1918 and RFC 6598).
+_PRIVATE = ("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16")
 
 
 class Snapshot:
