@@ -386,6 +386,7 @@ def _forget_daemon(router: Router) -> None:
     router["local_as"] = None
     router["peers"] = None
     router["sessions"] = None
+    router["filters_out"] = None
     router["routes"] = None
     router["paths"] = None
     router["zebra"] = None

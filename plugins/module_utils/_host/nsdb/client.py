@@ -13,8 +13,8 @@ from ..evidence import Evidence, age_s, is_path, subsystem
 from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import optional_int
 from ..parsing.parsed import Parsed
-from ..parsing.sections import sections
-from ..services import daemons, log_summary, logs
+from ..parsing.sections import Section, sections
+from ..services import daemons, log_summary, logs, shell_variables
 from ..underlay import listening
 
 SessionEvent = Literal["connected", "disconnected", "expired"]
@@ -104,7 +104,7 @@ def _zookeeper_ports(config_files: str) -> set[int]:
     """The ports of the configured servers, or the default port if the configuration is unknown."""
     ports: set[int] = set()
     for file in sections(config_files, is_name=is_path):
-        servers = midolman_conf.parse(file.text).data.get("zookeeper.zookeeper_hosts")
+        servers = _zookeeper_hosts(file)
         if not servers:
             continue
         for server in midolman_conf.servers(servers, _ZOOKEEPER_PORT):
@@ -112,6 +112,12 @@ def _zookeeper_ports(config_files: str) -> set[int]:
             if port.isdigit() and len(port) < 6:
                 ports.add(int(port))
     return ports or {_ZOOKEEPER_PORT}
+
+
+def _zookeeper_hosts(file: Section) -> str | None:
+    if file.name.endswith("-env.sh"):
+        return shell_variables.parse(file.text).data.get("MIDO_ZOOKEEPER_HOSTS")
+    return midolman_conf.parse(file.text).data.get("zookeeper.zookeeper_hosts")
 
 
 def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:

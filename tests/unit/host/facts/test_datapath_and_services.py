@@ -113,8 +113,14 @@ def test_sessions() -> None:
     assert found["sessions"] == [{"server": "10.0.0.2:2181", "process": "java", "pid": 12}]
 
 
-def test_sessions_to_another_port_that_is_configured() -> None:
-    config = "### /etc/midolman/midolman.conf\n[zookeeper]\nzookeeper_hosts = 10.0.0.3:22\n"
+@pytest.mark.parametrize(
+    "config",
+    [
+        "### /etc/midolman/midolman.conf\n[zookeeper]\nzookeeper_hosts = 10.0.0.3:22\n",
+        '### /etc/midolman/midolman-env.sh\nexport MIDO_ZOOKEEPER_HOSTS="10.0.0.3:22"\n',
+    ],
+)
+def test_sessions_to_another_port_that_is_configured(config: str) -> None:
     assert built("compute", nsdb__sessions=SESSIONS, agent__config=config)["nsdb"]["sessions"][0]["server"] == "10.0.0.3:22"
 
 
@@ -363,6 +369,7 @@ def test_no_namespace_is_an_answer() -> None:
 def test_two_namespaces_that_get_one_daemons_answer() -> None:
     names = ("mbgp1_ns", "mbgp2_ns")
     summary = read(BGP / "idle_admin" / "gw1_show_ip_bgp_summary.txt")
+    sessions = read(BGP / "idle_admin" / "gw1_show_ip_bgp_neighbors.txt")
     addresses = "### mbgp1_ns\n2: a: <UP> mtu 1500\n    inet 198.51.100.1/24 scope global a\n"
     addresses += "### mbgp2_ns\n2: b: <UP> mtu 1500\n    inet 203.0.113.10/24 scope global b\n"
     found = built(
@@ -370,8 +377,10 @@ def test_two_namespaces_that_get_one_daemons_answer() -> None:
         bgp__namespaces="".join(f"### {name}\n" for name in names),
         bgp__addresses=addresses,
         bgp__summary="".join(f"### {name}\n{summary}" for name in names),
+        bgp__sessions="".join(f"### {name}\n{sessions}" for name in names),
     )
     first, second = found["bgp"]["routers"]
-    assert (first["router_id"], first["peers"]) == (None, None)
+    assert (first["router_id"], first["peers"], first["filters_out"]) == (None, None, None)
+    assert second["filters_out"] is False
     assert (second["router_id"], len(second["peers"])) == ("203.0.113.10", 1)
     assert "mbgp1_ns" in found["about"]["bgp"]["reason"]
