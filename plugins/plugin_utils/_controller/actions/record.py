@@ -33,7 +33,7 @@ from ..record.commands import select
 from ..record.files import Directory
 from ..record.manifest import Criteria, PlannedHost, Recheck, Tool, Wait
 from ..record.names import records_in, safe_name
-from ..record.playbooks import Playbook, playbook_named
+from ..record.playbooks import RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..report import plain, recheck
@@ -60,10 +60,6 @@ _FOR_EVER_S = 1e9
 _MAX_FLOWS = 200_000  # that a host is asked to print for a trace
 _SLOW_HOSTS = 200  # print a progress message above this size
 _MAX_NOTES = 5  # lines to print about a merge
-
-# Options that only some playbooks take.
-_TOOLS = ("probe", "capture", "mm_trace", "debug_minutes")
-_TIMES = ("minutes", "wait", "since")
 
 
 class ActionModule(FleetAction):
@@ -108,7 +104,7 @@ class ActionModule(FleetAction):
         criteria.roles = list(arguments.get("roles") or criteria.roles)
         if playbook.is_role:
             public.validate_fail_on(task_vars, self.template, criteria.roles)
-        settings.refuse_unused(playbook, (*_TOOLS, *_TIMES, "repair", "object"))
+        settings.refuse_unused(playbook, RESTRICTED_OPTIONS)
         if "repair" in playbook.options and not (options.repair and options.object):
             raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
         if playbook.question:
@@ -186,7 +182,7 @@ class ActionModule(FleetAction):
     def _reopen(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Open an existing record for analysis. Uses a copy if it is read-only or must be anonymised."""
         settings = Settings(self, task_vars)
-        settings.refuse_unused(playbook_named("analyse"), _TOOLS, ", and not on a record")
+        settings.refuse_unused(playbook_named("analyse"), TOOL_OPTIONS, ", and not on a record")
         settings.refuse_unused(playbook_named(str(arguments.get("kind"))), ["since"])
         record = record_named(settings.options)
         if len(record.hosts()) > _SLOW_HOSTS:
@@ -210,7 +206,7 @@ class ActionModule(FleetAction):
         settings = Settings(self, task_vars)
         options = settings.options
         playbook = playbook_named("recheck")
-        settings.refuse_unused(playbook, _TIMES)
+        settings.refuse_unused(playbook, RESTRICTED_OPTIONS)
         before = record_named(options)
         criteria = settings.criteria_for(before)
         before.assume({"judged_by": criteria})

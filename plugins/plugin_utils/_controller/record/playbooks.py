@@ -81,6 +81,10 @@ PLAYBOOKS = (
     ),
 )
 
+TOOL_OPTIONS = ("probe", "capture", "mm_trace", "debug_minutes")
+# A playbook that does not list one of these refuses it, so the commands that a report prints must not repeat them.
+RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object")
+
 
 def playbook_named(kind: str) -> Playbook:
     """Its row of the table. An unknown kind, as in a foreign record, gets the defaults."""

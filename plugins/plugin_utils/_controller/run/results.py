@@ -19,6 +19,7 @@ from ..checks.waivers import with_waivers
 from ..model import QUIET, Finding, QuietCount, Status
 from ..record.derived import Derived
 from ..record.findings import CheckResults, QuietSubject
+from ..record.playbooks import RESTRICTED_OPTIONS
 from ..record.record import Record
 from ..report.confirm import with_login
 from ..report.containers import remedy_for
@@ -124,7 +125,7 @@ def command_line(record: Record) -> dict[str, Any]:
             return False
         return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
 
-    given = dict(record.run.given)
+    given = {name: value for name, value in record.run.given.items() if name.removeprefix("midonet_") not in RESTRICTED_OPTIONS}
     if "record_dir" in record.run.judged_by:
         given["midonet_record_dir"] = record.run.judged_by["record_dir"]
     inventories = given.get("inventory")

@@ -12,7 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.modules.record import DOCUM
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import PlannedHost, Run
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import PLAYBOOKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, results
 
 ODD_VALUES = [None, True, 10**30, 1.5, "x\ny", "\udcff", [], {}, [None, [1], {"\udcff": 1}], {"\udcff": {"\udcff": []}, "hosts": 1}]
 
@@ -65,3 +65,8 @@ def test_the_diagnosis_lists_a_problem_until_it_is_fixed(tmp_path):
 def test_every_kind_of_run_is_in_the_table():
     kinds = yaml.safe_load(DOCUMENTATION)["options"]["kind"]["choices"]
     assert {playbook.name for playbook in PLAYBOOKS} == {*kinds, "analyse", "recheck"}
+
+
+def test_printed_commands_leave_out_the_options_that_recheck_refuses(tmp_path):
+    record = opened(tmp_path, kind="trace", given={"midonet_probe": "true", "midonet_since": "1h", "midonet_host_deadline": "90"})
+    assert results.command_line(record) == {"midonet_host_deadline": "90", "inventory": []}
