@@ -48,7 +48,7 @@ class RouteTable:
 
     def __init__(self, routes: Iterable[Route], rules: Sequence[RoutingRule] = ()) -> None:
         self._main = PrefixTable(routes)
-        # Without rules of its own a host has only the main table, which is much faster to ask directly.
+        # Without rules of its own a host has only the main table, so its lookups need not match any rule.
         has_own_rules = not all(rule["usual"] for rule in rules)
         self._rules = [(rule, self._table_of(rule)) for rule in rules if has_own_rules and _can_decide(rule)]
 
