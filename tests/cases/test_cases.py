@@ -29,9 +29,10 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands, text
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOKS, Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from parser_cases import FUNCTIONS
+from real_records import real_records
 from simulator import generate, inject, layout, nsdb_edits, simulate, write
 
 HERE = Path(__file__).parent
@@ -84,6 +85,8 @@ class Fleets:
         if base == "healthy":
             with tarfile.open(HERE / "healthy-fleet.tar.xz") as archive:
                 archive.extractall(path, filter="data")
+        elif base in real_records():
+            path = real_records()[base].unpack(path)
         else:
             roots = _generate(path, base, generation)
         return path, roots
@@ -121,29 +124,70 @@ def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fl
     if case["base"] == "generated":
         _simulate(record, case["simulator"])
     else:
-        base, roots = fleets.get(case["base"], case.get("generation", "v5"))
+        base, roots = fleets.get(case.get("record", case["base"]), case.get("generation", "v5"))
         shutil.copytree(base, record)
-    aliases = {"ROOT": roots[:1], "ALL": Record.open(record).hosts()}
-    edited_hosts = set()
-    for edit in case.get("edits", ()):
-        for host in aliases[edit["hosts"]] if isinstance(edit["hosts"], str) else edit["hosts"]:
-            _edit(record, host, edit, directory)
-            edited_hosts.add(host)
-    for host in edited_hosts:
-        _redact(record, host)
-    for host in case.get("down", ()):
-        groups = Record.open(record).planned(host).groups
-        shutil.rmtree(record / "hosts" / host)
-        Record.open(record).write_answer(host, groups, 1, "not_reached", "ssh: connect to host: Connection timed out", ())
-    if "vars" in case:
-        Record.open(record).update_manifest({"maintenance": case["vars"]["midonet_maintenance"].split(",")})
-    if "waivers" in case:
-        Record.open(record).update_manifest({"waivers": case["waivers"]})
+    for host in case.get("not_in_inventory", ()):
+        _remove_host(record, host)
+    for number in range(1, case.get("looks", 0) + 1):
+        _add_confirmation(record, number, case.get("nova", {}))
+    for number, snapshot in enumerate([Record.open(record), *Record.open(record).looks()]):
+        edits = [edit for edit in case.get("edits", ()) if number in edit.get("readings", [number])]
+        edited_hosts = _apply_edits(snapshot, edits, roots, directory)
+        if case["base"] != "recorded":  # real records are masked already
+            for host in edited_hosts:
+                _redact(snapshot.path, host)
+        for host in set(case.get("down", ())).intersection(snapshot.hosts()):
+            _make_unreachable(snapshot, host)
+    _set_options(Record.open(record), case)
     return roots
 
 
+def _remove_host(record: Path, host: str) -> None:
+    shutil.rmtree(record / "hosts" / host)
+    manifest = json.loads((record / "manifest.json").read_text("utf-8"))
+    del manifest["hosts"][host]
+    (record / "manifest.json").write_text(json.dumps(manifest), "utf-8")
+
+
+def _add_confirmation(record: Path, number: int, nova_states: dict[str, Any]) -> None:
+    """Add a confirmation pass in which every host repeats its first output."""
+    manifest = Record.open(record).manifest
+    lookup = {**manifest.get("lookup", {}), "states": nova_states}
+    confirmation = Record.create(record / LOOKS / str(number), {"hosts": manifest["hosts"], "lookup": lookup})
+    shutil.copytree(record / "hosts", confirmation.path / "hosts", dirs_exist_ok=True)
+
+
+def _apply_edits(record: Record, edits: list[dict[str, Any]], roots: list[str], directory: Path) -> set[str]:
+    """Apply the edits, and return the hosts that they changed."""
+    aliases = {"ROOT": roots[:1], "ALL": record.hosts()}
+    edited_hosts = set()
+    for edit in edits:
+        for host in aliases[edit["hosts"]] if isinstance(edit["hosts"], str) else edit["hosts"]:
+            _edit(record.path, host, edit, directory)
+            edited_hosts.add(host)
+    return edited_hosts
+
+
+def _make_unreachable(record: Record, host: str) -> None:
+    shutil.rmtree(record.path / "hosts" / host)
+    record.write_answer(host, record.planned(host).groups, 1, "not_reached", "ssh: connect to host: Connection timed out", ())
+
+
+def _set_options(record: Record, case: dict[str, Any]) -> None:
+    if "vars" in case:
+        record.update_manifest({"maintenance": case["vars"]["midonet_maintenance"].split(",")})
+    if "waivers" in case:
+        record.update_manifest({"waivers": case["waivers"]})
+    if "disabled_in_nova" in case:
+        record.update_manifest({"nova": {"disabled": case["disabled_in_nova"]}})
+
+
 def _diagnosed(directory: Path, case: dict[str, Any], here: Path, fleets: Fleets) -> list[str]:
-    record = here / "record"
+    if "earlier" in case:
+        earlier = here / "2027-01-01T00-00-00"
+        write_record(directory, {**case, "edits": case["earlier"]}, earlier, fleets)
+        pipeline.diagnose(Record.open(earlier))
+    record = here / "2027-01-01T01-00-00"
     roots = write_record(directory, case, record, fleets)
     told = pipeline.diagnose(Record.open(record))
     return _differences(json.loads(json.dumps(case["expect"]).replace("ROOT", roots[0] if roots else "")), told)
@@ -209,7 +253,7 @@ def _differences(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
             wrong.append(f"{name}: {sorted(found) or 'none'}, not {expect[name] or 'none'}")
     if len(told["causes"]) > expect.get("most_causes", 99):
         wrong.append(f"{len(told['causes'])} causes, not {expect['most_causes']}")
-    wrong += _wrong_harm(expect, told) + _wrong_words(expect, said)
+    wrong += _wrong_harm(expect, told) + _wrong_summary(expect, told) + _wrong_words(expect, said)
     return wrong + ([said[:4000]] if wrong else [])
 
 
@@ -218,12 +262,26 @@ def _wrong_harm(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
     broken = {function["name"] for function in told["functions"] if function["state"] == "broken"}
     if "broken" in expect and broken != set(expect["broken"]):
         wrong.append(f"broken: {sorted(broken) or 'none'}, not {expect['broken'] or 'none'}")
-    if "affected" in expect:
-        impacts = [cause["impact"] for cause in told["causes"] if cause.get("impact")]
-        ports = {vm["port"] for impact in impacts for vm in impact["vms"]} | {port for impact in impacts for port in impact["more_ports"]}
-        if len(ports) != expect["affected"]:
-            wrong.append(f"{len(ports)} ports are affected, not {expect['affected']}")
+    if not broken.issuperset(expect.get("lost", ())):
+        wrong.append(f"broken: {sorted(broken) or 'none'}, not at least {expect['lost']}")
+    impacts = [cause["impact"] for cause in told["causes"]]
+    ports = {vm["port"] for impact in impacts for vm in impact["vms"]} | {port for impact in impacts for port in impact["more_ports"]}
+    if len(ports) != expect.get("affected", len(ports)):
+        wrong.append(f"{len(ports)} ports are affected, not {expect['affected']}")
+    short_ids = sorted(port[:8] for port in ports)
+    if short_ids != sorted(expect.get("hurt", short_ids)):
+        wrong.append(f"affected: {short_ids}, not {expect['hurt']}")
     return wrong
+
+
+def _wrong_summary(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
+    actual = {"outcome": told["verdict"]["outcome"], "vms": told["vms"]}
+    wrong = [f"{name}: {value}, not {expect[name]}" for name, value in actual.items() if expect.get(name, value) != value]
+    first = [f"{root['check']}@{root['subject']['host']}" for cause in told["causes"][:1] for root in cause["findings"]]
+    if "first" in expect and not fnmatch.filter(first, expect["first"]):
+        wrong.append(f"the first cause is {first}, not {expect['first']}")
+    fixes = " ".join(entry["remedy"] for entry in (*told["causes"], *told["warnings"]))
+    return wrong + [f"a fix says {words!r}" for words in expect.get("no_fix_says", ()) if words in fixes]
 
 
 def _wrong_words(expect: dict[str, Any], said: str) -> list[str]:

@@ -24,7 +24,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases", "tests/recorded")]
+sys.path[:0] = [str(ROOT / name) for name in (".build", "testbed", "tests/accuracy", "tests/cases", "tests/recorded", "tools")]
 sys.path += [str(ROOT / "tests/unit" / name) for name in ("controller/causes", "controller/checks", "host/parsers")]
 
 import check_cases  # noqa: E402
