@@ -49,8 +49,8 @@ if not missing_packages():
         from ..plugin_utils._controller.actions.progress import Progress
         from ..plugin_utils._controller.record.playbooks import playbook_named
         from ..plugin_utils._controller.report import tables
-        from ..plugin_utils._controller.report.plain import plain
         from ..plugin_utils._controller.texts import count, t
+        from ..plugin_utils._controller.texts.plain import plain
 
 _STATES = ("complete", "partial", "failed", "not_reached")
 

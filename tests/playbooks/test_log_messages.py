@@ -19,9 +19,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services.messages import is_overdue
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import waiting
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import MEASUREMENTS, known_messages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from simulator import generate, write
 

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.diagnose import RunResult, after_recheck
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Criteria
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
 RECORDS = Path(__file__).parent / "watch"

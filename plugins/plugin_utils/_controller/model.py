@@ -40,7 +40,7 @@ OBSTACLE = "obstacle"
 # Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transits.py).
 TRANSIT = "transit"
 
-# Among the values of a suspicion that was not confirmed (run/second_look): "gone", or "unsettled" if it may be a fault.
+# Among the values of a suspicion that was not confirmed (run/confirmation): "gone", or "unsettled" if it may be a fault.
 SECOND_LOOK = "second_look"
 
 # Names a value of a finding in the command or the patterns of its proof. Other braces belong to those, as in awk.
@@ -199,7 +199,7 @@ Certainty = Literal["direct evidence", "inferred", "possible"]
 
 
 # The value by which a finding names the ports of the VMs that it hurts. Unlike other lists, it is kept whole.
-HURT_PORTS = "vm_ports"
+AFFECTED_PORTS = "vm_ports"
 
 
 # plugged: bound where it runs, to a live agent, active and in the datapath; unproven: it may run, and one of these is not shown;
@@ -243,7 +243,7 @@ class Cause:
                possible: it may itself follow from what could not be checked (suspects)
     """
 
-    description: str  # report/title.py makes the title of it
+    description: str  # diagnosis/title.py makes the title of it
     findings: tuple[Finding, ...]
     symptoms: tuple[Symptom, ...] = ()
     certainty: Certainty = "direct evidence"

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge, opened
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.second_look import review
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation import review
 from nova_edits import INACTIVE, NO_CARRIER, NO_DOMAIN, ON_GW1, READER, UNBOUND, in_nova, no_tap, record_with, replaced, silent, written
 from simulator import generate
 

@@ -33,11 +33,11 @@ from ..record.commands import select
 from ..record.names import safe_name
 from ..record.playbooks import Playbook
 from ..record.record import ANSWERED, LOOKS, AnswerState, HostFile, Record, RecordError
-from ..report.plain import plain
 from ..run import pipeline
 from ..run.host_facts import topology_of
 from ..run.server_names import LIBVIRT_COMMAND, directory_of_lookup
 from ..texts import t
+from ..texts.plain import plain
 from ..trace.inquiry import Inquiry, needs_whole
 from . import common, display, lookup, neutron, nsdb_call, nsdb_part, readers, watch
 from . import options as public

@@ -9,10 +9,10 @@ from typing import Any
 
 from ..record.record import Record
 from ..report.comparison_screen import comparison_screen
-from ..report.plain import moment
 from ..run import pipeline
 from ..run.garbage import without_garbage_collection
 from ..texts import t
+from ..texts.plain import moment
 from ..topology.model.history import LAST_HOUR
 from . import common, display, errors
 from .base import BaseAction

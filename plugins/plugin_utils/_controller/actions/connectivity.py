@@ -26,9 +26,8 @@ from ....module_utils._host.connectivity.results import PROBE, START, STOP
 from ..connectivity.plan import NONE, CannotTest, Member, Plan, choose_peers
 from ..inventory.client import ApiError
 from ..record.record import Record
-from ..report import plain
 from ..run import pipeline
-from ..texts import t
+from ..texts import plain, t
 from . import collect, common, layers, watch
 from .api_access import log_in
 from .base import FleetAction

@@ -7,12 +7,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ..diagnosis.impact import hosts_at_fault
+from ..diagnosis.recheck import Changes, changes
+from ..diagnosis.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent, unmet_requirements
 from ..record.manifest import Criteria
 from ..record.record import Record, RecordError
-from ..report.account import hosts_at_fault
-from ..report.recheck import Changes, changes
 from ..report.screen import screen
-from ..report.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent, unmet_requirements
 from ..run import pipeline
 from ..run.early import EarlyCauses
 from ..texts import t

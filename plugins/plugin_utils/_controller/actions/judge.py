@@ -13,12 +13,11 @@ from ..checks import Check
 from ..model import STATUSES, Finding
 from ..record.numbers import number_secrets
 from ..record.record import Record
-from ..report import plain
 from ..report.screen import screen
 from ..run import pipeline
 from ..run.rules import Rules, collection_checks, collection_edges
 from ..schema import FileError, did_you_mean
-from ..texts import count, t
+from ..texts import count, plain, t
 from . import common, display, layers
 from . import options as public
 from .base import FleetAction

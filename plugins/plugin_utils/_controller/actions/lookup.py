@@ -23,10 +23,9 @@ from ..network.endpoint import free_name
 from ..record.manifest import Lookup, NovaHosts, SoughtName
 from ..record.record import Record
 from ..record.untrusted import as_dict
-from ..report import plain
 from ..run.rules import Rules
 from ..run.server_names import directory_of, late_names, owner_of, resolve_names, servers_on
-from ..texts import t
+from ..texts import plain, t
 from ..topology.model import Directory, group_by
 from ..trace.endpoints.resolve import ResolvedEndpoint, host_key
 from . import common

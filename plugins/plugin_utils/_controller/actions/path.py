@@ -14,25 +14,25 @@ from ansible.utils.display import Display
 from msgspec import structs
 
 from ....module_utils._host.collector.command import is_word
+from ..diagnosis.commands import with_login
+from ..diagnosis.verdict import exceeded
 from ..fleet.agent.guests import Guests
 from ..fleet.underlay.packet_filter import host_rule, link_rule
 from ..model import UUID
 from ..network.service import Service
 from ..record.playbooks import playbook_named
 from ..record.record import ANSWERED, Record, RecordError, evidence_file_of
-from ..report.confirm import with_login
 from ..report.html import path_html
 from ..report.page import Page
 from ..report.path_screen import path_screen, server_screen
-from ..report.plain import plain
 from ..report.server_page import server_page
-from ..report.verdict import exceeded
 from ..run import pipeline
 from ..run.facts import LoadedFacts
 from ..run.garbage import without_garbage_collection
 from ..run.host_facts import facts_of, topology_of
 from ..run.results import command_line
 from ..texts import t
+from ..texts.plain import plain
 from ..topology.access.past import Past
 from ..topology.model import Topology
 from ..trace import diagnose, earlier

@@ -12,8 +12,8 @@ import time
 
 from rich.cells import set_cell_size
 
-from ..report.plain import plain
 from ..texts import t
+from ..texts.plain import plain
 from .display import ERASE_LINE, is_terminal
 
 _HOSTS_NAMED = 3

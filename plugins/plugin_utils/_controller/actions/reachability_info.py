@@ -14,8 +14,8 @@ from ansible.utils.vars import load_extra_vars
 
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
-from ..report.plain import plain
 from ..run.garbage import without_garbage_collection
+from ..texts.plain import plain
 from ..topology import access, reachability
 from ..topology.audit.cloud import Cloud
 from ..topology.explain import names

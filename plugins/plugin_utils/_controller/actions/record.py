@@ -28,6 +28,7 @@ from ....module_utils._host.collector.command import Command
 from ....module_utils._host.collector.script import compile_script
 from ....module_utils._host.collector.stream import NOT_RUN, decode
 from .. import COLLECTION
+from ..diagnosis import recheck
 from ..record import merge
 from ..record.commands import select
 from ..record.files import Directory
@@ -36,12 +37,11 @@ from ..record.names import records_in, safe_name
 from ..record.playbooks import RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
-from ..report import plain, recheck
 from ..run import pipeline
 from ..run.host_facts import facts_of
 from ..run.rules import collection_edges
 from ..schema import FileError, did_you_mean
-from ..texts import count, t
+from ..texts import count, plain, t
 from . import common, current_run, display, lookup, readers, second_look, slices, waiting, watch
 from . import options as public
 from .base import FleetAction

@@ -14,10 +14,10 @@ from typing import Any
 
 from ..inventory.client import ApiError
 from ..inventory.login import ask_openstack
-from ..report.plain import plain
 from ..run import repair
 from ..run.facts import LoadedFacts
 from ..texts import t
+from ..texts.plain import plain
 from ..topology.explain.api_repairs import Request
 from . import api_access, common, options
 from .base import BaseAction

@@ -15,10 +15,9 @@ from ..fleet.agent.processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
 from ..record.names import safe_name
 from ..record.numbers import number_secrets
 from ..record.record import LOOKS, Record
-from ..report import plain
 from ..run import pipeline, stages
-from ..run.second_look.review import Questions
-from ..texts import t
+from ..run.confirmation.review import Questions
+from ..texts import plain, t
 from . import lookup, readers
 from .current_run import private_file
 from .focus import Focus

@@ -16,10 +16,10 @@ from ansible import context
 from ansible.utils.vars import load_extra_vars
 
 from ..checks import load_limits, load_waivers, with_given
+from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, Playbook
 from ..record.record import Record
-from ..report.confirm import ANSIBLE_OPTIONS
 from ..run.connections import WAIVABLE
 from ..run.rules import with_own_checks
 from ..schema import did_you_mean

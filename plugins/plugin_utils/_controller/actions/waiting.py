@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ..diagnosis import recheck
+from ..diagnosis.verdict import HEALTHY, UNEXPLAINED
 from ..record.record import Record
-from ..report import plain, recheck
-from ..report.verdict import HEALTHY, UNEXPLAINED
-from ..texts import t
+from ..texts import plain, t
 from .layers import GROUPS
 from .readers import READING
 

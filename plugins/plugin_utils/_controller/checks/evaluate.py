@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
-from ..model import CONSEQUENCE, HURT_PORTS, LAST_ERROR, OBSTACLE, QUIET, Evidence, Finding, Status, Subject, duration
+from ..model import AFFECTED_PORTS, CONSEQUENCE, LAST_ERROR, OBSTACLE, QUIET, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
 from .expression import Frame, field_of
@@ -98,7 +98,7 @@ class Verdict(Struct):
             if isinstance(value, _SCALARS):
                 values[path] = value
             elif isinstance(value, (list, tuple)) and all(isinstance(element, _SCALARS) for element in value):
-                values[path] = list(value if path == HURT_PORTS else value[:_LONGEST_LIST])
+                values[path] = list(value if path == AFFECTED_PORTS else value[:_LONGEST_LIST])
         return values
 
     def finding(self) -> Finding:

@@ -8,10 +8,11 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.wording import label
 from ..texts import count, t
-from .check_details import CheckDetails
+from ..texts.plain import hosts, listed, moment, plain, shorten, value_text
 from .page import Page
-from .plain import hosts, label, listed, moment, plain, shorten, value_text
 
 _CAUSES = 5  # of each kind
 _FACTS = 3  # findings per cause

@@ -13,9 +13,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 from ..texts import t
+from ..texts.plain import natural
 from ..topology.explain import names
 from ..topology.model import Bridge, Device, PoolMember, Port, Router, Topology, Vip, group_by, is_neutrons_own
-from .plain import natural
 
 Kind = Literal["network", "router", "balancer", "server", "port"]
 Broken = Mapping[str, str]  # what is wrong, by the UUID of a port, server, network, router or floating IP

@@ -22,16 +22,18 @@ from urllib.parse import quote as url_quote
 
 import jinja2
 
+from ..diagnosis import verdict
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, symptoms_of
+from ..diagnosis.impact import hosts_at_fault
+from ..diagnosis.wording import label, perhaps_from, why
 from ..model import STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
-from . import pictures, timeline, verdict
-from .account import hosts_at_fault
-from .check_details import CheckDetails
-from .entries import age_of, context_lines, entry_key, impact_of, symptoms_of
+from ..texts.plain import hosts, moment, plain, value_text, with_commands
+from . import pictures, timeline
 from .hurt_projects import HurtProjects
 from .path_screen import Notes, described, step_state
-from .plain import hosts, label, moment, perhaps_from, plain, value_text, why, with_commands
 from .quotes import Quote, key_lines, quotes_of
 
 _TEMPLATES = Path(__file__).parent / "templates"

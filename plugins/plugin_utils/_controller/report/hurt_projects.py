@@ -8,11 +8,11 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ..diagnosis.impact import affected_ports
 from ..texts import t
 from ..topology.explain import names
 from ..topology.links import shared_filters
 from ..topology.model import Topology
-from .account import hurt_ports
 from .drawing import Broken, Drawing, Drawings
 
 # These limits keep the report small. affected.csv has everybody.
@@ -30,7 +30,7 @@ class HurtProjects(NamedTuple):
 
 
 def hurt_projects(topology: Topology, causes: Sequence[Cause]) -> HurtProjects:
-    ports = {port for cause in causes for port in hurt_ports(cause) if port in topology.ports}
+    ports = {port for cause in causes for port in affected_ports(cause) if port in topology.ports}
     counts = Counter(topology.ports[port].project or "" for port in ports)
     drawn = _fitting(topology, sorted(counts, key=lambda project: (-counts[project], project)))
     cloud = Drawings(topology, _marks(topology, causes))
@@ -53,7 +53,7 @@ def _marks(topology: Topology, causes: Sequence[Cause]) -> Broken:
     texts = defaultdict(list)
     for cause in causes:
         at_fault = set(_at_fault(topology, cause))
-        for uuid in at_fault.union(hurt_ports(cause)):
+        for uuid in at_fault.union(affected_ports(cause)):
             texts[uuid].append(t("drawing.cause" if uuid in at_fault else "drawing.affected", n=cause["number"]))
     return {uuid: names.listing(own) for uuid, own in texts.items()}
 

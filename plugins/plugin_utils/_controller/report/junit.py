@@ -16,13 +16,14 @@ from typing import Any
 
 from junitparser import Error, Failure, JUnitXml, Skipped, SystemOut, TestCase, TestSuite
 
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
+from ..diagnosis.types import FunctionStatus
+from ..diagnosis.verdict import described
+from ..diagnosis.wording import perhaps_from
 from ..model import LAYERS, Finding, QuietCount, Subject
 from ..texts import t
-from .check_details import CheckDetails
-from .entries import FindingKey, cause_titles, entry_key, finding_key
-from .plain import perhaps_from, plain
-from .types import FunctionStatus
-from .verdict import described
+from ..texts.plain import plain
 
 # The JUnit element for each outcome, in order of precedence.
 _ELEMENTS: dict[str, type[Failure | Error | Skipped | SystemOut] | None] = {

@@ -11,13 +11,13 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.entries import age_of, context_lines, impact_of
+from ..diagnosis.impact import hosts_at_fault
+from ..diagnosis.verdict import described
 from ..texts import count, t
-from .account import hosts_at_fault
-from .check_details import CheckDetails
-from .entries import age_of, context_lines, impact_of
-from .plain import hosts, moment, plain, with_commands
+from ..texts.plain import hosts, moment, plain, with_commands
 from .quotes import Quote, key_lines
-from .verdict import described
 
 _CAUSES = 10
 _GAPS = 5

@@ -10,15 +10,15 @@ import zlib
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypedDict
 
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.commands import trace_options
 from ..texts import count, t
+from ..texts.plain import natural, plain
 from ..topology.access import Matrix
 from ..topology.model import Topology
 from ..topology.model.gaps import gaps
-from .check_details import CheckDetails
-from .confirm import trace_options
 from .drawing import Drawing, Drawings, Mark, Node
 from .html import render
-from .plain import natural, plain
 
 _SOURCES = ("from_outside", "from_vms", "from_transits")
 

@@ -10,7 +10,7 @@ from rich.cells import cell_len
 from rich.style import Style
 
 from ..texts import t
-from .plain import plain, with_short_ids, wrap, wrap_around_commands
+from ..texts.plain import plain, with_short_ids, wrap, wrap_around_commands
 
 _NARROWEST = 40
 _NARROWEST_TEXT = 30  # a note at the right edge is dropped if it leaves fewer columns

@@ -10,8 +10,8 @@ from operator import itemgetter
 from typing import Any
 
 from ..texts import catalogue, count, t
+from ..texts.plain import hosts, plain
 from .page import Page
-from .plain import hosts, plain
 
 _SEEN = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
 _OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}

@@ -11,13 +11,13 @@ from dataclasses import dataclass
 from itertools import chain
 from typing import Any, NamedTuple
 
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.entries import silent_hosts, symptoms_of
+from ..diagnosis.impact import hosts_at_fault
 from ..model import STATUSES, Finding, Status
 from ..texts import t, term
+from ..texts.plain import natural
 from ..topology.model import group_by
-from .account import hosts_at_fault
-from .check_details import CheckDetails
-from .entries import silent_hosts, symptoms_of
-from .plain import natural
 
 # States of a host and of a tunnel, worst first.
 HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "fine")

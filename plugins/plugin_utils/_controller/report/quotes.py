@@ -14,10 +14,10 @@ from typing import Any
 import msgspec
 
 from ..check_files.definition import Proof
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.entries import proof_values
 from ..model import PLACEHOLDER, UUID
-from .check_details import CheckDetails
-from .entries import proof_values
-from .plain import plain, shorten, with_short_ids
+from ..texts.plain import plain, shorten, with_short_ids
 
 # (host, command) → (file in the record, output); both empty if there is no output
 Quote = Callable[[str, str], tuple[str, str]]

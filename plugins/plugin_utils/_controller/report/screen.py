@@ -14,15 +14,16 @@ from typing import Any, NamedTuple
 
 from rich.cells import cell_len
 
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, silent_hosts
+from ..diagnosis.verdict import coverage, headline, witnesses
+from ..diagnosis.wording import label, not_checked, perhaps_from
 from ..record.playbooks import playbook_named
 from ..texts import t
 from ..texts.clauses import split_details, without_names
+from ..texts.plain import hosts, plain, shorten, with_short_ids, wrap
 from ..topology.model import group_by
-from .check_details import CheckDetails
-from .entries import age_of, changes_touching, context_lines, impact_of, silent_hosts
 from .page import Page
-from .plain import hosts, label, not_checked, perhaps_from, plain, shorten, with_short_ids, wrap
-from .verdict import coverage, headline, witnesses
 
 _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ..diagnosis.check_details import CheckDetails
 from ..texts import t
 from ..topology.model import Topology
-from .check_details import CheckDetails
 from .drawing import Drawings
 from .html import render
 from .path_screen import Notes, described, reason

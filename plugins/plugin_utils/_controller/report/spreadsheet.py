@@ -6,9 +6,27 @@ from __future__ import annotations
 
 import csv
 import io
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from typing import Any
 
+from ..diagnosis.impact import affected_ports
+from ..model import Vm
+from ..texts.plain import plain
+
+_AFFECTED_COLUMNS = ("project", "project_id", "server", "server_id", "port_id", "vm", "floating_ips", "network", "host", "cause", "title")
 _FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
+
+
+def affected_csv(causes: Iterable[Mapping[str, Any]], vms: Iterable[Vm]) -> str:
+    """Whom to tell: a row for each cause and each port that it hurts, in the order of projects."""
+    by_port = {vm.port: vm for vm in vms}
+    rows = []
+    for cause in causes:
+        for vm in map(by_port.__getitem__, affected_ports(cause)):
+            whose = (vm.project_name, vm.project, vm.server_name, vm.server)
+            cells = (*whose, vm.port, vm.name, " ".join(vm.floating_ips), vm.network, vm.host, cause["number"], cause["title"])
+            rows.append([plain(cell or "") for cell in cells])
+    return as_csv(_AFFECTED_COLUMNS, sorted(rows))
 
 
 def as_csv(columns: Iterable[str], rows: Iterable[Iterable[str]]) -> str:

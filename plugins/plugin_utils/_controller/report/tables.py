@@ -12,7 +12,7 @@ from rich.cells import cell_len, set_cell_size
 
 from ..model import duration
 from ..texts import t
-from .plain import hosts, natural_order, plain, value_text
+from ..texts.plain import hosts, natural_order, plain, value_text
 
 Result = Mapping[str, Any]
 

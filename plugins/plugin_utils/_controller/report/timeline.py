@@ -8,8 +8,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timezone
 from typing import Any
 
-from .plain import natural
-from .types import TimelineRow
+from ..diagnosis.types import TimelineRow
+from ..texts.plain import natural
 
 _MOST_ROWS = 40
 _LAST_SECOND = 253_402_300_799  # that datetime can show

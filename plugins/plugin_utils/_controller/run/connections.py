@@ -9,15 +9,15 @@ from itertools import product
 from pathlib import Path
 from typing import NamedTuple
 
+from ..diagnosis.commands import with_record
+from ..diagnosis.comparison import not_compared, without_topology
+from ..diagnosis.entries import change_entry
+from ..diagnosis.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..fleet.topology.problems import coverage_of
 from ..model import Finding, Subject, Waiver
 from ..record.record import Record
-from ..report.comparison import not_compared, without_topology
-from ..report.confirm import with_record
-from ..report.entries import change_entry
-from ..report.plain import natural
-from ..report.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..texts import t
+from ..texts.plain import natural
 from ..topology import access
 from ..topology.access import Cause, Edit, NamedEndpoint
 from ..topology.access.change import Block

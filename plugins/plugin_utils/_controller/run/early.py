@@ -11,19 +11,19 @@ from typing import Any
 import msgspec
 
 from .. import causes
+from ..diagnosis.entries import FindingKey, entry_key, finding_key, symptoms_of
+from ..diagnosis.title import title_and_details
 from ..model import Cause, Finding, Vm
 from ..record.derived import Derived
 from ..record.record import Record
-from ..report.entries import FindingKey, entry_key, finding_key, symptoms_of
-from ..report.plain import plain
-from ..report.title import title_and_details
 from ..texts import t
+from ..texts.plain import plain
+from .confirmation.review import Review
+from .diagnosis_input import gather_input
 from .facts import LoadedFacts
-from .material import gather_material
 from .out_of_service import with_excuses
 from .results import findings_of
 from .rules import Rules, checks_of_trace, roles_of
-from .second_look.review import Review
 from .stamps import stamp_of_findings
 
 _MOST_AT_ONCE = 5
@@ -67,9 +67,9 @@ class EarlyCauses:
             return not review.is_suspected(root) and root.check not in may_be_symptoms
 
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
-            material = gather_material(self._record, rules, with_excuses(review.results_so_far(), self._record, rules))
-            certain = (cause for cause in material.causes if cause.certainty != "possible")
-            self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), material.account.by_port)
+            inputs = gather_input(self._record, rules, with_excuses(review.results_so_far(), self._record, rules))
+            certain = (cause for cause in inputs.causes if cause.certainty != "possible")
+            self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.account.by_port)
 
     def account_for(self, diagnosis: Mapping[str, Any]) -> None:
         """Say of each early cause that the diagnosis does not name, or names only in part, what became of it."""

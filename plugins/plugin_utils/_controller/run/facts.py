@@ -11,6 +11,10 @@ from typing import Any, TypeVar
 import msgspec
 
 from .. import fleet
+from ..diagnosis.entries import change_entry
+from ..diagnosis.impact import Account
+from ..diagnosis.inputs import HostSummary
+from ..diagnosis.types import RecentChange, TimelineRow
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
@@ -19,10 +23,6 @@ from ..model import Function, RedundancyGroup, Vm, crash_text
 from ..record.derived import Derived
 from ..record.record import Record
 from ..report import timeline
-from ..report.account import Account
-from ..report.entries import change_entry
-from ..report.material import HostSummary
-from ..report.types import RecentChange, TimelineRow
 from ..texts import t
 from ..topology.model import Topology
 from ..topology.model.history import as_datetime

@@ -12,13 +12,13 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
+from ..diagnosis.build import diagnosis as build_diagnosis
+from ..diagnosis.entries import FindingKey, entry_key, excused_hosts, findings_of
+from ..diagnosis.inputs import DiagnosisInput
+from ..diagnosis.types import NumberedCause
 from ..model import EVALUATED
 from ..record.names import records_in
 from ..record.record import Record, RecordError
-from ..report.diagnosis import diagnosis as build_diagnosis
-from ..report.entries import FindingKey, entry_key, excused_hosts, findings_of
-from ..report.material import Material
-from ..report.types import NumberedCause
 from ..texts import t
 from .promises import reuse_notes
 from .rules import roles, roles_of
@@ -62,14 +62,14 @@ class DiagnosedRun:
         return has_looked and could_see and key not in self.since and key not in self._set_aside
 
 
-def diagnose_with_history(material: Material, record: Record) -> dict[str, Any]:
+def diagnose_with_history(inputs: DiagnosisInput, record: Record) -> dict[str, Any]:
     """The diagnosis with the age of each cause, the newest first. Ages never change the verdict."""
-    ageless = build_diagnosis(material)
+    ageless = build_diagnosis(inputs)
     records = records_in(record.path.parent)
-    if record.path not in records[1:] or not record.run.playbook.has_history or material.times["seconds"] is None:
+    if record.path not in records[1:] or not record.run.playbook.has_history or inputs.times["seconds"] is None:
         return dict(ageless)
     now = DiagnosedRun(record, ageless)
-    before, notes = _run_before(now, records[: records.index(record.path)], material.scope)
+    before, notes = _run_before(now, records[: records.index(record.path)], inputs.scope)
     notes += reuse_notes(record)
     if before is None:
         return {**ageless, "history": notes}
@@ -77,7 +77,7 @@ def diagnose_with_history(material: Material, record: Record) -> dict[str, Any]:
     if gone and not record.run.recheck.hosts:  # a recheck tells what was fixed in its own words
         notes.insert(0, t("history.gone", title=gone[0], more=len(gone) - 1))
     causes = _newest_first([_with_age(cause, before, now) for cause in ageless["causes"]])
-    return {**(build_diagnosis(material, causes) if causes else ageless), "history": notes}
+    return {**(build_diagnosis(inputs, causes) if causes else ageless), "history": notes}
 
 
 def _run_before(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple[DiagnosedRun | None, list[str]]:

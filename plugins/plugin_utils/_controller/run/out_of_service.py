@@ -9,13 +9,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from .. import causes
+from ..diagnosis.impact import count_servers
+from ..diagnosis.types import OutOfServiceEntry
 from ..model import OTHER_HOST, Finding
 from ..record.findings import CheckResults
 from ..record.record import Record
-from ..report import plain
-from ..report.account import count_servers
-from ..report.types import OutOfServiceEntry
-from ..texts import t
+from ..texts import plain, t
 from ..topology.model import group_by
 from .facts import HostOverview
 from .rules import Rules

@@ -27,24 +27,24 @@ from ....module_utils._host.connectivity.results import is_answered
 from ....module_utils._host.facts import SUBSYSTEMS
 from .. import fleet
 from ..connectivity import plan as connectivity
+from ..diagnosis.build import diagnosis
+from ..diagnosis.comparison import Side, comparison
+from ..diagnosis.containers import remedy_for
 from ..fleet import coverage, providers, watch
 from ..fleet.agent import processing
 from ..model import Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
-from ..report.comparison import Side, comparison
-from ..report.containers import remedy_for
-from ..report.diagnosis import diagnosis
 from ..report.html import comparison_html
 from ..topology.access.past import Past
 from ..topology.model.history import as_datetime
 from .connections import connection_changes
+from .diagnosis_input import gather_input
 from .early import EarlyCauses
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
 from .history import diagnose_with_history
 from .host_facts import devices_of, facts_of
-from .material import gather_material
 from .reports import write_reports
 from .results import results_by_role, results_for_trace
 from .rules import Rules, limits_of, roles_of
@@ -166,7 +166,7 @@ def diagnose(record: Record) -> dict[str, Any]:
 @without_garbage_collection()
 def _build_diagnosis(record: Record) -> dict[str, Any]:
     rules = Rules.of(record)
-    return diagnose_with_history(gather_material(record, rules, results_by_role(record, roles_of(record), rules)), record)
+    return diagnose_with_history(gather_input(record, rules, results_by_role(record, roles_of(record), rules)), record)
 
 
 @without_garbage_collection()
@@ -179,8 +179,8 @@ def diagnose_for_trace(record: Record) -> tuple[dict[str, Any], CheckResults]:
         results = results_by_role(record, needed_roles, rules)
         return diagnose(record), results["underlay"]
     results = results_for_trace(record, needed_roles, rules)
-    material = gather_material(record, rules, {role: results[role] for role in own_roles})
-    return dict(diagnosis(material)), results["underlay"]
+    inputs = gather_input(record, rules, {role: results[role] for role in own_roles})
+    return dict(diagnosis(inputs)), results["underlay"]
 
 
 @without_garbage_collection()

@@ -13,12 +13,11 @@ from typing import Any
 
 from ..checks.check import Check
 from ..checks.load import known_schemas
+from ..diagnosis.check_details import CheckDetails
 from ..model import Finding, crash_text
 from ..record.derived import Derived
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
-from ..report.account import affected_csv
-from ..report.check_details import CheckDetails
 from ..report.html import html
 from ..report.hurt_projects import HurtProjects, hurt_projects
 from ..report.junit import junit
@@ -26,6 +25,7 @@ from ..report.markdown import markdown
 from ..report.pictures import checks_drawn
 from ..report.quotes import Quote
 from ..report.screen import screen
+from ..report.spreadsheet import affected_csv
 from .facts import HostOverview
 from .host_facts import topology_of
 from .results import results_by_role

@@ -16,20 +16,20 @@ from .. import causes
 from ..checks import Check, Evaluator, evaluate
 from ..checks.evaluate import Evaluation, crash_finding
 from ..checks.waivers import with_waivers
+from ..diagnosis.commands import with_login
+from ..diagnosis.containers import remedy_for
 from ..model import QUIET, Finding, QuietCount, Status
 from ..record.derived import Derived
 from ..record.findings import CheckResults, QuietSubject
 from ..record.playbooks import RESTRICTED_OPTIONS
 from ..record.record import Record
-from ..report.confirm import with_login
-from ..report.containers import remedy_for
 from ..report.pictures import checks_drawn
+from .confirmation.review import Look, Review
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
 from .host_facts import topology_of
 from .out_of_service import with_excuses
 from .rules import Rules, checks_of_trace, roles_of
-from .second_look.review import Look, Review
 from .server_names import directory_of
 
 _UNDECIDED = frozenset({"unknown", "error"})

@@ -18,10 +18,10 @@ from typing import Any
 from .. import causes, texts
 from ..check_files import role_files
 from ..checks import Check, CheckError, WaiverRule, load_checks, load_waivers
+from ..diagnosis.check_details import CheckDetails
 from ..fleet.log_meanings import known_messages
 from ..record.names import safe_name
 from ..record.record import Record
-from ..report.check_details import CheckDetails
 from ..report.pictures import checks_drawn
 from ..schema import FileError
 from . import stamps

@@ -15,16 +15,16 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..record.record import Record
+from .confirmation.review import Questions, Review
+from .diagnosis_input import gather_input
 from .early import EarlyCauses
 from .facts import LoadedFacts
 from .garbage import without_garbage_collection
 from .history import diagnose_with_history
-from .material import gather_material
 from .promises import is_large_run
 from .reports import drawings_for
 from .results import begin_review, consider_looks, keep_results
 from .rules import Rules, roles_of
-from .second_look.review import Questions, Review
 
 
 @without_garbage_collection()
@@ -102,4 +102,4 @@ class _Stages:
             return
         record.assume({"finished": record.run.started})  # only a finished run sorts its causes by age
         with contextlib.suppress(Exception):  # the report will meet the same error and say so
-            drawings_for(diagnose_with_history(gather_material(record, self._rules, results), record), record, self._rules)
+            drawings_for(diagnose_with_history(gather_input(record, self._rules, results), record), record, self._rules)

@@ -12,9 +12,9 @@ import jsonschema
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, load_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import recheck
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import recheck
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import with_own_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import (
     Cause,
     Evidence,
@@ -11,7 +12,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
     Waiver,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import HostSummary, Material
 
 COMPUTES = tuple(f"compute{number}" for number in range(1, 9))
 HOSTS = (*COMPUTES, "gateway1", "gateway2", "zk1", "zk2", "zk3", "cassandra1", "cassandra2", "api1")
@@ -57,7 +57,7 @@ ASSERTS = {
 }
 
 
-def broken_fleet() -> Material:
+def broken_fleet() -> DiagnosisInput:
     """ZooKeeper without quorum for two reasons, a low MTU, a host that is down, one that is slow."""
     disk = finding(
         "underlay.resource.disk", "zk2", message="/var/lib/zookeeper is 100 % full, 0 B free", kind="filesystem", name="/var/lib/zookeeper",
@@ -116,7 +116,7 @@ def broken_fleet() -> Material:
         *passes("underlay.link.carrier", COMPUTES[:6]), *passes("zookeeper.process", ("zk1", "zk2"), "simulation"),
     ]  # fmt: skip
     states = {"compute7": ("not_reached", "ssh: connection timed out"), "cassandra1": ("partial", "round 1: 1 of 9 items timed out")}
-    return Material(
+    return DiagnosisInput(
         hosts=[HostSummary(host, ("compute",), *states.get(host, ("complete", ""))) for host in HOSTS],
         findings=everything,
         causes=causes,
@@ -127,11 +127,11 @@ def broken_fleet() -> Material:
     )
 
 
-def healthy_fleet(hosts=HOSTS) -> Material:
+def healthy_fleet(hosts=HOSTS) -> DiagnosisInput:
     """Everything passes; one check does not apply."""
     found = [one for check in ASSERTS if check != "api.http" for one in passes(check, hosts)]
     found += [finding("api.http", hosts[0], "skipped", reason="not in the group api", layer="topology")]
-    return Material(
+    return DiagnosisInput(
         hosts=[HostSummary(host) for host in hosts],
         findings=found,
         asserts=ASSERTS,

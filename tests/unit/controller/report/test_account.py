@@ -6,11 +6,18 @@ import csv
 from collections import Counter
 from dataclasses import replace
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import HURT_PORTS, Cause, RedundancyGroup, Subject, Vm
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.account import Account, affected_csv
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.impact import Account
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import (
+    AFFECTED_PORTS,
+    Cause,
+    RedundancyGroup,
+    Subject,
+    Vm,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
 from report_cases import finding, symptoms
 
 VMS = [
@@ -53,7 +60,7 @@ def test_servers_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> 
     ports = [VMS[1]._replace(port=f"p{number}", server=f"s{number // 2}", project="a", project_name="=[x](y)") for number in range(1200)]
     vms = [*ports, VMS[1]._replace(port="other", project="b")]
     found = finding(CARRIER, "compute1", name="eth0", kind="link")
-    made = diagnosis(Material(hosts=[], findings=[found], causes=[Cause("no link", (found,))], account=Account(vms)))
+    made = diagnosis(DiagnosisInput(hosts=[], findings=[found], causes=[Cause("no link", (found,))], account=Account(vms)))
     assert 'affects 601 VMs on 1 network: 600 of project "=[x](y)", 1 of project b' in screen(made, 100)
     assert "[x](y)" not in markdown(made)
     rows = csv.DictReader(affected_csv(made["causes"], vms).splitlines())
@@ -61,7 +68,7 @@ def test_servers_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> 
 
 
 def test_a_fault_of_the_topology_hurts_the_ports_that_it_names() -> None:
-    assert hurt_by(finding("topology.chains", "compute1", values={HURT_PORTS: ["p3", "gone"]})) == ["db1"]
+    assert hurt_by(finding("topology.chains", "compute1", values={AFFECTED_PORTS: ["p3", "gone"]})) == ["db1"]
 
 
 def test_a_host_that_only_probed_the_broken_one_is_not_hurt() -> None:
@@ -78,6 +85,6 @@ def test_a_server_hurts_only_through_the_agents_that_it_makes_fail() -> None:
 def test_the_cause_that_hurts_most_vms_comes_first() -> None:
     found = [finding(CARRIER, host, name="eth0", kind="link") for host in ("compute2", "compute1")]
     causes = [Cause(f"{entry.subject.host} has no link", (entry,)) for entry in found]
-    made = diagnosis(Material(hosts=[], findings=found, causes=causes, account=Account(VMS)))
+    made = diagnosis(DiagnosisInput(hosts=[], findings=found, causes=causes, account=Account(VMS)))
     assert [cause["impact"]["vm_count"] for cause in made["causes"]] == [2, 1]
     assert "affects 2 VMs on 1 network" in screen(made, 100)

@@ -13,8 +13,8 @@ from html import escape, unescape
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison import Side, comparison
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side, comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
 from report_cases import broken_fleet, healthy_fleet
 from test_html import EVIL, LABELS, PROBES, evil, quote
@@ -47,7 +47,7 @@ addEventListener("load", async () => {
 """
 
 
-def side(material: Material) -> Side:
+def side(material: DiagnosisInput) -> Side:
     return Side("records/1", diagnosis(material), lambda: material.findings, [host.name for host in material.hosts])
 
 

@@ -10,14 +10,10 @@ from pathlib import Path
 
 import jsonschema
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side, comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison import Side, comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import (
-    HostSummary,
-    Material,
-    diagnosis,
-)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from comparison_format import Comparison
 from hypothesis import given, settings
@@ -30,14 +26,14 @@ SCHEMA = schema_of(Comparison)
 STATUSES = ("pass", "info", "warn", "fail", "unknown", "skipped", "error")
 
 
-def side(material: Material, **more) -> Side:
+def side(material: DiagnosisInput, **more) -> Side:
     findings: Sequence[Finding] = list(material.findings)
     names = [one.name for one in material.hosts]
     return Side("records/x", diagnosis(material), lambda: iter(findings), names, **more)
 
 
 def of(*findings: Finding, causes: Sequence[Cause] = (), hosts: Sequence[str] = ("c1",)) -> Side:
-    return side(Material(hosts=[HostSummary(host) for host in hosts], findings=findings, causes=causes))
+    return side(DiagnosisInput(hosts=[HostSummary(host) for host in hosts], findings=findings, causes=causes))
 
 
 def compared(before: Side, after: Side, **more) -> dict:
@@ -173,8 +169,10 @@ def test_values() -> None:
 
 
 def test_hosts_checks_and_limits() -> None:
-    before = side(Material(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), asserts={"a.b": ""}), limits={"x": 1, "y": 2})
-    after = side(Material(hosts=[HostSummary("c2"), HostSummary("c3")], findings=(), asserts={"a.c": ""}), limits={"x": 1, "y": 3, "z": 4})
+    before = side(DiagnosisInput(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), asserts={"a.b": ""}), limits={"x": 1, "y": 2})
+    after = side(
+        DiagnosisInput(hosts=[HostSummary("c2"), HostSummary("c3")], findings=(), asserts={"a.c": ""}), limits={"x": 1, "y": 3, "z": 4}
+    )
     result = compared(before, after)
     assert result["hosts"] == {"added": ["c3"], "removed": ["c1"], "changed": []}
     assert result["checks"] == {"added": ["a.c"], "removed": ["a.b"]}

@@ -1,8 +1,8 @@
 """Proofs and fixes for a host whose services run in containers."""
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.containers import command_for, remedy_for
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.material import HostSummary
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.containers import command_for, remedy_for
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import HostSummary
 
 DOCKER = "docker exec 0123456789ab"
 NSENTER = "nsenter -t 7 -m -p"

@@ -8,21 +8,17 @@ from dataclasses import replace
 
 import jsonschema
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import (
-    HostSummary,
-    Material,
-    diagnosis,
-)
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from report_cases import broken_fleet, finding, healthy_fleet, symptoms
 
 SCHEMA = schema_of(Diagnosis)
 
 
-def valid(material: Material) -> dict:
+def valid(material: DiagnosisInput) -> dict:
     made = diagnosis(material)
     jsonschema.Draft202012Validator(SCHEMA).validate(made)
     return made
@@ -74,7 +70,7 @@ def test_healthy_fleet() -> None:
 
 
 def test_nothing_at_all() -> None:
-    made = valid(Material(hosts=[], findings=[]))
+    made = valid(DiagnosisInput(hosts=[], findings=[]))
     assert made["verdict"]["worst"] == "pass"
 
 
@@ -108,57 +104,61 @@ def test_no_failure_is_lost() -> None:
     ],
 )  # fmt: skip
 def test_threshold(status: str, threshold: str, exceeded: bool) -> None:
-    made = valid(Material(hosts=[], findings=[finding("a.b", "h", status), finding("a.c", "h", "pass")], run=Run(threshold=threshold)))
+    made = valid(
+        DiagnosisInput(hosts=[], findings=[finding("a.b", "h", status), finding("a.c", "h", "pass")], run=Run(threshold=threshold))
+    )
     assert (made["verdict"]["worst"], made["verdict"]["exceeded"]) == (status, exceeded)
 
 
 def test_a_waived_failure_counts_for_nothing() -> None:
     waived = finding("a.b", "h", waiver=Waiver("known", "2027-01-01"))
-    made = valid(Material(hosts=[], findings=[waived], causes=[Cause("t", (waived,))]))
+    made = valid(DiagnosisInput(hosts=[], findings=[waived], causes=[Cause("t", (waived,))]))
     assert (made["verdict"]["worst"], made["causes"], len(made["waived"])) == ("pass", [], 1)
 
 
 def test_what_follows_from_a_waived_cause_counts_for_nothing() -> None:
     waived, effect = finding("a.b", "h", waiver=Waiver("known", "2027-01-01")), finding("a.effect", "h")
-    made = valid(Material(hosts=[], findings=[waived, effect], waived=[Cause("t", (waived,), symptoms([effect], "a.b"))]))
+    made = valid(DiagnosisInput(hosts=[], findings=[waived, effect], waived=[Cause("t", (waived,), symptoms([effect], "a.b"))]))
     assert (made["verdict"]["worst"], made["causes"], made["waived_causes"][0]["explains"]["findings"]) == ("pass", [], 1)
 
 
 def test_a_broken_check_is_the_tools_failure() -> None:
     broken = finding("a.b", "h", "error", reason="ZeroDivisionError")
-    made = valid(Material(hosts=[], findings=[broken], tool_errors=["facts of h: KeyError"]))
+    made = valid(DiagnosisInput(hosts=[], findings=[broken], tool_errors=["facts of h: KeyError"]))
     assert made["verdict"]["tool_failed"]
     assert made["tool_errors"] == ["a.b on h: ZeroDivisionError", "facts of h: KeyError"]
 
 
 def test_a_cause_that_only_warns_is_a_warning() -> None:
     root, effect = finding("a.root", "h", "warn", "one server is down"), finding("a.effect", "h", "warn")
-    made = valid(Material(hosts=[], findings=[root, effect], causes=[Cause("redundancy is lost", (root,), symptoms([effect], "a.root"))]))
+    made = valid(
+        DiagnosisInput(hosts=[], findings=[root, effect], causes=[Cause("redundancy is lost", (root,), symptoms([effect], "a.root"))])
+    )
     assert made["causes"] == []
     assert [(one["check"], one["title"]) for one in made["warnings"]] == [("a.root", "redundancy is lost")]
 
 
 def test_warnings_of_a_check_that_differ_are_told_by_the_first() -> None:
     found = [finding("a.root", host, "warn", f"{host} answered in part: {host}.log") for host in ("h1", "h2")]
-    assert [one["title"] for one in valid(Material(hosts=[], findings=found))["warnings"]] == ["1 of 2: h1 answered in part: h1.log"]
+    assert [one["title"] for one in valid(DiagnosisInput(hosts=[], findings=found))["warnings"]] == ["1 of 2: h1 answered in part: h1.log"]
 
 
 def test_a_symptom_explained_twice_counts_once() -> None:
     root, effect = finding("a.root", "h"), finding("a.effect", "h")
     twice = (*symptoms([effect], "a.root"), *symptoms([effect], "a.middle"))
-    (cause,) = valid(Material(hosts=[], findings=[root, effect], causes=[Cause("t", (root,), twice)]))["causes"]
+    (cause,) = valid(DiagnosisInput(hosts=[], findings=[root, effect], causes=[Cause("t", (root,), twice)]))["causes"]
     assert cause["explains"]["findings"] == 1
     assert cause["symptoms"][0]["explained_by"] == ["a.middle", "a.root"]
 
 
 def test_a_silent_host_that_others_reach() -> None:
     found = [finding("underlay.ping.peer", "a", "pass", peer="b", kind="pair"), finding("meta.host.answered", "b")]
-    made = valid(Material(hosts=[HostSummary("a"), HostSummary("b", state="not_reached")], findings=found, unconfirmed=[found[1]]))
+    made = valid(DiagnosisInput(hosts=[HostSummary("a"), HostSummary("b", state="not_reached")], findings=found, unconfirmed=[found[1]]))
     assert made["coverage"]["hosts"]["incomplete"][0]["reached_by"] == ["a"]
 
 
 def test_a_run_without_any_result_is_not_healthy() -> None:
-    verdict = diagnosis(Material(hosts=[], findings=[]))["verdict"]
+    verdict = diagnosis(DiagnosisInput(hosts=[], findings=[]))["verdict"]
     assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import cloud_cases
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.drawing import Drawing, Drawings, Node
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.hurt_projects import hurt_projects

@@ -8,16 +8,12 @@ import re
 from html.parser import HTMLParser
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side, comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison import Side, comparison
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import (
-    HostSummary,
-    Material,
-    diagnosis,
-)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.plain import plain
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import plain
 from report_cases import HOSTS, broken_fleet, finding, healthy_fleet, symptoms
 
 EVIL = "\"'><script>alert(1)</script><img src=x onerror=alert(2)>{{ 7*7 }}{% raw %}<!--]]>\x1b[2J\u202e\udcff\x00&amp;</style></pre>"
@@ -63,14 +59,14 @@ def quote(host: str, item: str) -> tuple[str, str]:
     return f"hosts/{host}/{item.partition('.')[0]}.evidence", DF if item == "underlay.filesystems" else ""
 
 
-def evil() -> Material:
+def evil() -> DiagnosisInput:
     said = dict.fromkeys(("message", "kind", "name", "peer", "key", "remedy", "reason"), EVIL)
     found = [
         finding("underlay.link.carrier", EVIL, status, values={EVIL: EVIL}, items=(EVIL,), **said)
         for status in ("fail", "warn", "unknown", "error")
     ]
     effect = finding("operator.check", EVIL, message=EVIL, items=(EVIL,))
-    return Material(
+    return DiagnosisInput(
         hosts=[HostSummary(EVIL, (EVIL,), "not_reached", EVIL, (EVIL,)), HostSummary("b", (), "partial", EVIL, (EVIL,))],
         findings=[*found, effect],
         causes=[Cause(EVIL, (found[0],), symptoms([effect], EVIL, EVIL), remedy=EVIL, group=EVIL, folded=EVIL)],
@@ -82,8 +78,8 @@ def evil() -> Material:
     )
 
 
-@pytest.mark.parametrize("material", [broken_fleet(), healthy_fleet(), evil(), Material(hosts=[], findings=[])])
-def test_one_file_without_a_way_out(material: Material) -> None:
+@pytest.mark.parametrize("material", [broken_fleet(), healthy_fleet(), evil(), DiagnosisInput(hosts=[], findings=[])])
+def test_one_file_without_a_way_out(material: DiagnosisInput) -> None:
     text = html(
         diagnosis(material), lambda host, item: (EVIL, EVIL * 3) if material.run.kind == EVIL else quote(host, item), LABELS, PROBES
     )
@@ -105,7 +101,7 @@ def test_one_file_without_a_way_out(material: Material) -> None:
 
 
 def test_a_comparison_tells_causes_first() -> None:
-    def side(material: Material) -> Side:
+    def side(material: DiagnosisInput) -> Side:
         return Side("records/1", diagnosis(material), lambda: material.findings, [host.name for host in material.hosts])
 
     text = Page(comparison_html(comparison(side(broken_fleet()), side(evil())))).text
@@ -174,7 +170,7 @@ def test_ten_thousand_broken_hosts_fit_in_five_megabytes(causes: int) -> None:
     labels = {f"compute{number}.rack{number // 40}.example.net": {"rack": f"rack{number // 40}"} for number in range(10_000)}
     found = [finding(f"site.check{number % 19}", host, message="a long message " * 10) for number, host in enumerate(labels)]
     named = [Cause("title", (found[first],), symptoms(found[first + causes :: causes], "site.root")) for first in range(causes)]
-    text = html(diagnosis(Material(hosts=[], findings=found, causes=named)), None, labels)
+    text = html(diagnosis(DiagnosisInput(hosts=[], findings=found, causes=named)), None, labels)
     assert len(text.encode()) < 5_000_000
     assert text.count('<a class="cell') == len(labels)
     assert "more in diagnosis.json" in text

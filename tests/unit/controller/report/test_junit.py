@@ -5,7 +5,7 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET  # what we parse here is our own
 from dataclasses import replace
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.junit import junit
 from hypothesis import given
 from hypothesis import strategies as st
@@ -14,7 +14,7 @@ from report_cases import HOSTS, broken_fleet, finding, healthy_fleet
 ROLES = {host: host.rstrip("0123456789") for host in HOSTS}
 
 
-def parsed(material: Material) -> ET.Element:
+def parsed(material: DiagnosisInput) -> ET.Element:
     return ET.fromstring(junit(diagnosis(material), material.findings, ROLES).encode("utf-8"))
 
 
@@ -70,7 +70,7 @@ def test_any_words(text: str, raw: bytes) -> None:
         finding("a.b", words, status, words, reason=words, remedy=words, name=words, peer=words)
         for status in ("fail", "warn", "unknown", "error", "pass")
     ]
-    root = parsed(Material(hosts=[], findings=found, tool_errors=[words]))
+    root = parsed(DiagnosisInput(hosts=[], findings=found, tool_errors=[words]))
     assert (root.get("errors"), root.get("failures")) == ("1", "1")
 
 

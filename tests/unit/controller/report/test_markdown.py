@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import HostSummary, Material, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
 from report_cases import broken_fleet, finding, healthy_fleet
 
@@ -24,7 +24,7 @@ def test_a_ticket_has_what_it_takes_to_act() -> None:
 def test_words_of_hosts_stay_words() -> None:
     renderer = pytest.importorskip("markdown_it").MarkdownIt("gfm-like", {"linkify": False})
     found = finding("underlay.link.carrier", EVIL, message=EVIL, name=EVIL, items=("a",), remedy=EVIL)
-    material = Material(hosts=[HostSummary(EVIL, (), "failed", EVIL)], findings=[found], causes=[Cause(EVIL, (found,), remedy=EVIL)])
+    material = DiagnosisInput(hosts=[HostSummary(EVIL, (), "failed", EVIL)], findings=[found], causes=[Cause(EVIL, (found,), remedy=EVIL)])
     page = renderer.render(markdown(diagnosis(material), lambda host, item: ("file", f"{EVIL}\n")))
     assert {*re.findall(r"<(\w+)", page)} == {"h2", "h3", "p", "ul", "li", "strong", "code"}
     outside_code = re.sub(r"<code>.*?</code>", "", page)

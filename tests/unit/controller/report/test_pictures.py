@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.evaluate import evaluate
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.commands import as_given, prove
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.impact import hosts_at_fault
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.account import hosts_at_fault
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.confirm import as_given, prove
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import Material, diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.material import HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import (
     draw,
     host_rows,
@@ -34,7 +34,7 @@ def proofs(cause: dict, members: dict, generations: dict) -> list[str]:
 
 
 def entries(*found):
-    return diagnosis(Material(hosts=[], findings=found, causes=[Cause("t", found)]))["causes"][0]
+    return diagnosis(DiagnosisInput(hosts=[], findings=found, causes=[Cause("t", found)]))["causes"][0]
 
 
 def test_each_host_has_its_worst_state() -> None:
@@ -110,7 +110,7 @@ def test_services_are_drawn_worst_first_and_nothing_unknown_looks_healthy() -> N
         finding("underlay.time.fleet", "b", "fail", values={"apart_s": 4.0, "ahead": False}),
         finding("underlay.time.fleet", "c", "unknown"),
     ]
-    drawn = draw(diagnosis(Material(hosts=[], findings=[])), found, {"gw3": {"role": "gateway"}})
+    drawn = draw(diagnosis(DiagnosisInput(hosts=[], findings=[])), found, {"gw3": {"role": "gateway"}})
     assert drawn["bgp"] == [
         ("gw3", []),
         ("gw2", [("192.0.2.2", "gw2", "fail", "active")]),

@@ -14,8 +14,8 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import Query, documented
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Proof
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import confirm
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.security_groups import create_command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import GroupRule
 from printed_commands import LOGIN, flaws_of_fix, flaws_of_proof, nests_quotes
@@ -41,7 +41,7 @@ def test_every_proof_is_short_and_plain():
     for check in CHECKS:
         proof = details[check].proof
         for command in (proof.run, proof.run_legacy):
-            flaws += flaws_of_proof(confirm.on_hosts(command.format_map(values), ["compute1"], LOGIN), check)
+            flaws += flaws_of_proof(commands.on_hosts(command.format_map(values), ["compute1"], LOGIN), check)
     assert not flaws, "\n".join(flaws)
 
 
@@ -52,7 +52,7 @@ def test_every_query_names_real_fields_and_is_safe_from_globbing():
         if query and not details[check].proof.run:
             Query(query, documented(module))
             finding = {"check": check, "values": {}, "subject": {"host": "gw1", "name": "", "key": ""}}
-            [proof] = confirm.prove({"findings": [finding]}, LOGIN, {"api": "api1"}, {}, details)
+            [proof] = commands.prove({"findings": [finding]}, LOGIN, {"api": "api1"}, {}, details)
             assert "[" not in query or proof.endswith(f" 'query={query}'")
             assert not list(flaws_of_proof(proof, check))
 
@@ -95,13 +95,13 @@ def test_every_fix_is_plain():
 def test_a_repair_gets_only_the_options_that_reach_the_hosts():
     given = {"inventory": ["a.ini"], "become": True, "subset": "gw1", "remote_user": "`x`", "midonet_api_group": "ctl", "midonet_wait": 9}
     for playbook in ("ansible-playbook midonet.diagnostics.repair", "ansible-playbook midonet.diagnostics.trace"):
-        assert confirm.with_login(f"{playbook} -e a=b", given) == f"{playbook} -i a.ini --become -e midonet_api_group=ctl -e a=b"
+        assert commands.with_login(f"{playbook} -e a=b", given) == f"{playbook} -i a.ini --become -e midonet_api_group=ctl -e a=b"
 
 
 def test_the_matrix_s_trace_reads_the_same_source():
     given = {"inventory": ["my hosts.ini"], "become": True, "subset": "api1"}
-    assert confirm.trace_options(given) == "-i 'my hosts.ini' --become"
-    assert confirm.trace_options({**given, "midonet_record": "records/a"}) == "-e midonet_record=records/a"
+    assert commands.trace_options(given) == "-i 'my hosts.ini' --become"
+    assert commands.trace_options({**given, "midonet_record": "records/a"}) == "-e midonet_record=records/a"
 
 
 def test_an_icmp_rule_has_a_type_under_any_of_its_names():
@@ -112,11 +112,11 @@ def test_an_icmp_rule_has_a_type_under_any_of_its_names():
 
 @pytest.mark.parametrize("value", [True, "my waivers.yml", ["bgp", "agent"]])
 def test_a_repeated_option_nests_no_quotes(value):
-    _login, options = confirm.as_given({"midonet_x": value})
+    _login, options = commands.as_given({"midonet_x": value})
     assert not nests_quotes(options)
     assert yaml.safe_load(shlex.split(options)[1]) == {"midonet_x": value}
 
 
 def test_a_pipeline_does_not_hide_the_proof_for_the_other_generation():
-    command = confirm._for_generation(Proof(run="false | tail", run_legacy="echo shown"), None)
+    command = commands._for_generation(Proof(run="false | tail", run_legacy="echo shown"), None)
     assert subprocess.check_output(["sh", "-c", command], text=True) == "shown\n"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.check_details import CheckDetails
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import finding_dict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import finding_dict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.quotes import quotes_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
 from report_cases import finding

@@ -11,21 +11,11 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.diagnosis import (
-    HostSummary,
-    Material,
-    diagnosis,
-)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.page import Page
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.plain import (
-    hosts,
-    natural,
-    plain,
-    shorten,
-    wrap,
-)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import hosts, natural, plain, shorten, wrap
 from hypothesis import given
 from hypothesis import strategies as st
 from report_cases import broken_fleet, finding, healthy_fleet, symptoms
@@ -41,16 +31,16 @@ def without_paths(drawn: str) -> list[str]:
     return [line for line in drawn.splitlines() if "report.html" not in line and not line.startswith(("next    ", "    prove "))]
 
 
-def silent_fleet() -> Material:
+def silent_fleet() -> DiagnosisInput:
     """Nobody answers."""
     names = [f"compute{number}" for number in range(1, 41)]
     found = [finding("meta.host.answered", name, message="ssh: connection timed out") for name in names]
     found += [finding("underlay.link.carrier", name, "unknown", reason="the host was not reached") for name in names]
     summaries = [HostSummary(name, (), "not_reached", "ssh: connection timed out") for name in names]
-    return Material(hosts=summaries, findings=found, unconfirmed=found[:40])
+    return DiagnosisInput(hosts=summaries, findings=found, unconfirmed=found[:40])
 
 
-def failing_tool() -> Material:
+def failing_tool() -> DiagnosisInput:
     """A fault in the fleet, and one in this program."""
     material = healthy_fleet(("compute1", "compute2"))
     broken = finding("underlay.time.offset", "compute1", "error", reason="the check crashed: ZeroDivisionError: division by zero")
@@ -68,7 +58,7 @@ def failing_tool() -> Material:
         ("tool-failed", failing_tool(), 100),
     ],
 )
-def test_golden(name: str, material: Material, width: int) -> None:
+def test_golden(name: str, material: DiagnosisInput, width: int) -> None:
     drawn = screen(diagnosis(material), width, report=REPORT)
     path = GOLDEN / f"{name}.txt"
     if os.environ.get("GOLDEN_UPDATE"):
@@ -76,7 +66,7 @@ def test_golden(name: str, material: Material, width: int) -> None:
     assert drawn == path.read_text("utf-8")
 
 
-def of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> Material:
+def of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> DiagnosisInput:
     """`number` hosts, each broken in its own way, folded into `causes`."""
     names = [f"rack{index % 7}-compute{index}.example.net" for index in range(number)]
     roots = [
@@ -102,7 +92,7 @@ def of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> 
         HostSummary(name, (), "not_reached" if index % 5 == 4 else "complete", f"ssh said {index}") for index, name in enumerate(names)
     ]
     flat = [one for several in (*roots, *effects) for one in several]
-    return Material(hosts=summaries, findings=[*flat, *unknown, *warned], causes=named, times={"seconds": 48})
+    return DiagnosisInput(hosts=summaries, findings=[*flat, *unknown, *warned], causes=named, times={"seconds": 48})
 
 
 @pytest.mark.sweep
@@ -131,7 +121,7 @@ def test_hostile_words_do_nothing(colour: bool, width: int) -> None:
         for status in ("fail", "warn", "unknown", "error")
     ]
     summaries = [HostSummary(HOSTILE, (), "not_reached", HOSTILE), HostSummary("b", (), "partial", HOSTILE)]
-    material = Material(
+    material = DiagnosisInput(
         hosts=summaries, findings=found, causes=[Cause(HOSTILE, (found[0],), remedy=HOSTILE)], tool_errors=[HOSTILE], unread=[HOSTILE]
     )
     drawn = screen(diagnosis(material), width, colour, report=REPORT)
@@ -199,7 +189,7 @@ def test_hosts_that_are_silent_for_one_reason_are_one_line() -> None:
         HostSummary(f"compute{n}", ("compute",), "not_reached", f"ssh: connect to host 192.0.2.{n} port 22: No route to host (compute{n})")
         for n in range(1, 61)
     ]
-    drawn = screen(diagnosis(Material(hosts=hosts, findings=[])), 140)
+    drawn = screen(diagnosis(DiagnosisInput(hosts=hosts, findings=[])), 140)
     (line,) = [line for line in drawn.splitlines() if "No route to host" in line]
     assert "compute1–compute60" in line  # noqa: RUF001
 

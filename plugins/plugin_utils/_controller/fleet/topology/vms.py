@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The VMs of the cloud, and how each is attached. report/account.py tells who is hurt by a cause."""
+"""The VMs of the cloud, and how each is attached. diagnosis/impact.py decides which of them a cause affects."""
 
 from __future__ import annotations
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ...model import HURT_PORTS
+from ...model import AFFECTED_PORTS
 from ..endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
 from ..phrases import phrase
@@ -45,7 +45,7 @@ def _is_flow_between(finding: Mapping[str, Any], endpoints: Sequence[ResolvedEnd
     if finding["subject"]["kind"] != "flow":
         return False
     values = finding["values"]
-    if not any(endpoint["port"] in values.get(HURT_PORTS, ()) for endpoint in endpoints):
+    if not any(endpoint["port"] in values.get(AFFECTED_PORTS, ()) for endpoint in endpoints):
         return False
     addresses = {values.get("source"), values.get("destination")}
     return all(endpoint["outside"] or addresses & {*endpoint["addresses"], *endpoint["floating"]} for endpoint in endpoints)

@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ...model import HURT_PORTS, Function
-from ...report.account import hurt_ports
-from ...report.check_details import CheckDetails
-from ...report.entries import symptoms_of
+from ...diagnosis.check_details import CheckDetails
+from ...diagnosis.entries import symptoms_of
+from ...diagnosis.impact import affected_ports
+from ...model import AFFECTED_PORTS, Function
 from ...texts import t
 from ...topology.guest_state import Party
 from ...topology.model import Topology
@@ -52,7 +52,7 @@ class Faults:
 
     def _hurts_port(self, cause: Entry) -> bool:
         """Whether a cause lists this port as affected. One that lists no ports is assumed to hurt it, unless it only reduces capacity."""
-        ports = hurt_ports(cause)
+        ports = affected_ports(cause)
         return self._vm["port"] in ports if ports else not cause["impact"]["only_capacity"]
 
     def unless_doubted(self, working: Stage, function: Function) -> list[Stage]:
@@ -153,7 +153,7 @@ class Faults:
     def _is_about_port(self, finding: Entry) -> bool:
         vm, subject = self._vm, finding["subject"]
         is_its_tap = (subject["host"], subject["name"]) == (self._host, vm["interface"])
-        if is_its_tap or vm["port"] in (subject["key"], subject["name"], *(finding["values"].get(HURT_PORTS) or ())):
+        if is_its_tap or vm["port"] in (subject["key"], subject["name"], *(finding["values"].get(AFFECTED_PORTS) or ())):
             return True
         neutron_objects = {*vm["floating"], *(vm["security_groups"] or ()), *vm["security_group_names"]}
         return finding["check"] == NEUTRON_SYNC_CHECK and subject["name"].split()[-1] in neutron_objects

@@ -221,7 +221,7 @@ class CauseEntry(TypedDict):
     group: Annotated[str, "What the grouped findings share: a rack, a server or a setting; may be empty."]
 
 
-class HurtVm(TypedDict):
+class AffectedVm(TypedDict):
     name: Annotated[str, "What screens call it: by its server's name, or else by its port's name, address or interface."]
     port: Annotated[str, "UUID of its port."]
     server: Annotated[str | None, "UUID of its server."]
@@ -232,7 +232,7 @@ class HurtVm(TypedDict):
     floating_ips: Annotated[list[str], "Its floating IPs."]
 
 
-class HurtProject(TypedDict):
+class AffectedProject(TypedDict):
     id: Annotated[str, "Its ID."]
     name: Annotated[str | None, "Its name, if a compute host knows it."]
     vm_count: Annotated[int, "How many of the VMs it has."]
@@ -245,8 +245,8 @@ class Impact(TypedDict):
     network_count: Annotated[int, "Their networks."]
     floating_ip_count: Annotated[int, "Their floating IPs."]
     hosts: Annotated[list[str], "Their hosts."]
-    projects: Annotated[list[HurtProject], "Their projects, the one with most VMs first."]
-    vms: Annotated[list[HurtVm], "The first 1,000 of their ports."]
+    projects: Annotated[list[AffectedProject], "Their projects, the one with most VMs first."]
+    vms: Annotated[list[AffectedVm], "The first 1,000 of their ports."]
     more_ports: Annotated[list[str], "UUIDs of the other ports; affected.csv describes all."]
     only_capacity: Annotated[bool, "It is certain that no VM is affected: only capacity or redundancy is lost."]
     left: Annotated[list[str], "For each group of servers or gateways that has lost a member, how many are left, in words."]

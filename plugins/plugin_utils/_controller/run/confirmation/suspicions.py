@@ -11,10 +11,10 @@ from typing import Literal
 
 from ... import causes
 from ...checks import Check
+from ...diagnosis.entries import finding_key
 from ...model import SERVERS, STATUSES, Finding
 from ...record.findings import CheckResults
 from ...record.record import Record
-from ...report.entries import finding_key
 from ...topology.model import Topology
 from ..host_facts import topology_of
 from ..rules import Rules

@@ -13,8 +13,8 @@ from msgspec import Struct
 
 from ..model import EVALUATED, Cause, Finding, Function, Message
 from ..record.manifest import Run
-from .account import Account
 from .check_details import CheckDetails
+from .impact import Account
 from .types import OutOfServiceEntry, RecentChange, TimelineRow, Times
 
 
@@ -36,7 +36,7 @@ class HostSummary(Struct, frozen=True):
 
 
 @dataclass(frozen=True)
-class Material:
+class DiagnosisInput:
     """The input of a diagnosis.
 
     findings     at least those of every check that did not pass everywhere

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 
 from ..texts import t
-from .material import HostSummary
+from .inputs import HostSummary
 
 # By program: the name of its service, its tools, and its files.
 _BELONGINGS = {

@@ -17,10 +17,10 @@ from typing import Any
 
 from ..model import EVALUATED, Finding, Subject, Threshold
 from ..texts import t
+from ..texts.plain import natural
+from .build import finding_dict
 from .check_details import CheckDetails
-from .diagnosis import finding_dict
 from .entries import FindingKey, cause_titles, entry_key, finding_key
-from .plain import natural
 from .types import ConnectionChanges
 from .verdict import unmet_requirements
 

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
 from ..texts import t
+from ..texts.plain import plain
 from .check_details import CheckDetails
 from .entries import findings_of
-from .plain import plain
 
 # How long to watch a rate or loss of which a single sample is known, and at least any other.
 _UNKNOWN_RHYTHM_S = 120

@@ -15,8 +15,9 @@ from typing import Any, Final
 from ..model import Finding, duration
 from ..record.manifest import Run
 from ..texts import count, t
-from .plain import hosts, listed, natural, not_checked, plain
+from ..texts.plain import hosts, listed, natural, plain
 from .types import FunctionStatus, NotChecked, Outcome, Times
+from .wording import not_checked
 
 FAULTS: Final = "faults"
 INCOMPLETE: Final = "incomplete"

@@ -10,12 +10,12 @@ from itertools import chain
 from msgspec import structs
 
 from .. import causes
+from ..diagnosis.commands import as_given
+from ..diagnosis.inputs import DiagnosisInput
+from ..diagnosis.verdict import scope, times
 from ..model import Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import ERROR_LOG, Record
-from ..report.confirm import as_given
-from ..report.material import Material
-from ..report.verdict import scope, times
 from .differences import with_differences
 from .facts import HostOverview
 from .out_of_service import OutOfService
@@ -72,7 +72,7 @@ class _AllResults:
         return {(layer_of[check], check): counts for check, counts in self.counts.items() if check in layer_of}
 
 
-def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckResults]) -> Material:
+def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResults]) -> DiagnosisInput:
     results = _AllResults(by_role.values(), rules)
     overview = HostOverview.of(record, rules)
     hosts = list(overview.hosts.values())
@@ -96,7 +96,7 @@ def gather_material(record: Record, rules: Rules, by_role: Mapping[str, CheckRes
     run = record.run
     login, options = as_given(command_line(record))
     can_be_rechecked = not run.playbook.is_role and not run.in_worker
-    return Material(
+    return DiagnosisInput(
         run=run,
         hosts=hosts,
         findings=[*results.findings, *results.sightings_of(silent)],

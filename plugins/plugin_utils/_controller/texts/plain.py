@@ -10,21 +10,17 @@ from __future__ import annotations
 import io
 import re
 import unicodedata
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from functools import lru_cache
-from typing import Any
 
 from rich.cells import cell_len, set_cell_size
 from rich.console import Console
 from rich.text import Text
 
-from ..record.commands import with_labels
-from ..texts import count, t, term
-from .check_details import CheckDetails, assertion_of
+from . import t, term
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
 _HARMFUL = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
-_PLAIN_NAMES = ("Cassandra", "Neutron", "Nova")  # the names whose only capital is the first letter
 _LONGEST_NAME = 60  # columns of one name in a list
 _MOST_MARKS = 3  # combining marks that may follow each other
 _WORD = re.compile(r"\(?`[^`\n]+`\S*|\S+")
@@ -163,39 +159,6 @@ def _follows(before: str, after: str) -> bool:
         return False
     is_padded_alike = len(number) == len(next_number) or not next_number.startswith("0")
     return is_padded_alike and int(next_number) == int(number) + 1
-
-
-def label(check: str, details: CheckDetails) -> str:
-    """A short name for the failures of `check`."""
-    return plain(details.label(check))
-
-
-def why(reason: str) -> str:
-    """The reason for missing data, as a person reads it."""
-    return plain(with_labels(reason))
-
-
-def not_checked(checks: Collection[str], host_names: str, reason: str) -> str:
-    """A sentence about checks that could not run. One is named by what it asserts, because its label would read as an alarm."""
-    if len(checks) > 1:
-        return t("gap.not_checked", what=count(len(checks), "check"), hosts=host_names, reason=why(reason))
-    return t("gap.one_not_checked", what=_question(*checks), hosts=host_names, reason=why(reason))
-
-
-def _question(check: str) -> str:
-    """ "whether the datapath exists", or the ID of an operator's own check."""
-    first_word, space, rest = assertion_of(check).rstrip(".").partition(" ")
-    if not first_word:
-        return plain(check)
-    is_name = first_word.startswith(_PLAIN_NAMES) or first_word[1:] != first_word[1:].lower()
-    return t("gap.whether", assertion=f"{first_word if is_name else first_word.lower()}{space}{rest}")
-
-
-def perhaps_from(suspect: Mapping[str, Any], details: CheckDetails) -> str:
-    """A sentence about a check that may explain a possible cause (one entry of may_follow_from)."""
-    if not suspect["judged"]:
-        return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))
-    return t("cause.unlinked", check=label(suspect["check"], details), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))
 
 
 def with_commands(remedy: str) -> list[tuple[str, bool]]:

@@ -13,20 +13,18 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, cast
 
-from ..model import HURT_PORTS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
+from ..model import AFFECTED_PORTS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..texts import t
+from ..texts.plain import natural
 from ..topology.model import group_by
 from .check_details import CheckDetails
 from .entries import subject_of
-from .plain import natural, plain
-from .spreadsheet import as_csv
-from .types import HurtProject, HurtVm, Impact, VmState
+from .types import AffectedProject, AffectedVm, Impact, VmState
 
 _MOST_LISTED = 1000
 _BETWEEN_HOSTS = ("pair", "neighbour")  # kinds of subject
 # Causes that are grouped by these rules lie in a switch or router.
 _FAULTS_BETWEEN_HOSTS = ("partition", "path")
-_COLUMNS = ("project", "project_id", "server", "server_id", "port_id", "vm", "floating_ips", "network", "host", "cause", "title")
 
 
 @dataclass(frozen=True)
@@ -159,7 +157,7 @@ class Account:
         subject = finding.subject
         if subject.kind == "fleet":
             return self._running
-        ports = finding.values.get(HURT_PORTS) or [subject.key]
+        ports = finding.values.get(AFFECTED_PORTS) or [subject.key]
         if named := [self.by_port[port] for port in ports if port in self.by_port]:
             return named
         if vm := self._by_tap.get((subject.host, subject.name)):
@@ -254,34 +252,22 @@ def blamed_hosts(subjects: Iterable[Subject]) -> set[str]:
     return blamed - {""}
 
 
-def hurt_ports(cause: Mapping[str, Any]) -> list[str]:
+def affected_ports(cause: Mapping[str, Any]) -> list[str]:
     """The UUIDs of all ports behind a cause of the diagnosis."""
     return [*(vm["port"] for vm in cause["impact"]["vms"]), *cause["impact"]["more_ports"]]
-
-
-def affected_csv(causes: Iterable[Mapping[str, Any]], vms: Iterable[Vm]) -> str:
-    """Whom to tell: a row for each cause and each port that it hurts, in the order of projects."""
-    by_port = {vm.port: vm for vm in vms}
-    rows = []
-    for cause in causes:
-        for vm in map(by_port.__getitem__, hurt_ports(cause)):
-            whose = (vm.project_name, vm.project, vm.server_name, vm.server)
-            cells = (*whose, vm.port, vm.name, " ".join(vm.floating_ips), vm.network, vm.host, cause["number"], cause["title"])
-            rows.append([plain(cell or "") for cell in cells])
-    return as_csv(_COLUMNS, sorted(rows))
 
 
 def count_servers(vms: Iterable[Vm]) -> int:
     return len({vm.server or vm.port for vm in vms})
 
 
-def _projects(vms: Iterable[Vm]) -> list[HurtProject]:
+def _projects(vms: Iterable[Vm]) -> list[AffectedProject]:
     by_project = group_by((vm for vm in vms if vm.project), lambda vm: vm.project)
-    projects = [HurtProject(id=project, name=own[0].project_name, vm_count=count_servers(own)) for project, own in by_project.items()]
+    projects = [AffectedProject(id=project, name=own[0].project_name, vm_count=count_servers(own)) for project, own in by_project.items()]
     return sorted(projects, key=lambda project: (-project["vm_count"], project["name"] or project["id"]))
 
 
-def _listed(vm: Vm) -> HurtVm:
+def _listed(vm: Vm) -> AffectedVm:
     """The fields of a VM that the diagnosis shows."""
-    shown = {name: getattr(vm, name) for name in HurtVm.__annotations__}
-    return cast("HurtVm", {**shown, "floating_ips": list(vm.floating_ips)})
+    shown = {name: getattr(vm, name) for name in AffectedVm.__annotations__}
+    return cast("AffectedVm", {**shown, "floating_ips": list(vm.floating_ips)})

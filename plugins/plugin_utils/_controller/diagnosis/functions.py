@@ -12,11 +12,11 @@ from typing import Any, NamedTuple
 
 from ..model import FUNCTIONS, Finding, Function, Vm
 from ..texts import t
+from ..texts.plain import hosts, listed, natural_order
 from . import verdict
-from .account import blamed_hosts, count_servers
 from .entries import entry_key, finding_key, findings_of
-from .material import Material
-from .plain import hosts, listed, natural_order
+from .impact import blamed_hosts, count_servers
+from .inputs import DiagnosisInput
 from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
 
 # The groups that a function needs besides its own hosts.
@@ -46,24 +46,24 @@ class Functions:
 
     def __init__(
         self,
-        material: Material,
+        inputs: DiagnosisInput,
         findings: Mapping[str, Sequence[Finding]],
         counts: Mapping[str, Mapping[str, int]],
         waived: Sequence[Finding],
         causes: Sequence[NumberedCause],
         unknown_vms: Sequence[Vm],
     ) -> None:
-        self._material = material
-        self._details = material.details
+        self._inputs = inputs
+        self._details = inputs.details
         self._findings = findings
         self._counts = counts
-        self._waived = [*waived, *(symptom.finding for cause in material.waived for symptom in cause.symptoms)]
+        self._waived = [*waived, *(symptom.finding for cause in inputs.waived for symptom in cause.symptoms)]
         self._causes = causes
         self._unknown_vms = unknown_vms
-        self._account = material.account
+        self._account = inputs.account
         roots = (root["subject"] for cause in causes for root in cause["findings"])
-        self._lost_spares = set(filter(self._account.is_spare, material.silent.intersection(subject["host"] for subject in roots)))
-        self._hosts = {function: frozenset(providers or ()) for function, providers in material.providers.items()}
+        self._lost_spares = set(filter(self._account.is_spare, inputs.silent.intersection(subject["host"] for subject in roots)))
+        self._hosts = {function: frozenset(providers or ()) for function, providers in inputs.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
         return [self._status(function) for function in FUNCTIONS if function in self._hosts]
@@ -82,7 +82,7 @@ class Functions:
             hosts=natural_order(assessment.hosts),
             host_count=len(self._hosts[function]),
             causes=list(assessment.causes),
-            required=function in self._material.run.require,
+            required=function in self._inputs.run.require,
         )
 
     # Broken
@@ -107,7 +107,7 @@ class Functions:
 
     def _with_victims(self, function: Function, failures: list[Finding]) -> list[Finding]:
         """The failures that may cost a VM the function. All count if the run is not limited and every providing host fails."""
-        if blamed_hosts(failure.subject for failure in failures) >= self._hosts[function] and not self._material.run.is_limited:
+        if blamed_hosts(failure.subject for failure in failures) >= self._hosts[function] and not self._inputs.run.is_limited:
             return failures
 
         def has_victim(failure: Finding) -> bool:
@@ -154,19 +154,19 @@ class Functions:
     # Unknown
 
     def _unknown(self, function: Function) -> _Assessment | None:
-        material = self._material
+        inputs = self._inputs
         needed = self._needed(function)
         unchecked = self._unchecked(function)
         if unchecked:
-            silent = material.silent & {finding.subject.host for finding in unchecked}
-            return _unknown_from(verdict.gaps(unchecked, needed, silent, material.uids)[0])
-        if material.providers[function] is None:
+            silent = inputs.silent & {finding.subject.host for finding in unchecked}
+            return _unknown_from(verdict.gaps(unchecked, needed, silent, inputs.uids)[0])
+        if inputs.providers[function] is None:
             return None
-        if material.run.not_handed_over:
-            return _unknown_from(verdict.gap("no_slice", material.run.not_handed_over))
-        if material.run.is_interrupted:
+        if inputs.run.not_handed_over:
+            return _unknown_from(verdict.gap("no_slice", inputs.run.not_handed_over))
+        if inputs.run.is_interrupted:
             return _unknown_from(verdict.gap("interrupted"))
-        if function == "tunnels" and material.run.connectivity and not material.tested_pairs:
+        if function == "tunnels" and inputs.run.connectivity and not inputs.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
         return self._unaccounted() if function == "connections" else None
 
@@ -189,19 +189,19 @@ class Functions:
 
     def _needed(self, function: Function) -> dict[str, str]:
         """The role of each check that the function needs."""
-        return {check: role for check, role in self._material.needed.items() if function in self._details[check].needed_for}
+        return {check: role for check, role in self._inputs.needed.items() if function in self._details[check].needed_for}
 
     # Seen working, configured, or neither offered nor asked for
 
     def _seen_working(self, function: Function) -> _Assessment | None:
-        shown_by = {check: means for check, means in self._witnesses(function).items() if self._material.passed_on.get(check)}
+        shown_by = {check: means for check, means in self._witnesses(function).items() if self._inputs.passed_on.get(check)}
         if not shown_by:
             return None
         # Traffic through the gateways as a whole does not tell which of them carried it.
         of_hosts = (check for check in shown_by if self._details[check].impact == "host")
-        seen_on = self._hosts[function].intersection(host for check in of_hosts for host in self._material.passed_on[check])
+        seen_on = self._hosts[function].intersection(host for check in of_hosts for host in self._inputs.passed_on[check])
         seen_on -= self._failing_hosts(function)
-        pairs = self._material.tested_pairs if function == "tunnels" else 0
+        pairs = self._inputs.tested_pairs if function == "tunnels" else 0
         detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)
         return _Assessment("seen_working", detail, seen_on)
 
@@ -211,20 +211,20 @@ class Functions:
 
     def _absent(self, function: Function) -> _Assessment | None:
         """The assessment if the cloud does not offer the function, or the run lacks the layers or hosts to check it; otherwise None."""
-        material = self._material
-        if material.providers[function] is None:
+        inputs = self._inputs
+        if inputs.providers[function] is None:
             return _Assessment("not_offered", t(f"function_absent.{function}"))
-        layers = {role for check, role in self._needed(function).items() if check not in material.asserts} - {_OPTIONAL_ROLE}
+        layers = {role for check, role in self._needed(function).items() if check not in inputs.asserts} - {_OPTIONAL_ROLE}
         if layers:
             return _Assessment("left_out", t("function_detail.layers", layers=", ".join(sorted(layers))))
         if not self._hosts[function]:
             return _Assessment("left_out", t("function_detail.no_hosts"))
         if function == "tunnels" and len(self._hosts[function]) == 1:
             return _Assessment("left_out", t("function_detail.one_host"))
-        missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in material.groups]
+        missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in inputs.groups]
         if not missing:
             return None
-        state: FunctionState = "left_out" if material.run.is_limited else "unknown"
+        state: FunctionState = "left_out" if inputs.run.is_limited else "unknown"
         return _Assessment(state, t("function_detail.no_servers", group=missing[0]), fix=t("function_fix.no_servers", group=missing[0]))
 
     def _configured(self, function: Function) -> _Assessment:

@@ -22,7 +22,7 @@ from ..topology.model import group_by
 from .check_details import CheckDetails
 from .containers import command_for
 from .entries import proof_values
-from .material import HostSummary
+from .inputs import HostSummary
 
 _MOST = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.

@@ -15,16 +15,16 @@ from typing import cast
 
 from ..model import EVALUATED, LAYERS, SECOND_LOOK, STATUSES, TRANSIT, Cause, Finding, Message, Status, Subject, Symptom, Vm
 from ..texts import t
+from ..texts.plain import hosts as host_list
+from ..texts.plain import natural, natural_order
 from ..topology.model import group_by
 from . import verdict
-from .account import hurt_ports
 from .check_details import CheckDetails
-from .confirm import look_for, on_hosts, prove, rerun, trace, waiver_for
+from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
 from .entries import excused_hosts, finding_key, fix_with_former_value
 from .functions import Functions
-from .material import HostSummary, Material
-from .plain import hosts as host_list
-from .plain import natural, natural_order
+from .impact import affected_ports
+from .inputs import DiagnosisInput, HostSummary
 from .title import title_and_details
 from .types import (
     CauseEntry,
@@ -58,61 +58,61 @@ _NOTES_PER_CHECK = 3
 _QUOTED_START = 80  # characters; findings shorten the messages that they quote
 
 
-def diagnosis(material: Material, reordered: Sequence[NumberedCause] = ()) -> Diagnosis:
+def diagnosis(inputs: DiagnosisInput, reordered: Sequence[NumberedCause] = ()) -> Diagnosis:
     """Build the diagnosis, with the most important results first. reordered: the causes from an earlier call, in the order to use."""
-    index = _index_findings(material.findings, material.counts, material.details.having("probes_peer"))
-    _adopt_warnings(material.causes, index)
-    _drop_waived_symptoms(material, index)
-    _drop_messages(material, index)
-    failed_causes = _causes(material, index)
+    index = _index_findings(inputs.findings, inputs.counts, inputs.details.having("probes_peer"))
+    _adopt_warnings(inputs.causes, index)
+    _drop_waived_symptoms(inputs, index)
+    _drop_messages(inputs, index)
+    failed_causes = _causes(inputs, index)
     if reordered:
         failed_causes = [{**cause, "number": number} for number, cause in enumerate(reordered, start=1)]
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
-    tool_errors = sorted({*material.tool_errors, *crashes})
-    rechecked = set(material.run.recheck.hosts)
-    hosts = _host_coverage([host for host in material.hosts if not rechecked or host.name in rechecked], index)
-    silent = material.silent - excused_hosts(material.out_of_service)
-    vms = _vms_by_state(material, index, failed_causes)
-    functions = Functions(material, index.kept, index.by_check, index.waived, failed_causes, vms.get("unknown", [])).statuses()
+    tool_errors = sorted({*inputs.tool_errors, *crashes})
+    rechecked = set(inputs.run.recheck.hosts)
+    hosts = _host_coverage([host for host in inputs.hosts if not rechecked or host.name in rechecked], index)
+    silent = inputs.silent - excused_hosts(inputs.out_of_service)
+    vms = _vms_by_state(inputs, index, failed_causes)
+    functions = Functions(inputs, index.kept, index.by_check, index.waived, failed_causes, vms.get("unknown", [])).statuses()
     result: Diagnosis = {
         "format": FORMAT,
-        "tool": {"name": "midonet.diagnostics", "version": material.run.tool.version},
-        "kind": material.run.kind,
-        "times": material.times,
-        "timeline": list(material.timeline),
-        "changes": list(material.changes),
-        "changes_source": material.changes_source,
+        "tool": {"name": "midonet.diagnostics", "version": inputs.run.tool.version},
+        "kind": inputs.run.kind,
+        "times": inputs.times,
+        "timeline": list(inputs.timeline),
+        "changes": list(inputs.changes),
+        "changes_source": inputs.changes_source,
         "coverage": {
             "hosts": hosts,
-            "checks": _check_coverage(material.asserts, index),
-            "unread": list(material.unread),
+            "checks": _check_coverage(inputs.asserts, index),
+            "unread": list(inputs.unread),
         },
         "counts": {
             "by_layer": {layer: _counts(index.by_layer.get(layer, Counter())) for layer in LAYERS},
             "by_check": {check: _counts(by_status) for check, by_status in sorted(index.by_check.items())},
         },
-        "asserts": dict(sorted(material.asserts.items())),
+        "asserts": dict(sorted(inputs.asserts.items())),
         "causes": failed_causes,
-        "unconfirmed": list(map(finding_dict, _in_order(material.unconfirmed))),
-        "warnings": _warnings(index, material),
-        "unexplained": [{**_message(message), "waiver": waiver_for(message[0], material.today)} for message in material.unexplained],
+        "unconfirmed": list(map(finding_dict, _in_order(inputs.unconfirmed))),
+        "warnings": _warnings(index, inputs),
+        "unexplained": [{**_message(message), "waiver": waiver_for(message[0], inputs.today)} for message in inputs.unexplained],
         "waived": list(map(finding_dict, index.waived)),
-        "waived_causes": [_cause(cause, material) for cause in material.waived],
+        "waived_causes": [_cause(cause, inputs) for cause in inputs.waived],
         "unknown": _unknown(index.of("unknown"), silent),
-        "notes": [*_note_on_last_known(material), *_notes(index.of("info"), material.details)],
+        "notes": [*_note_on_last_known(inputs), *_notes(index.of("info"), inputs.details)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
-        "out_of_service": list(material.out_of_service),
+        "out_of_service": list(inputs.out_of_service),
         "history": [],
-        "zones": list(material.zones),
+        "zones": list(inputs.zones),
         "in_flux": _in_flux(index),
         "broken": list(map(finding_dict, index.of("error"))),
         "tool_errors": tool_errors,
         "functions": functions,
-        "verdict": _verdict(index, material, functions, silent, bool(tool_errors)),
-        "next": _next_steps(bool(tool_errors), bool(failed_causes), functions, silent, material),
+        "verdict": _verdict(index, inputs, functions, silent, bool(tool_errors)),
+        "next": _next_steps(bool(tool_errors), bool(failed_causes), functions, silent, inputs),
     }
-    if material.details.own:
-        result["own_checks"] = material.details.own
+    if inputs.details.own:
+        result["own_checks"] = inputs.details.own
     return result
 
 
@@ -149,8 +149,8 @@ def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
     return notes
 
 
-def _note_on_last_known(material: Material) -> list[Note]:
-    return [{"check": "", "message": material.last_known, "remedy": ""}] if material.last_known else []
+def _note_on_last_known(inputs: DiagnosisInput) -> list[Note]:
+    return [{"check": "", "message": inputs.last_known, "remedy": ""}] if inputs.last_known else []
 
 
 def _in_flux(index: _FindingIndex) -> list[FindingEntry]:
@@ -228,20 +228,20 @@ def _adopt_warnings(causes: Iterable[Cause], index: _FindingIndex) -> None:
     warnings += [root for root in _roots_of(causes) if root.status == "warn" and finding_key(root) in clues]
 
 
-def _drop_waived_symptoms(material: Material, index: _FindingIndex) -> None:
+def _drop_waived_symptoms(inputs: DiagnosisInput, index: _FindingIndex) -> None:
     """Drop the findings that only a waived cause explains."""
-    hidden = set(map(finding_key, _symptoms_of(material.waived)))
+    hidden = set(map(finding_key, _symptoms_of(inputs.waived)))
     if not hidden:
         return
-    shown = chain(_roots_of(material.causes), _symptoms_of(material.causes))
+    shown = chain(_roots_of(inputs.causes), _symptoms_of(inputs.causes))
     hidden.difference_update(map(finding_key, shown))
     for status in ("fail", "warn"):
         index.kept[status] = [finding for finding in index.of(status) if finding_key(finding) not in hidden]
 
 
-def _drop_messages(material: Material, index: _FindingIndex) -> None:
+def _drop_messages(inputs: DiagnosisInput, index: _FindingIndex) -> None:
     """Remove from the index's warnings the log messages that are already shown under a cause or as unexplained."""
-    messages = chain(material.unexplained, *(cause.quotes for cause in material.causes))
+    messages = chain(inputs.unexplained, *(cause.quotes for cause in inputs.causes))
     index.kept["warn"] = _without(index.of("warn"), chain.from_iterable(messages))
 
 
@@ -336,17 +336,17 @@ def _without(findings: Sequence[Finding], others: Iterable[Finding]) -> list[Fin
     return [finding for finding in findings if finding_key(finding) in remaining]
 
 
-def _causes(material: Material, index: _FindingIndex) -> list[NumberedCause]:
+def _causes(inputs: DiagnosisInput, index: _FindingIndex) -> list[NumberedCause]:
     """The causes that failed. A failure that no cause covers becomes a cause of its own."""
-    shown = _not_waived(material.causes)
+    shown = _not_waived(inputs.causes)
     failed = [cause for cause in shown if cause.fails]
-    covered = chain(material.unconfirmed, _symptoms_of(shown), _roots_of(shown))
+    covered = chain(inputs.unconfirmed, _symptoms_of(shown), _roots_of(shown))
     uncovered = _without(index.of("fail"), covered)
     failed += [Cause(f"{finding.subject}: {finding.message}", (finding,), remedy=finding.remedy) for finding in uncovered]
-    return _numbered(failed, material)
+    return _numbered(failed, inputs)
 
 
-def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause]:
+def _numbered(causes: Iterable[Cause], inputs: DiagnosisInput) -> list[NumberedCause]:
     """Rank and number the causes, and add their impact and commands."""
 
     def rank(entry: tuple[Cause, Impact]) -> tuple[int, ...]:
@@ -354,33 +354,33 @@ def _numbered(causes: Iterable[Cause], material: Material) -> list[NumberedCause
         # False sorts first. A merely possible cause thus precedes a certain one only if that is unproven or hurts no VM.
         return cause.unproven, impact["only_capacity"], cause.certainty == "possible", -impact["vm_count"]
 
-    with_impact = sorted(((cause, material.account.impact(cause)) for cause in causes), key=rank)
-    entries = [(_cause(cause, material), impact) for cause, impact in with_impact]
-    recheck = rerun(material.login, material.options, material.record)
-    members = _first_host_by_group(material.hosts)
-    summaries = {host.name: host for host in material.hosts}
+    with_impact = sorted(((cause, inputs.account.impact(cause)) for cause in causes), key=rank)
+    entries = [(_cause(cause, inputs), impact) for cause, impact in with_impact]
+    recheck = rerun(inputs.login, inputs.options, inputs.record)
+    members = _first_host_by_group(inputs.hosts)
+    summaries = {host.name: host for host in inputs.hosts}
     return [
         {
             "number": number,
             "is_new": False,
             "since": None,
             "impact": impact,
-            "prove": prove(cause, material.login, members, summaries, material.details),
-            "look_for": look_for(cause, material.details),
+            "prove": prove(cause, inputs.login, members, summaries, inputs.details),
+            "look_for": look_for(cause, inputs.details),
             "confirm": [recheck],
             **cause,
-            "remedy": fix_with_former_value(cause, material.changes),
+            "remedy": fix_with_former_value(cause, inputs.changes),
         }
         for number, (cause, impact) in enumerate(entries, start=1)
     ]
 
 
-def _vms_by_state(material: Material, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
+def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
     """The VMs by VmState. One that is not plugged in is "waived" if a waived finding or a host that is out of service accounts for it."""
-    account = material.account
-    hurt = {port for cause in causes for port in hurt_ports(cause)}
-    accepted = [finding for finding in chain(index.waived, _symptoms_of(material.waived)) if not finding.subject.peer]
-    waived = chain(account.behind(accepted), *map(account.on_host, excused_hosts(material.out_of_service)))
+    account = inputs.account
+    hurt = {port for cause in causes for port in affected_ports(cause)}
+    accepted = [finding for finding in chain(index.waived, _symptoms_of(inputs.waived)) if not finding.subject.peer]
+    waived = chain(account.behind(accepted), *map(account.on_host, excused_hosts(inputs.out_of_service)))
     return account.states(hurt, {vm.port for vm in waived if vm.attachment != "plugged"}, list(chain(*index.kept.values())))
 
 
@@ -394,8 +394,8 @@ def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
     return first
 
 
-def _cause(cause: Cause, material: Material) -> CauseEntry:
-    title, *details = title_and_details(cause, material.account.by_port)
+def _cause(cause: Cause, inputs: DiagnosisInput) -> CauseEntry:
+    title, *details = title_and_details(cause, inputs.account.by_port)
     symptoms = _symptoms(cause.symptoms)
     hosts = _host_names(_symptoms_of([cause]))
     return {
@@ -474,21 +474,21 @@ def _symptom_group(check: str, symptoms: Sequence[Symptom]) -> SymptomGroup:
 # ---- warnings, what is not known, the verdict
 
 
-def _warnings(index: _FindingIndex, material: Material) -> list[WarningGroup]:
+def _warnings(index: _FindingIndex, inputs: DiagnosisInput) -> list[WarningGroup]:
     """One entry per check that warned, without the warnings that a cause explains."""
-    shown = _not_waived(material.causes)
+    shown = _not_waived(inputs.causes)
     explained = chain(_symptoms_of(shown), _roots_of(cause for cause in shown if cause.fails))
     warned = group_by((cause for cause in shown if not cause.fails), lambda cause: cause.findings[0].check)
     by_check = group_by(_without(index.of("warn"), explained), lambda warning: warning.check)
-    groups = (_warning_group(warnings, warned.get(check, ()), material) for check, warnings in by_check.items())
+    groups = (_warning_group(warnings, warned.get(check, ()), inputs) for check, warnings in by_check.items())
     return sorted(groups, key=_warning_rank)
 
 
-def _warning_group(warnings: Sequence[Finding], causes: Sequence[Cause], material: Material) -> WarningGroup:
+def _warning_group(warnings: Sequence[Finding], causes: Sequence[Cause], inputs: DiagnosisInput) -> WarningGroup:
     """warnings: of one check. causes: those that the analysis made of them."""
     first = warnings[0]
     summary = Cause(_warning_summary(warnings, causes), causes[0].findings if causes else (first,))
-    title, *details = title_and_details(summary, material.account.by_port)
+    title, *details = title_and_details(summary, inputs.account.by_port)
     return {
         "check": first.check,
         "layer": first.layer,
@@ -542,22 +542,24 @@ def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup
     return sorted(entries, key=lambda entry: (entry["no_answer"], bool(entry["hosts"]), -entry["count"], entry["reason"], entry["checks"]))
 
 
-def _verdict(index: _FindingIndex, material: Material, functions: Sequence[FunctionStatus], silent: set[str], tool_failed: bool) -> Verdict:
-    worst = _worst_status(index, material.unconfirmed)
+def _verdict(
+    index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], silent: set[str], tool_failed: bool
+) -> Verdict:
+    worst = _worst_status(index, inputs.unconfirmed)
     unmet = verdict.unmet_requirements(functions)
-    gaps = _gaps(index, material, functions, silent) + unmet
-    accept_incomplete = material.run.accept_incomplete and not unmet
-    outcome = verdict.outcome(worst, material.run.threshold, gaps, bool(material.unexplained))
-    if material.unexplained and worst != "fail":
+    gaps = _gaps(index, inputs, functions, silent) + unmet
+    accept_incomplete = inputs.run.accept_incomplete and not unmet
+    outcome = verdict.outcome(worst, inputs.run.threshold, gaps, bool(inputs.unexplained))
+    if inputs.unexplained and worst != "fail":
         worst = "warn"
     return {
         "outcome": outcome,
-        "tested_pairs": material.tested_pairs,
-        "scope": material.scope,
+        "tested_pairs": inputs.tested_pairs,
+        "scope": inputs.scope,
         "not_checked": gaps,
         "worst": worst,
-        "threshold": material.run.threshold,
-        "exceeded": verdict.exceeded(outcome, material.run.threshold, accept_incomplete, bool(material.unexplained)),
+        "threshold": inputs.run.threshold,
+        "exceeded": verdict.exceeded(outcome, inputs.run.threshold, accept_incomplete, bool(inputs.unexplained)),
         "tool_failed": tool_failed,
     }
 
@@ -568,18 +570,18 @@ def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Statu
     return next(filter(index.of, _LESSER), "pass")
 
 
-def _gaps(index: _FindingIndex, material: Material, functions: Sequence[FunctionStatus], silent: set[str]) -> list[NotChecked]:
+def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], silent: set[str]) -> list[NotChecked]:
     """The reasons why the run is incomplete."""
-    gaps = verdict.gaps(index.of("unknown"), material.needed, silent, material.uids)
-    if material.run.not_handed_over:
-        gaps.insert(0, verdict.gap("no_slice", material.run.not_handed_over))
-    if material.run.is_interrupted:
+    gaps = verdict.gaps(index.of("unknown"), inputs.needed, silent, inputs.uids)
+    if inputs.run.not_handed_over:
+        gaps.insert(0, verdict.gap("no_slice", inputs.run.not_handed_over))
+    if inputs.run.is_interrupted:
         interruption = verdict.gap("interrupted")
         for gap in gaps:
-            if gap["hosts"] and material.cut_off.issuperset(gap["hosts"]):
+            if gap["hosts"] and inputs.cut_off.issuperset(gap["hosts"]):
                 gap["fix"] = interruption["fix"]
         gaps.insert(0, interruption)
-    for finding in _in_order(material.unconfirmed):
+    for finding in _in_order(inputs.unconfirmed):
         if finding.status == "fail" and not finding.waiver and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
             gaps.append(verdict.unconfirmed(finding))
             break
@@ -590,22 +592,22 @@ def _gaps(index: _FindingIndex, material: Material, functions: Sequence[Function
 
 
 def _next_steps(
-    tool_failed: bool, has_causes: bool, functions: Sequence[FunctionStatus], silent: set[str], material: Material
+    tool_failed: bool, has_causes: bool, functions: Sequence[FunctionStatus], silent: set[str], inputs: DiagnosisInput
 ) -> list[NextStep]:
     """Suggested next steps, most useful first."""
     steps: list[NextStep] = []
     if tool_failed:
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
-    if has_causes and not material.run.playbook.is_role:
-        steps.append({"why": t("next.recheck"), "do": rerun(material.login, material.options, material.record)})
-    for name in natural_order(silent - material.cut_off):
-        command = on_hosts("uptime", [name], material.login)
+    if has_causes and not inputs.run.playbook.is_role:
+        steps.append({"why": t("next.recheck"), "do": rerun(inputs.login, inputs.options, inputs.record)})
+    for name in natural_order(silent - inputs.cut_off):
+        command = on_hosts("uptime", [name], inputs.login)
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
             break
     has_quiet_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
     if not has_causes and has_quiet_tunnels:
-        steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {material.login}"})
-    if not has_causes and {"api", "compute"} <= material.groups:
-        steps.append({"why": t("next.trace"), "do": trace(material.login)})
+        steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {inputs.login}"})
+    if not has_causes and {"api", "compute"} <= inputs.groups:
+        steps.append({"why": t("next.trace"), "do": trace(inputs.login)})
     return steps

@@ -9,11 +9,11 @@ from typing import Any
 
 from ..model import Finding, Subject
 from ..texts import t
+from ..texts.plain import moment, plain
 from ..topology.explain import names
 from ..topology.explain.events import Event
 from ..topology.model import Owner
 from ..topology.model.history import as_datetime
-from .plain import moment, plain
 from .types import RecentChange
 
 _MOST_PROJECTS = 3

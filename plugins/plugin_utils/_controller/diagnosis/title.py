@@ -10,7 +10,7 @@ from functools import partial
 
 from ..model import LAST_ERROR, UUID, Cause, Vm
 from ..texts.clauses import main_clauses, split_details, without_parentheses
-from .plain import with_short_ids
+from ..texts.plain import with_short_ids
 
 LONGEST_TITLE = 120  # characters
 
