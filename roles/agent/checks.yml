@@ -50,6 +50,7 @@ checks:
       warn: Check again in a minute. If both are still running, stop the older one.
     report:
       label: agents stopped
+      stops_service: true
       needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
       proof: {run: 'pgrep -lf [M]idolman || echo stopped', output: agent.processes}
     causes:
@@ -105,6 +106,7 @@ checks:
     unknown_reason: the agent started minutes ago, and its log was not read
     report:
       label: agents still starting
+      stops_service: true
       breaks: [tunnels, connections, outside, dhcp, metadata, changes]
       proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
     causes:
@@ -195,6 +197,8 @@ checks:
     unknown_reason: the watchdog's log was not read
     report:
       label: agents restarting
+      stops_service: true
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       rate: true
       proof: {run: '', output: agent.watchdog_log, line: died}
     causes:
@@ -256,6 +260,7 @@ checks:
       unknown: Test the agent with midonet.diagnostics.connectivity, and read the end of /var/log/midolman/midolman.log on {host}.
     report:
       label: agents that handle no packets
+      stops_service: true
       shows: {connections: forwarded first packets}
       needed_for: [tunnels, connections, outside, dhcp, metadata]
       note: true
@@ -287,7 +292,7 @@ checks:
     subjects: fleet.revalidated_flows
     subject: {kind: flow, name: interface, key: ending}
     rests_on: [interface, ending, path]
-    keeps: [source, destination, vm_ports, may_linger]
+    keeps: [source, destination, vm_ports, may_linger, is_just_outdated, traffic]
     none_reason: the run has no agent host
     skip_when: confirmed == 0 and actual == ''
     skip_reason: no flow that forwards packets could be compared with the topology
@@ -308,7 +313,7 @@ checks:
       shows: {connections: flows that follow the topology}
       breaks: [connections, changes]
       merges_healthy: true
-      volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger]
+      volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger, is_just_outdated, traffic]
       proof:
         run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={destination},
         run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={destination},
@@ -360,6 +365,7 @@ checks:
       /var/log/midolman shows what filled the heap.
     report:
       label: agents out of memory
+      breaks: [connections]
       proof:
         run: grep -h OutOfMemoryError /var/log/midolman/midolman.log | tail -n 5
         look_for: the kind of memory that ran out
@@ -390,6 +396,7 @@ checks:
     unknown_reason: the host ID file was not read
     report:
       label: duplicate host IDs
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
         look_for: the same ID as on the other host
@@ -613,6 +620,7 @@ checks:
         midonet-cli if that host is gone.
     report:
       label: ports bound twice
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}
         look_for: more than one binding
@@ -656,6 +664,7 @@ checks:
         If {stale_on} no longer has the interface, delete the old binding: `midonet-cli -e host {stale_host_id} delete binding port {key}` on an API host.
     report:
       label: bindings missing from hosts
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}
         look_for: the hosts that list it
@@ -687,6 +696,7 @@ checks:
       doesn't help, search /var/log/midolman/midolman.log for {interface}, then restart the agent, which interrupts all VM traffic.
     report:
       label: inactive ports
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}
         look_for: active is false

@@ -194,6 +194,8 @@ checks:
       warn: A leftover namespace is harmless. The agent on {host} removes it when it next starts.
     report:
       label: BGP namespace mismatches
+      redundant: true
+      breaks: [outside]
       proof:
         run: ip netns list
         look_for: no namespace for the uplink
@@ -272,6 +274,8 @@ checks:
       - Check that /etc/frr/daemons on {host} has bgpd=yes, then restart FRR or Quagga. This interrupts all of its routing protocols.
     report:
       label: BGP daemon problems
+      redundant: true
+      breaks: [outside]
       proof:
         run: pgrep -a bgpd || echo stopped
         look_for: no bgpd for {name}
@@ -588,6 +592,8 @@ checks:
     unknown_reason: the daemon did not report how often the session was lost
     report:
       label: flapping BGP sessions
+      redundant: true
+      breaks: [outside]
       rate: true
       proof:
         module: bgp_info -a query=bgp.routers[].sessions[]

@@ -24,6 +24,7 @@ checks:
       - Read the end of /var/log/cassandra/system.log on {host}, then run `service cassandra start`.
     report:
       label: Cassandra stopped
+      stops_service: true
       proof: {run: 'pgrep -lf [C]assandraDaemon || echo stopped', output: agent.processes}
     causes:
       effect: true
@@ -101,6 +102,7 @@ checks:
       - Find in system.log on {host} why CQL was stopped or has not started. If the node is otherwise well, run `nodetool enablebinary`.
     report:
       label: CQL unavailable
+      stops_service: true
       needed_for: [connections]
       breaks: []    # connections only need Cassandra to survive a migration or a restart
       proof:
@@ -164,6 +166,7 @@ checks:
       - Check whether {address} is up. If it is gone for good, take it out of the ring (nodetool removenode).
     report:
       label: Cassandra ring degraded
+      stops_service: true
       needed_for: [connections]
       breaks: []    # connections only need Cassandra to survive a migration or a restart
       proof: {run: nodetool status, output: cassandra.nodetool_status, line: '^(D.|U[^N]) +{name}'}

@@ -83,6 +83,7 @@ checks:
     remedy: Search the log of the agent or API on {host} for session errors, and the ZooKeeper logs for the address of {host}.
     report:
       label: NSDB sessions lost
+      stops_service: true
       needed_for: [connections, changes]
       proof:
         run: ss -tn state established dport = :2181

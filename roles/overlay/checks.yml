@@ -163,6 +163,7 @@ checks:
       gateway service is enabled (cluster.vxgw.enabled in mn-conf).
     report:
       label: hardware VTEPs disconnected
+      stops_service: true
       proof:
         run: midonet-cli -e list vtep
         look_for: the connection state of {name}
@@ -216,6 +217,7 @@ checks:
     unknown_reason: the host's ID in NSDB is unknown
     report:
       label: agents dead in NSDB
+      stops_service: true
       breaks: [tunnels, connections, outside, dhcp, metadata, changes]
       proof:
         module: topology_info -a query=topology.hosts[?alive].id
@@ -256,6 +258,7 @@ checks:
       - Check that openvswitch is loaded and the agent is running on {host}. The agent creates the datapath at startup.
     report:
       label: missing datapaths
+      stops_service: true
       needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
       proof:
         run: ip -d link show midonet
@@ -383,6 +386,7 @@ checks:
     remedy: Find the top talkers on {host} with the flows_info module. If the traffic is legitimate, raise agent.datapath.max_flow_count for {host}.
     report:
       label: full flow tables
+      breaks: [connections]
       proof:
         run: mm-dpctl datapath --show midonet
         run_legacy: mm-dpctl --show-dp midonet
@@ -410,6 +414,7 @@ checks:
     unknown_reason: the log was not read
     report:
       label: datapath errors
+      breaks: [connections]
       merges_healthy: true
       proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: '{message}'}
     causes:
@@ -439,6 +444,7 @@ checks:
         that: restart it, which interrupts VM traffic.
     report:
       label: ports not in the datapath
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         run: mm-dpctl datapath --show midonet
         run_legacy: mm-dpctl --show-dp midonet
@@ -507,6 +513,7 @@ checks:
     remedy: Fix any underlay findings on {host} and its peers first, then check its MTU, routes and kernel log.
     report:
       label: tunnel errors
+      breaks: [tunnels]
       rate: true
       proof:
         run: mm-dpctl datapath --show midonet
@@ -536,6 +543,7 @@ checks:
     remedy: Check the NIC, MTU and CPU load of {host} and its peers.
     report:
       label: tunnel drops
+      breaks: [tunnels]
       rate: true
       proof:
         run: mm-dpctl datapath --show midonet
@@ -708,6 +716,7 @@ checks:
       {to_address}, restart its agent, which interrupts VM traffic.
     report:
       label: tunnels to the wrong host
+      impact: sender
       breaks: [tunnels]
       proof:
         run: timeout 10 tcpdump -n -T vxlan -i any -c 20 dst host {to_address} and ip and not tcp and not icmp
@@ -746,6 +755,7 @@ checks:
     remedy: Run `service midolman restart` on {host} to clear its flows. This briefly interrupts VM traffic.
     report:
       label: flows to missing ports
+      breaks: [connections]
 
   - id: overlay.flow.drops
     asserts: The agent drops little traffic from local ports.

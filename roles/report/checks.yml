@@ -20,6 +20,7 @@ checks:
     unknown_reason: the run did not record how the host answered
     report:
       label: incomplete answers
+      stops_service: true
       proof: {run: uptime}
     causes:
       conclusive: true
@@ -113,14 +114,20 @@ checks:
     subject: {kind: agent, name: name, key: id}
     none_reason: NSDB lists no agents
     unknown_when: alive and not in_inventory
+    fails_when: not alive and not in_inventory and len(vm_ports) > 0
     warns_when: not alive and not in_inventory and bindings > 0
     message:
+      fail: the agent on {name} is dead, and VMs are still bound to it; the inventory lacks this host
       warn: ports are still bound to {name}, which is dead and not in the inventory
       unknown: NSDB shows a live agent on {name}, which is not in the inventory
     remedy:
+      fail: Add {name} to the inventory and run again to see why. If it was scrapped, evacuate or delete its VMs.
       warn: If {name} was scrapped, evacuate or delete its servers. Otherwise add it to the inventory.
       unknown: Add {name} to the inventory and run again.
     unknown_reason: NSDB does not show whether the agent is alive
     report:
       label: agents outside the inventory
+      proof: {module: 'topology_info -a id={key}', group: api}
+      impact: host
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [tunnels, connections]

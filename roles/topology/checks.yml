@@ -134,7 +134,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: VMs on disabled ports
-      breaks: [connections]
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {module: 'topology_info -a port={key}', look_for: admin_up is false, output: topology.rest, line: '{key}'}
       volatile: [changed]
 
@@ -158,7 +158,7 @@ checks:
       the leftover VM.
     report:
       label: wrong VM bindings
-      breaks: [connections]
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}
         look_for: the host that it is bound to, if any
@@ -361,6 +361,7 @@ checks:
       agent has given up meanwhile stay inactive until you bind them again.
     report:
       label: broken nodes in NSDB
+      breaks: [connections]
       proof: {module: topology_info -a query=topology.broken, output: topology.nsdb, line: '{key}'}
     explains:
       - checks: [overlay.datapath.bound_ports, vm.tap.datapath]
@@ -383,6 +384,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: differences from Neutron
+      breaks: [connections]
       proof:
         look_for: how neutron and midonets_copy differ. An empty side lacks the object
         output: topology.neutron

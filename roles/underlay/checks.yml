@@ -23,6 +23,7 @@ checks:
       - Check the cable, transceiver and switch port of {name} on {host}.
     report:
       label: no carrier
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
       lists_interfaces: true
@@ -51,6 +52,7 @@ checks:
       went down: compare `ip route` with another host.
     report:
       label: disabled links
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
       conclusive: true
@@ -146,12 +148,14 @@ checks:
     skip_reason: needs a second sample of the counters
     fails_when: interface.delta.error_ratio >= limit('underlay_link_error_fail_ratio')
     warns_when: interface.delta.rx_errors + interface.delta.tx_errors > 0
+    keeps: [used_for]
     message: >-
       {name} had {interface.delta.rx_errors} receive and {interface.delta.tx_errors} transmit errors in {interface.delta.seconds:.0f} s
       ({interface.delta.rx_packets} packets in, {interface.delta.tx_packets} out); it is used for {used_for:words}
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port. `ethtool -S {name}` shows the type of error.
     report:
       label: link errors
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
@@ -193,6 +197,7 @@ checks:
     warns_when: >-
       interface.delta.drop_ratio >= limit('underlay_link_drop_warn_ratio')
       and interface.delta.rx_dropped + interface.delta.tx_dropped >= limit('underlay_link_drop_least')
+    keeps: [used_for]
     message: >-
       {name} dropped or missed {interface.delta.rx_dropped} incoming and {interface.delta.tx_dropped} outgoing packets in {interface.delta.seconds:.0f} s
       ({interface.delta.rx_packets} packets in, {interface.delta.tx_packets} out); it is used for {used_for:words}
@@ -201,6 +206,7 @@ checks:
       NIC's interrupts across CPUs.
     report:
       label: interface drops
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
@@ -292,6 +298,7 @@ checks:
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port.
     report:
       label: flapping links
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
@@ -364,6 +371,7 @@ checks:
       - Check the cable and switch port of {down_members} on {host}. To run on fewer links until then, run `ip link set {name} type bond min_links 1`.
     report:
       label: bonds that do not fail over
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip link show master {name}; cat /proc/net/bonding/{name}'}
     causes:
       circumstantial: true
@@ -490,6 +498,7 @@ checks:
       - Find out whether anything on {host} needs the larger MTU. Then lower it on {link} to {common_mtu}, or raise it on the other hosts.
     report:
       label: MTU mismatches
+      breaks: [tunnels]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
       settings: [mtu]
@@ -650,6 +659,7 @@ checks:
     subjects: fleet.addresses
     subject: {kind: address, name: address, peer: peer, key: key}
     fails_when: holders > 1
+    keeps: [used_for]
     message:
       - "{address} is on {host} ({link}), but {card} also answers for it; that card was made by {maker}"
       - "{address} is on {host} ({link}), but {card} also answers for it"
@@ -659,6 +669,7 @@ checks:
       - Change the address on either {host} or {others}. Neighbours may keep the wrong ARP entry for a minute.
     report:
       label: duplicate addresses
+      breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip -o addr show to {name}', output: underlay.ip_addr, line: '{name}'}
     causes:
       other_hosts: others
@@ -775,9 +786,10 @@ checks:
       - when: not found
         text: Restore the route to {address} on {host}. `ip route` on a host in the same network shows the gateway.
       - Correct the route to {address} on {host}.
-    keeps: [usual_destination]
+    keeps: [purpose, usual_destination]
     report:
       label: broken routes
+      breaks: {tunnels: {purpose: [tunnel]}}
       merges_healthy: true
       proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
     causes:
@@ -855,6 +867,7 @@ checks:
       `sysctl -w net.ipv4.conf.all.rp_filter=2` on {host} and make it permanent; this weakens the protection against forged addresses.
     report:
       label: reverse path drops
+      breaks: [tunnels]
       rate: true
       proof:
         run: for sample in 1 2; do nstat -asz TcpExtIPReversePathFilter; sleep 5; done
@@ -1001,6 +1014,7 @@ checks:
       same symptoms.
     report:
       label: slow or lossy paths
+      breaks: [tunnels]
       rate: true
       proof:
         run: ping -n -q -c 100 -i 0.2 -I {from_address} {to_address}
@@ -1057,6 +1071,7 @@ checks:
       its switch ports.
     report:
       label: duplicated packets
+      breaks: [tunnels]
       rate: true
       proof:
         run: ping -n -c 20 -i 0.2 -I {from_address} {to_address}
@@ -1392,6 +1407,7 @@ checks:
     remedy: Run `modprobe openvswitch` on {host} and list the module in /etc/modules-load.d. If it won't load, see underlay.kernel.ovs_matches.
     report:
       label: module not loaded
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {run: grep openvswitch /proc/modules || echo not loaded, output: underlay.kernel_modules}
     causes:
       conclusive: true
@@ -1461,6 +1477,7 @@ checks:
       with ovs-vsctl del-port or ip link set {interface} nomaster. This interrupts any traffic that it carries there.
     report:
       label: interfaces in other bridges
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
       - checks: [overlay.datapath.bound_ports, vm.tap.datapath]
@@ -1486,6 +1503,7 @@ checks:
       run `service midolman restart`. This interrupts nothing more: without a datapath, no VM of {host} has traffic.
     report:
       label: datapaths deleted by Open vSwitch
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {run: pgrep -a ovs-vswitchd, output: agent.processes, line: ovs-vswitchd}
     causes:
       circumstantial: true
@@ -1668,6 +1686,7 @@ checks:
       packets need no tracking.
     report:
       label: full conntrack tables
+      breaks: [connections]
       proof: {run: sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max}
     explains:
       - through: [packet_loss, isolation, timeouts, lost_keepalives, no_local_answer]
@@ -1690,6 +1709,7 @@ checks:
       expected, raise net.ipv4.ipfrag_high_thresh.
     report:
       label: reassembly failures
+      breaks: [tunnels]
       rate: true
       proof: {run: nstat -asz IpReasmFails}
     causes:
@@ -1746,6 +1766,7 @@ checks:
       - Watch `nstat -z {counter}` on {host} while traffic flows, and find its source with tcpdump or dropwatch.
     report:
       label: discarded packets
+      breaks: [connections]
       rate: true
       proof: {run: nstat -asz; tc -s qdisc show; ip -s link show}
     causes:
@@ -1999,6 +2020,8 @@ checks:
       info: Read `dmesg -T` and /proc/{pid}/stack on {host} to see what it waits for.
     report:
       label: frozen processes
+      stops_service: true
+      breaks: {connections: {program: [agent]}, changes: {program: [agent]}}
       proof: {run: 'ps -o pid,stat,wchan,comm -p {pid}', output: underlay.resources, section: halted, line: '{pid}'}
     causes:
       circumstantial: true
@@ -2378,6 +2401,7 @@ checks:
       - Read the log of {name} and the kernel log on {host} for those times.
     report:
       label: processes that pause or end
+      stops_service: true
       rate: true
       needed_for: [connections, changes]
       proof: {run: 'ps -C java -o pid,stat,lstart', output: underlay.watch}

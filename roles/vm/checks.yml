@@ -29,6 +29,7 @@ checks:
       info: Leave its port as it is, and check again in a few minutes.
     report:
       label: servers stuck on their way
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [connections]
       volatile: [seconds]
       proof: {run: 'virsh list --all; ip link show {name}', look_for: 'a paused or missing guest', output: vm.libvirt, line: '"{name}"'}
@@ -60,7 +61,7 @@ checks:
     report:
       label: servers down or cut off
       volatile: [outcome, party, server, text, fix]
-      breaks: {connections: {condition: [cut_off, link_down, not_attached, elsewhere]}}
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         run: virsh list --all; virsh domif-getlink {domain} {name}; ip link show {name}
         look_for: a state other than running, a link that is down, or a tap that is missing or has NO-CARRIER
@@ -108,6 +109,7 @@ checks:
           port on the new host.
     report:
       label: missing taps
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         run: ip link show {name} || ip -o link show | grep :.tap
         look_for: no such device, and perhaps a tap with a similar name and no master
@@ -154,7 +156,7 @@ checks:
       warn: Check with `virsh list` whether the VM of port {key} is running on {host}.
     report:
       label: taps down
-      breaks: [connections]
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
       - checks: [vm.tap.datapath, overlay.datapath.bound_ports, agent.bindings.port_active]
@@ -192,6 +194,7 @@ checks:
         that doesn't help, search the agent log for {interface}.
     report:
       label: taps not in the datapath
+      breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [connections]
       proof:
         run: ip -d link show {name}

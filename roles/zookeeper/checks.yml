@@ -16,6 +16,7 @@ checks:
     remedy: Read the end of the ZooKeeper log on {host}, then run `service zookeeper start`.
     report:
       label: ZooKeeper stopped
+      stops_service: true
       proof: {output: agent.processes, run: 'pgrep -lf [Q]uorumPeerMain || echo stopped'}
     causes:
       effect: true
@@ -94,6 +95,7 @@ checks:
         connections of this server's clients.
     report:
       label: ZooKeeper unresponsive
+      stops_service: true
       rate: true
       proof:
         run: echo ruok | nc -w 3 localhost 2181

@@ -40,7 +40,7 @@ OBSTACLE = "obstacle"
 # Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transits.py).
 TRANSIT = "transit"
 
-# Among the values of a suspicion that was not confirmed (run/confirmation): "gone", or "unsettled" if it may be a fault.
+# Among the values of an unconfirmed finding (run/confirmation): "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
 SECOND_LOOK = "second_look"
 
 # Names a value of a finding in the command or the patterns of its proof. Other braces belong to those, as in awk.
@@ -203,8 +203,8 @@ AFFECTED_PORTS = "vm_ports"
 
 
 # plugged: bound where it runs, to a live agent, active and in the datapath; unproven: it may run, and one of these is not shown;
-# left_out: it is on no host of the run
-Attachment = Literal["plugged", "unproven", "stopped", "left_out"]
+# stopped, in_transition: libvirt or Nova shows that; left_out: it is on no host of the run
+Attachment = Literal["plugged", "unproven", "stopped", "in_transition", "left_out"]
 
 
 class Vm(NamedTuple):
@@ -233,6 +233,18 @@ class RedundancyGroup(NamedTuple):
     serving: Sequence[str]
     down: Sequence[str]
     needed: int = 1  # how many must serve
+
+    @property
+    def is_down(self) -> bool:
+        return len(self.down) == len(self.members)
+
+    def works_without(self, *hosts: str) -> bool:
+        """Tell whether enough other members are known to serve."""
+        return len(set(self.serving).difference(hosts)) >= self.needed
+
+    def can_spare(self, host: str) -> bool:
+        """Tell whether a member's failure harms nobody. Clients avoid a failed server, but routes lead to a gateway until it withdraws."""
+        return self.works_without(host) and (self.kind != "gateway" or host in self.down)
 
 
 @dataclass(frozen=True)

@@ -27,10 +27,10 @@ from ..report.page import Page
 from ..report.path_screen import path_screen, server_screen
 from ..report.server_page import server_page
 from ..run import pipeline
+from ..run.diagnosis_input import command_line
 from ..run.facts import LoadedFacts
 from ..run.garbage import without_garbage_collection
 from ..run.host_facts import facts_of, topology_of
-from ..run.results import command_line
 from ..texts import t
 from ..texts.plain import plain
 from ..topology.access.past import Past

@@ -15,8 +15,9 @@ from ansible import constants as C
 from ansible import context
 from ansible.utils.vars import load_extra_vars
 
-from ..checks import load_limits, load_waivers, with_given
+from ..checks import load_limits, with_given
 from ..diagnosis.commands import ANSIBLE_OPTIONS
+from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, Playbook
 from ..record.record import Record
@@ -114,7 +115,7 @@ class Settings:
         self._validate_waivers(path)
         document: Any = yaml.safe_load(path.read_text("utf-8"))
         waivers: list[dict[str, Any]] = document["waivers"] if isinstance(document, dict) else document
-        return [{key: str(value) for key, value in waiver.items()} for waiver in waivers]
+        return [{**waiver, "until": str(waiver["until"])} for waiver in waivers]
 
     def _validate_waivers(self, path: Path) -> None:
         """Raise UserError if the file is invalid, or if a waiver matches no check."""

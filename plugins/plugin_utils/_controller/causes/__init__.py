@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from .declarations import EdgeError, read_edges
 from .edges import Edge, Edges, checks_to_know, values_to_know
-from .root_causes import RootCauses, find
+from .root_causes import RootCauses, find, symptom_lookup
 from .twins import Surroundings, with_contrasts
 
 __all__ = [
@@ -22,6 +22,7 @@ __all__ = [
     "checks_to_know",
     "find",
     "read_edges",
+    "symptom_lookup",
     "values_to_know",
     "with_contrasts",
 ]

@@ -57,7 +57,7 @@ def group_roots(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset
 def _kind_of_fault(fleet: Fleet, root: Finding) -> Hashable:
     """What roots must have in common to be grouped."""
     variant = root.values.get(fleet.traits[root.check].split_by)
-    return root.check, root.status, root.waiver is not None, str(variant)
+    return root.check, root.status, str(variant)
 
 
 def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[FindingGroup], list[PossibleCause]]) -> list[FindingGroup]:

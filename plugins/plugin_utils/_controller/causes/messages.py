@@ -20,8 +20,8 @@ _MOST_URGENT_FIRST = ("fail", "warn", "info")
 
 
 def by_message(findings: Iterable[Finding]) -> list[Message]:
-    """Group findings from logs by message, the most telling first. Those that passed or are waived are left out."""
-    shown = (finding for finding in findings if finding.status in _MOST_URGENT_FIRST and not finding.waiver)
+    """Group findings from logs by message, the most telling first. Those that passed are left out."""
+    shown = (finding for finding in findings if finding.status in _MOST_URGENT_FIRST)
     grouped = group_by(sorted(shown, key=_rank), lambda finding: (finding.check, finding.subject.name))
     return list(map(tuple, grouped.values()))
 

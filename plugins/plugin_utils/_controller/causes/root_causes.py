@@ -16,13 +16,12 @@
                                  what is surer
   8. what the logs add           messages.py
 
-A waived finding is not shown as a cause. It still explains its symptoms, so that they don't become causes either. PRIVATE to the
-collection.
+PRIVATE to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain
 
@@ -50,13 +49,11 @@ class RootCauses:
     """The result of find().
 
     causes       to be shown, the most urgent first; those whose roots only warn come last
-    waived       causes that an operator waived, with what they explain
     unconfirmed  failures that are neither symptoms nor eligible as roots: a host that merely did not answer, history
     unexplained  log messages that keep coming, whose effect is unknown, and that belong to no cause
     """
 
     causes: tuple[Cause, ...]
-    waived: tuple[Cause, ...] = ()
     unconfirmed: tuple[Finding, ...] = ()
     unexplained: tuple[Message, ...] = ()
 
@@ -73,6 +70,13 @@ def find(
     effects   the checks that show only an effect
     """
     return _Analysis(tuple(findings), edges, labels or {}, quiet, effects).root_causes()
+
+
+def symptom_lookup(
+    findings: Iterable[Finding], edges: Edges, labels: Labels, quiet: QuietOf, effects: Collection[str]
+) -> Callable[[Iterable[Finding]], list[Finding]]:
+    """Return a function that lists all that follows from some of these findings. The arguments are those of find()."""
+    return _Analysis(tuple(findings), edges, labels, quiet, effects).symptoms
 
 
 class _Analysis:
@@ -112,20 +116,22 @@ class _Analysis:
         groups += self._group_isolated(without(self.roots, findings_of(groups)))
         other_roots = without(self.roots, findings_of(groups))
         groups += group_roots(other_roots, self.fleet, client_checks)
-        waived = [group for group in groups if group.findings[0].waiver]
-        shown = without(groups, waived)
-        shown = merge_scattered(shown, self.fleet)
+        shown = merge_scattered(groups, self.fleet)
         for check in self.traits.having("outage"):
             shown = self._merge_set(check, shown)
         shown = group_by_suspects(shown, self._suspects_of)
-        return self._with_messages(self._ranked(shown), self._ranked(waived))
+        return self._with_messages(self._ranked(shown))
 
-    def _with_messages(self, shown: Sequence[Cause], waived: tuple[Cause, ...]) -> RootCauses:
-        """Build the result, with log messages attached to the causes. A waived cause gets none: that would waive all its host logs."""
+    def symptoms(self, findings: Iterable[Finding]) -> list[Finding]:
+        nodes = [self.node_of[id(finding)] for finding in findings if id(finding) in self.node_of]
+        return [self.nodes[step.node] for step in self.graph.reach(nodes)]
+
+    def _with_messages(self, shown: Sequence[Cause]) -> RootCauses:
+        """Build the result, with log messages attached to the causes."""
         logged = chain.from_iterable(self.fleet.of_check(check, quiet=False) for check in self.traits.having("from_log"))
         causes = with_quotes(shown, by_message(logged), self.fleet)
         quoted = [finding for cause in causes for message in cause.quotes for finding in message]
-        return RootCauses(causes, waived, tuple(self.unconfirmed), tuple(by_message(without(self.unexplained, quoted))))
+        return RootCauses(causes, tuple(self.unconfirmed), tuple(by_message(without(self.unexplained, quoted))))
 
     # ---- the graph
 
@@ -189,7 +195,7 @@ class _Analysis:
             return
         for node, finding in enumerate(self.nodes):
             is_outage = finding.status == "fail" and finding.check in outage_checks and self._may_explain(finding)
-            if not is_outage or finding.waiver:
+            if not is_outage:
                 continue
             for host in sorted(echoes.keys() & failing_hosts(finding, self.fleet)):
                 self.graph.add_effects([node], echoes.pop(host), f"It is logged while {host} fails.")
@@ -222,7 +228,7 @@ class _Analysis:
     def _clues_of(self, check: str, troubled_hosts: set[str]) -> list[Finding]:
         """Unusual values, as warnings. A value is no clue if half of the fleet has it, or if it does no harm on another host."""
         findings = self.fleet.of_check(check, quiet=False)
-        unusual = [finding for finding in findings if finding.status == "info" and not finding.waiver]
+        unusual = [finding for finding in findings if finding.status == "info"]
         if is_widespread({finding.subject.host for finding in unusual}, self.fleet):
             return []
         harmless = {finding.message for finding in unusual if finding.subject.host not in troubled_hosts}
@@ -252,7 +258,7 @@ class _Analysis:
         by_host: dict[str, list[Finding]] = {}
         for root in roots:
             ends = [host for host in self._isolated_ends(root) if self.isolated[host].both_ways]
-            if ends and not root.waiver:
+            if ends:
                 by_host.setdefault(ends[0], []).append(root)
         return [FindingGroup(tuple(findings), "isolated", host, (host,)) for host, findings in by_host.items()]
 

@@ -171,10 +171,11 @@ class Reporting(Strict, frozen=True):
 
     label: Text = ""  # a short name for its failures, such as "full disks"
     proof: Proof = Proof()
-    impact: Literal["host", "server", "gateway", "outside"] = "host"  # decides which VMs a failure affects
+    impact: Literal["host", "sender", "server", "gateway", "outside"] = "host"  # decides which VMs a failure affects
     needed_for: list[Function] = []  # the functions of the cloud that are unknown where it could not be checked
     breaks: list[Function] | dict[Function, AllowedValues] | None = None  # by default, those that need it
     redundant: bool = False  # its subjects stand in for each other: it breaks nothing while one of them works
+    stops_service: bool = False  # a failure means that a service is down, which matters even if no VM is affected
     shows: dict[Function, Text] = {}  # the functions that a pass shows to work, and by what means
     rate: bool = False  # it measures a rate or a loss, which recheck watches and never calls fixed
     merges_healthy: bool = False  # one finding stands for all healthy subjects of a host

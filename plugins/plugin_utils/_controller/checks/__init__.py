@@ -12,16 +12,13 @@ from .check import Check
 from .errors import CheckError
 from .evaluate import Evaluator, evaluate
 from .load import load_checks, load_limits, with_given
-from .waivers import WaiverRule, load_waivers
 
 __all__ = [
     "Check",
     "CheckError",
     "Evaluator",
-    "WaiverRule",
     "evaluate",
     "load_checks",
     "load_limits",
-    "load_waivers",
     "with_given",
 ]

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import datetime
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -19,7 +18,6 @@ from ..model import AFFECTED_PORTS, CONSEQUENCE, LAST_ERROR, OBSTACLE, QUIET, Ev
 from ..texts import t
 from .check import Check
 from .expression import Frame, field_of
-from .waivers import WaiverRule, with_waivers
 
 NOTHING_TO_CHECK = "there is nothing to check"
 _LONGEST_LIST = 20  # entries of a list that are kept among a finding's values
@@ -169,14 +167,11 @@ def evaluate(
     hosts: Iterable[Facts],
     fleet: Facts,
     limits: Mapping[str, Any] | None = None,
-    waivers: Sequence[WaiverRule] = (),
     *,
-    today: datetime.date | None = None,
     with_quiet: bool = True,
 ) -> list[Finding]:
-    """The findings of these checks, in their order, with their waivers.
+    """The findings of these checks, in their order.
 
-    today       decides which waivers still hold (default: the real day)
     with_quiet  the other findings of each check are followed by those that passed or were skipped
     """
     findings = []
@@ -184,7 +179,7 @@ def evaluate(
         findings += evaluation.findings
         if with_quiet:
             findings += [verdict.finding() for verdict in evaluation.quiet]
-    return list(with_waivers(findings, waivers, today or datetime.date.today()))
+    return findings
 
 
 # --- deciding

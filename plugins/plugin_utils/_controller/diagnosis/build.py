@@ -8,8 +8,8 @@ The output is deterministic: lists are sorted, and timestamps are kept under "ti
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import cast
 
@@ -33,7 +33,6 @@ from .types import (
     FindingEntry,
     FunctionStatus,
     HostCoverage,
-    Impact,
     IncompleteHost,
     MessageEntry,
     NextStep,
@@ -45,10 +44,12 @@ from .types import (
     SymptomGroup,
     UnknownGroup,
     Verdict,
+    VmState,
     WarningGroup,
 )
 
 FORMAT = 2
+Dating = Callable[[NumberedCause], NumberedCause]
 
 _LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
 
@@ -58,22 +59,19 @@ _NOTES_PER_CHECK = 3
 _QUOTED_START = 80  # characters; findings shorten the messages that they quote
 
 
-def diagnosis(inputs: DiagnosisInput, reordered: Sequence[NumberedCause] = ()) -> Diagnosis:
-    """Build the diagnosis, with the most important results first. reordered: the causes from an earlier call, in the order to use."""
+def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) -> Diagnosis:
+    """Build the diagnosis, with the most important results first. with_age: sets a cause's `is_new` and `since`."""
     index = _index_findings(inputs.findings, inputs.counts, inputs.details.having("probes_peer"))
     _adopt_warnings(inputs.causes, index)
-    _drop_waived_symptoms(inputs, index)
     _drop_messages(inputs, index)
-    failed_causes = _causes(inputs, index)
-    if reordered:
-        failed_causes = [{**cause, "number": number} for number, cause in enumerate(reordered, start=1)]
+    failed_causes = _numbered(_causes(inputs, index), inputs, with_age)
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
     tool_errors = sorted({*inputs.tool_errors, *crashes})
     rechecked = set(inputs.run.recheck.hosts)
     hosts = _host_coverage([host for host in inputs.hosts if not rechecked or host.name in rechecked], index)
     silent = inputs.silent - excused_hosts(inputs.out_of_service)
     vms = _vms_by_state(inputs, index, failed_causes)
-    functions = Functions(inputs, index.kept, index.by_check, index.waived, failed_causes, vms.get("unknown", [])).statuses()
+    functions = Functions(inputs, index.kept, failed_causes, vms.get("unknown", [])).statuses()
     result: Diagnosis = {
         "format": FORMAT,
         "tool": {"name": "midonet.diagnostics", "version": inputs.run.tool.version},
@@ -102,6 +100,7 @@ def diagnosis(inputs: DiagnosisInput, reordered: Sequence[NumberedCause] = ()) -
         "notes": [*_note_on_last_known(inputs), *_notes(index.of("info"), inputs.details)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
         "out_of_service": list(inputs.out_of_service),
+        "ignored_waivers": [_note(info) for info in index.of("info") if info.subject.kind == "waiver"],
         "history": [],
         "zones": list(inputs.zones),
         "in_flux": _in_flux(index),
@@ -228,17 +227,6 @@ def _adopt_warnings(causes: Iterable[Cause], index: _FindingIndex) -> None:
     warnings += [root for root in _roots_of(causes) if root.status == "warn" and finding_key(root) in clues]
 
 
-def _drop_waived_symptoms(inputs: DiagnosisInput, index: _FindingIndex) -> None:
-    """Drop the findings that only a waived cause explains."""
-    hidden = set(map(finding_key, _symptoms_of(inputs.waived)))
-    if not hidden:
-        return
-    shown = chain(_roots_of(inputs.causes), _symptoms_of(inputs.causes))
-    hidden.difference_update(map(finding_key, shown))
-    for status in ("fail", "warn"):
-        index.kept[status] = [finding for finding in index.of(status) if finding_key(finding) not in hidden]
-
-
 def _drop_messages(inputs: DiagnosisInput, index: _FindingIndex) -> None:
     """Remove from the index's warnings the log messages that are already shown under a cause or as unexplained."""
     messages = chain(inputs.unexplained, *(cause.quotes for cause in inputs.causes))
@@ -254,10 +242,6 @@ def _symptoms_of(causes: Iterable[Cause]) -> Iterator[Finding]:
     for cause in causes:
         for symptom in cause.symptoms:
             yield symptom.finding
-
-
-def _not_waived(causes: Iterable[Cause]) -> list[Cause]:
-    return [cause for cause in causes if not all(root.waiver for root in cause.findings)]
 
 
 def _host_names(findings: Iterable[Finding]) -> list[str]:
@@ -336,52 +320,75 @@ def _without(findings: Sequence[Finding], others: Iterable[Finding]) -> list[Fin
     return [finding for finding in findings if finding_key(finding) in remaining]
 
 
-def _causes(inputs: DiagnosisInput, index: _FindingIndex) -> list[NumberedCause]:
+def _causes(inputs: DiagnosisInput, index: _FindingIndex) -> list[Cause]:
     """The causes that failed. A failure that no cause covers becomes a cause of its own."""
-    shown = _not_waived(inputs.causes)
+    shown = inputs.causes
     failed = [cause for cause in shown if cause.fails]
     covered = chain(inputs.unconfirmed, _symptoms_of(shown), _roots_of(shown))
     uncovered = _without(index.of("fail"), covered)
     failed += [Cause(f"{finding.subject}: {finding.message}", (finding,), remedy=finding.remedy) for finding in uncovered]
-    return _numbered(failed, inputs)
+    return failed
 
 
-def _numbered(causes: Iterable[Cause], inputs: DiagnosisInput) -> list[NumberedCause]:
-    """Rank and number the causes, and add their impact and commands."""
-
-    def rank(entry: tuple[Cause, Impact]) -> tuple[int, ...]:
-        cause, impact = entry
-        # False sorts first. A merely possible cause thus precedes a certain one only if that is unproven or hurts no VM.
-        return cause.unproven, impact["only_capacity"], cause.certainty == "possible", -impact["vm_count"]
-
-    with_impact = sorted(((cause, inputs.account.impact(cause)) for cause in causes), key=rank)
-    entries = [(_cause(cause, inputs), impact) for cause, impact in with_impact]
+def _numbered(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: Dating) -> list[NumberedCause]:
+    """Add each cause's impact, age and commands, and number them by impact. Age only breaks a tie."""
     recheck = rerun(inputs.login, inputs.options, inputs.record)
     members = _first_host_by_group(inputs.hosts)
     summaries = {host.name: host for host in inputs.hosts}
-    return [
-        {
-            "number": number,
+
+    def described(cause: Cause) -> NumberedCause:
+        entry = _cause(cause, inputs)
+        return {
+            "number": 0,
             "is_new": False,
             "since": None,
-            "impact": impact,
-            "prove": prove(cause, inputs.login, members, summaries, inputs.details),
-            "look_for": look_for(cause, inputs.details),
+            "impact": inputs.impact.entry(cause),
+            "prove": prove(entry, inputs.login, members, summaries, inputs.details),
+            "look_for": look_for(entry, inputs.details),
             "confirm": [recheck],
-            **cause,
-            "remedy": fix_with_former_value(cause, inputs.changes),
+            **entry,
+            "remedy": fix_with_former_value(entry, inputs.changes),
         }
-        for number, (cause, impact) in enumerate(entries, start=1)
-    ]
+
+    ranked = sorted(((cause, with_age(described(cause))) for cause in causes), key=lambda pair: _urgency(*pair), reverse=True)
+    return [{**entry, "number": number} for number, (_original, entry) in enumerate(ranked, start=1)]
+
+
+def _urgency(cause: Cause, entry: NumberedCause) -> tuple[object, ...]:
+    """Return a key that is highest for the cause to show first."""
+    impact = entry["impact"]
+    is_outage = bool(impact["functions"])
+    credibility = not cause.unproven, not impact["only_capacity"], cause.certainty != "possible"
+    recency = entry["since"] is None, entry["since"]
+    return is_outage, credibility, impact["vm_count"], recency
 
 
 def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
-    """The VMs by VmState. One that is not plugged in is "waived" if a waived finding or a host that is out of service accounts for it."""
-    account = inputs.account
-    hurt = {port for cause in causes for port in affected_ports(cause)}
-    accepted = [finding for finding in chain(index.waived, _symptoms_of(inputs.waived)) if not finding.subject.peer]
-    waived = chain(account.behind(accepted), *map(account.on_host, excused_hosts(inputs.out_of_service)))
-    return account.states(hurt, {vm.port for vm in waived if vm.attachment != "plugged"}, list(chain(*index.kept.values())))
+    """Group the VMs by their VmState. A limited run leaves out those on other hosts, unless they are affected."""
+    affected = {port for cause in causes for port in affected_ports(cause)}
+    in_transition = {info.subject.key for info in index.of("info") if TRANSIT in info.values or info.values.get(SECOND_LOOK) == "overtaken"}
+    unchecked = _unchecked_ports(inputs, index.of("unknown"))
+
+    def state(vm: Vm) -> VmState:
+        if vm.port in affected:
+            return "hurt"
+        if vm.port in in_transition or vm.attachment == "in_transition":
+            return "on_its_way"
+        if vm.attachment == "stopped":
+            return "not_running"
+        if vm.port in inputs.waived_ports:
+            return "waived"
+        return "fine" if vm.attachment == "plugged" and vm.port not in unchecked else "unknown"
+
+    is_whole = not inputs.impact.is_limited
+    return group_by((vm for vm in inputs.impact.vms if is_whole or vm.attachment != "left_out" or vm.port in affected), state)
+
+
+def _unchecked_ports(inputs: DiagnosisInput, unknown: Iterable[Finding]) -> set[str]:
+    """Return the ports that would be affected if the undecided checks that they depend on had failed."""
+    needed = (finding for finding in unknown if finding.is_unsettled or "connections" in inputs.details[finding.check].needed_for)
+    losses = inputs.impact.losses(replace(finding, status="fail") for finding in needed)
+    return {vm.port for loss in losses for vm in loss.vms}
 
 
 def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
@@ -395,7 +402,7 @@ def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
 
 
 def _cause(cause: Cause, inputs: DiagnosisInput) -> CauseEntry:
-    title, *details = title_and_details(cause, inputs.account.by_port)
+    title, *details = title_and_details(cause, inputs.impact.by_port)
     symptoms = _symptoms(cause.symptoms)
     hosts = _host_names(_symptoms_of([cause]))
     return {
@@ -476,7 +483,7 @@ def _symptom_group(check: str, symptoms: Sequence[Symptom]) -> SymptomGroup:
 
 def _warnings(index: _FindingIndex, inputs: DiagnosisInput) -> list[WarningGroup]:
     """One entry per check that warned, without the warnings that a cause explains."""
-    shown = _not_waived(inputs.causes)
+    shown = inputs.causes
     explained = chain(_symptoms_of(shown), _roots_of(cause for cause in shown if cause.fails))
     warned = group_by((cause for cause in shown if not cause.fails), lambda cause: cause.findings[0].check)
     by_check = group_by(_without(index.of("warn"), explained), lambda warning: warning.check)
@@ -488,7 +495,7 @@ def _warning_group(warnings: Sequence[Finding], causes: Sequence[Cause], inputs:
     """warnings: of one check. causes: those that the analysis made of them."""
     first = warnings[0]
     summary = Cause(_warning_summary(warnings, causes), causes[0].findings if causes else (first,))
-    title, *details = title_and_details(summary, inputs.account.by_port)
+    title, *details = title_and_details(summary, inputs.impact.by_port)
     return {
         "check": first.check,
         "layer": first.layer,

@@ -57,8 +57,9 @@ def excused_hosts(out_of_service: Iterable[Mapping[str, Any]]) -> set[str]:
 
 
 def context_lines(diagnosis: Mapping[str, Any]) -> list[str]:
-    """About the hosts that are out of service, and about earlier runs."""
-    return [*(entry["text"] for entry in diagnosis["out_of_service"]), *diagnosis["history"]]
+    """Return the lines about hosts that are out of service, waivers that do not apply, and earlier runs."""
+    waivers = [f"{note['message']}. {note['remedy']}" for note in diagnosis["ignored_waivers"]]
+    return [*(entry["text"] for entry in diagnosis["out_of_service"]), *waivers, *diagnosis["history"]]
 
 
 def findings_of(cause: Mapping[str, Any]) -> list[Mapping[str, Any]]:
@@ -115,7 +116,7 @@ def impact_of(cause: Mapping[str, Any]) -> str:
     if impact["only_capacity"]:
         return "; ".join([t("cause.no_impact"), *impact["left"]])
     if not impact["vm_count"]:
-        return t("cause.impact_unknown")
+        return t("cause.impact_unknown" if impact["functions"] else "cause.no_known_impact")
     counts = t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])
     return t("cause.impact_whose", impact=counts, whose=plain(_whose(impact)))
 

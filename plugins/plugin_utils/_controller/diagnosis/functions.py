@@ -1,21 +1,21 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state of each function of the cloud, from the checks that declare needed_for, breaks or shows (docs/start/result.md).
+"""The state of each function of the cloud, from the impact and the checks that declare needed_for or shows (docs/start/result.md).
 
 PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ..model import FUNCTIONS, Finding, Function, Vm
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
 from . import verdict
-from .entries import entry_key, finding_key, findings_of
-from .impact import blamed_hosts, count_servers
+from .impact import affected_ports, count_servers
 from .inputs import DiagnosisInput
 from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
 
@@ -39,45 +39,36 @@ class _Assessment(NamedTuple):
 class Functions:
     """Assesses the functions of one run.
 
-    findings  by status, those that did not pass and are not waived
-    counts    by check and status, of all findings
-    unknown_vms  those that the account shows neither to work nor to be hurt
+    findings     by status, those that did not pass and are not waived
+    unknown_vms  those that are shown neither to work nor to be affected
     """
 
     def __init__(
-        self,
-        inputs: DiagnosisInput,
-        findings: Mapping[str, Sequence[Finding]],
-        counts: Mapping[str, Mapping[str, int]],
-        waived: Sequence[Finding],
-        causes: Sequence[NumberedCause],
-        unknown_vms: Sequence[Vm],
+        self, inputs: DiagnosisInput, findings: Mapping[str, Sequence[Finding]], causes: Sequence[NumberedCause], unknown_vms: Sequence[Vm]
     ) -> None:
         self._inputs = inputs
         self._details = inputs.details
         self._findings = findings
-        self._counts = counts
-        self._waived = [*waived, *(symptom.finding for cause in inputs.waived for symptom in cause.symptoms)]
         self._causes = causes
         self._unknown_vms = unknown_vms
-        self._account = inputs.account
+        self._impact = inputs.impact
+        self._waived = Counter(function for finding in inputs.findings if finding.waiver for function in self._impact.functions_of(finding))
         roots = (root["subject"] for cause in causes for root in cause["findings"])
-        self._lost_spares = set(filter(self._account.is_spare, inputs.silent.intersection(subject["host"] for subject in roots)))
-        self._hosts = {function: frozenset(providers or ()) for function, providers in inputs.providers.items()}
+        self._lost_spares = set(filter(self._impact.is_spare, inputs.silent.intersection(subject["host"] for subject in roots)))
+        self._hosts = {function: frozenset(providers or ()) for function, providers in self._impact.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
         return [self._status(function) for function in FUNCTIONS if function in self._hosts]
 
     def _status(self, function: Function) -> FunctionStatus:
-        bad_news = self._broken(function) or self._unknown(function)
+        bad_news = self._broken(function) or self._unconfirmed(function) or self._unknown(function)
         assessment = bad_news or self._seen_working(function) or self._absent(function) or self._configured(function)
-        waived = len(self._breaking(function, self._waived))
-        idle = set() if bad_news else self._failing_hosts(function)
+        idle = set() if bad_news else self._impact.failing_hosts[function]
         detail = t("function_detail.except_idle", hosts=hosts(idle, 2), detail=assessment.detail)
         return FunctionStatus(
             name=function,
             state=assessment.state,
-            detail=t("function_detail.waived", detail=detail, n=waived),
+            detail=t("function_detail.waived", detail=detail, n=self._waived[function]),
             fix=assessment.fix,
             hosts=natural_order(assessment.hosts),
             host_count=len(self._hosts[function]),
@@ -88,70 +79,29 @@ class Functions:
     # Broken
 
     def _broken(self, function: Function) -> _Assessment | None:
-        failures = self._with_victims(function, self._breaking(function, self._findings.get("fail", ())))
-        if not failures:
-            return None
-        keys = set(map(finding_key, failures))
-        causes = [cause for cause in self._causes if not keys.isdisjoint(map(entry_key, findings_of(cause)))]
+        causes = [cause for cause in self._causes if function in cause["impact"]["functions"]]
         if not causes:
-            return _unknown_from(verdict.unconfirmed(failures[0]))
+            return None
         numbers = [cause["number"] for cause in causes]
         named = t("title.more", title=listed(list(map(str, numbers[:_MOST_CAUSES]))), n=len(numbers[_MOST_CAUSES:]))
-        where = self._extent(function, failures)
+        failing = {host for cause in causes for host in cause["impact"]["functions"][function]}
+        vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
+        where = t("function_detail.vms", n=count_servers(vms)) or self._share(function, failing & self._hosts[function])
         detail = t("function_detail.causes" if numbers[1:] else "function_detail.cause", where=where, numbers=named)
-        return _Assessment("broken", detail, {failure.subject.host for failure in failures} - {""}, causes=numbers)
+        return _Assessment("broken", detail, failing, causes=numbers)
 
-    def _failing_hosts(self, function: Function) -> set[str]:
-        """The hosts on which the function fails, whether or not a VM depends on it there."""
-        return blamed_hosts(failure.subject for failure in self._breaking(function, self._findings.get("fail", ())))
+    # Unknown
 
-    def _with_victims(self, function: Function, failures: list[Finding]) -> list[Finding]:
-        """The failures that may cost a VM the function. All count if the run is not limited and every providing host fails."""
-        if blamed_hosts(failure.subject for failure in failures) >= self._hosts[function] and not self._inputs.run.is_limited:
-            return failures
-
-        def has_victim(failure: Finding) -> bool:
-            subject = failure.subject
-            if not subject.host or self._details[failure.check].impact in ("server", "outside"):  # no VM can avoid it
-                return True
-            ends = (subject.host, subject.peer) if subject.kind == "pair" and subject.peer else (subject.host,)
-            return subject.kind == "port" or all(self._account.provides(host, function) for host in ends)
-
-        return list(filter(has_victim, failures))
-
-    def _extent(self, function: Function, failures: Sequence[Finding]) -> str:
-        """For how many VMs, pairs or hosts it is broken; empty if the failures do not tell."""
-        if all(failure.subject.kind in ("port", "object") for failure in failures):
-            return t("function_detail.vms", n=count_servers(self._account.behind(failures)))
-        # Every host fails towards one that is cut off, so their number would overstate it.
-        pairs = {frozenset((failure.subject.host, failure.subject.peer)) for failure in failures if failure.subject.kind == "pair"}
-        if pairs:
-            return t("function_detail.pairs", n=len(pairs))
-        failing = {failure.subject.host for failure in failures}
-        return self._share(function, failing) if failing <= self._hosts[function] else ""
-
-    def _breaking(self, function: Function, findings: Iterable[Finding]) -> list[Finding]:
-        """The failures among these findings that break the function."""
-        conditions = self._conditions_for_breaking(function)
-        failures = (finding for finding in findings if finding.check in conditions and finding.status == "fail")
-        return [failure for failure in failures if self._concerns(function, failure) and _has_values(failure, conditions[failure.check])]
-
-    def _conditions_for_breaking(self, function: Function) -> dict[str, Mapping[str, Sequence[Any]]]:
-        """For each check that can break the function, the values that its failure must have."""
-        conditions: dict[str, Mapping[str, Sequence[Any]]] = {}
-        for check, counts in self._counts.items():
-            breaks = self._details[check].broken_functions
-            may_have_stand_in = self._details[check].redundant and any(map(counts.get, ("pass", "warn", "unknown")))
-            if function in breaks and not may_have_stand_in:
-                conditions[check] = breaks[function]
-        return conditions
+    def _unconfirmed(self, function: Function) -> _Assessment | None:
+        for failure in self._inputs.unconfirmed:
+            if any(loss.function == function for loss in self._impact.losses([failure])):
+                return _unknown_from(verdict.unconfirmed(failure))
+        return None
 
     def _concerns(self, function: Function, finding: Finding) -> bool:
         """Whether a finding bears on the function. One whose impact is limited to its host does only if that host provides it."""
         host = finding.subject.host
-        return not host or host in self._hosts[function] or self._details[finding.check].impact != "host"
-
-    # Unknown
+        return not host or host in self._hosts[function] or self._details[finding.check].impact not in ("host", "sender")
 
     def _unknown(self, function: Function) -> _Assessment | None:
         inputs = self._inputs
@@ -160,7 +110,7 @@ class Functions:
         if unchecked:
             silent = inputs.silent & {finding.subject.host for finding in unchecked}
             return _unknown_from(verdict.gaps(unchecked, needed, silent, inputs.uids)[0])
-        if inputs.providers[function] is None:
+        if inputs.impact.providers[function] is None:
             return None
         if inputs.run.not_handed_over:
             return _unknown_from(verdict.gap("no_slice", inputs.run.not_handed_over))
@@ -177,11 +127,11 @@ class Functions:
 
     def _unaccounted(self) -> _Assessment | None:
         """The state "unknown" if a VM may be running and no check shows that it is plugged in or broken; otherwise None."""
-        vms = [vm for vm in self._unknown_vms if vm.attachment != "plugged"]
+        vms = [vm for vm in self._unknown_vms if vm.attachment != "plugged" and (vm.interface or vm.host)]
         if not vms or self._absent("connections"):
             return None
-        detail = t("gap.unaccounted", vm=vms[0].name, host=vms[0].host, more=count_servers(vms) - 1)
-        return _Assessment("unknown", detail, {vm.host for vm in vms}, t("gap.unaccounted_fix", port=vms[0].port))
+        detail = t("gap.unaccounted", vm=vms[0].name, host=vms[0].host or t("gap.other_host"), more=count_servers(vms) - 1)
+        return _Assessment("unknown", detail, {vm.host for vm in vms} - {""}, t("gap.unaccounted_fix", port=vms[0].port))
 
     def _leaves_open(self, function: Function, undecided: Finding) -> bool:
         may_break = undecided.is_unsettled and function in self._details[undecided.check].broken_functions
@@ -200,7 +150,7 @@ class Functions:
         # Traffic through the gateways as a whole does not tell which of them carried it.
         of_hosts = (check for check in shown_by if self._details[check].impact == "host")
         seen_on = self._hosts[function].intersection(host for check in of_hosts for host in self._inputs.passed_on[check])
-        seen_on -= self._failing_hosts(function)
+        seen_on -= self._impact.failing_hosts[function]
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
         detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)
         return _Assessment("seen_working", detail, seen_on)
@@ -212,7 +162,7 @@ class Functions:
     def _absent(self, function: Function) -> _Assessment | None:
         """The assessment if the cloud does not offer the function, or the run lacks the layers or hosts to check it; otherwise None."""
         inputs = self._inputs
-        if inputs.providers[function] is None:
+        if inputs.impact.providers[function] is None:
             return _Assessment("not_offered", t(f"function_absent.{function}"))
         layers = {role for check, role in self._needed(function).items() if check not in inputs.asserts} - {_OPTIONAL_ROLE}
         if layers:
@@ -236,16 +186,6 @@ class Functions:
         """Such as "on 2 of 40 hosts"; empty without any."""
         number = len(set(names))
         return t("function_detail.share", n=number, total=len(self._hosts[function])) if number else ""
-
-
-def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
-    """Whether the finding has an allowed value for each name. For a list, one allowed element is enough."""
-    for name, options in allowed.items():
-        value = finding.values.get(name)
-        elements = value if isinstance(value, list) else [value]
-        if not any(element in options for element in elements):
-            return False
-    return True
 
 
 def _unknown_from(gap: NotChecked) -> _Assessment:

@@ -1,40 +1,69 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The one account of the VMs: whom a failure hurts, which hosts can be spared, and what has become of each running VM.
+"""Compute which functions each failure breaks, and for which VMs (docs/internals/impact.md).
 
-PRIVATE to the collection: may change without notice.
+The lines of the functions, affected.csv, the order of causes and the limits of suppression all come from Impact.losses().
 """
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
-from ..model import AFFECTED_PORTS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
+from ..model import AFFECTED_PORTS, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..texts import t
 from ..texts.plain import natural
 from ..topology.model import group_by
 from .check_details import CheckDetails
 from .entries import subject_of
-from .types import AffectedProject, AffectedVm, Impact, VmState
+from .types import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
 
 _MOST_LISTED = 1000
 _BETWEEN_HOSTS = ("pair", "neighbour")  # kinds of subject
 # Causes that are grouped by these rules lie in a switch or router.
 _FAULTS_BETWEEN_HOSTS = ("partition", "path")
+# A gateway needs all of these to carry external traffic.
+_FORWARDING: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
+
+
+class Loss(NamedTuple):
+    """A broken function.
+
+    host  where it fails; empty for the cloud as a whole
+    vms   the VMs that have lost it; empty if they are not known
+    """
+
+    function: Function
+    host: str
+    vms: Sequence[Vm] = ()
 
 
 @dataclass(frozen=True)
-class Account:
-    """The cloud's VMs and redundant hosts. unknown_hosts: those that may have VMs that `vms` lacks; None if any host may."""
+class Impact:
+    """The cloud's VMs and redundant hosts, and what failures mean for them.
+
+    unknown_hosts  the hosts that may have VMs that `vms` lacks; None if any host may
+    providers      by function, its hosts in this run; None if the cloud does not offer it
+    failures       all findings of the run that failed
+    counts         by check, how many subjects have each status
+    is_limited     the run has left hosts out
+    """
 
     vms: Sequence[Vm] = ()
     groups: Sequence[RedundancyGroup] = ()
     unknown_hosts: Collection[str] | None = None
     details: CheckDetails = field(default_factory=CheckDetails)
+    providers: Mapping[Function, Collection[str] | None] = field(default_factory=dict)
+    failures: Sequence[Finding] = ()
+    counts: Mapping[str, Mapping[str, int]] = field(default_factory=dict)
+    is_limited: bool = False
+
+    @cached_property
+    def by_port(self) -> dict[str, Vm]:
+        return {vm.port: vm for vm in self.vms}
 
     @cached_property
     def _running(self) -> list[Vm]:
@@ -45,45 +74,40 @@ class Account:
         return group_by((vm for vm in self._running if vm.host), lambda vm: vm.host)
 
     @cached_property
-    def by_port(self) -> dict[str, Vm]:
-        return {vm.port: vm for vm in self.vms}
-
-    @cached_property
     def _by_tap(self) -> dict[tuple[str, str], Vm]:
         return {(vm.host, vm.interface): vm for vm in self.vms if vm.host and vm.interface}
 
-    @cached_property
-    def _with_way_out(self) -> list[Vm]:
-        return [vm for vm in self._running if vm.has_way_out]
-
-    # Hosts
+    # Hosts and groups
 
     def on_host(self, host: str) -> list[Vm]:
-        """The VMs that run there, or should."""
+        """Return the VMs that run there, or should."""
         return self._by_host.get(host, [])
 
     def has_handed_over(self, host: str) -> bool:
-        """Whether the cloud can do without the host as a server and as a gateway. It may still run VMs."""
-        return self._is_dispensable(host) and not self._is_gateway_in_use(host)
+        """Tell whether the cloud can do without the host as a server and as a gateway. It may still run VMs."""
+        return all(group.can_spare(host) for group in self.groups_of(host))
 
     def is_spare(self, host: str) -> bool:
-        """Whether it is certain that nothing depends on the host."""
+        """Tell whether it is certain that nothing depends on the host."""
         return self.has_handed_over(host) and self._knows_vms_of(host) and not self.on_host(host)
 
-    def provides(self, host: str, function: Function) -> bool:
-        """Whether a VM may get this function from the host's agent."""
-        if self.on_host(host) or not self._knows_vms_of(host):
-            return True
-        if function == "outside":
-            return self._holds_way_out(host)
-        return function in ("tunnels", "connections") and self._is_gateway_in_use(host)
+    def groups_of(self, host: str, kind: str = "") -> list[RedundancyGroup]:
+        """Return the host's groups of one kind, or of all kinds."""
+        return [group for group in self.groups if host in group.members and kind in ("", group.kind)]
 
-    def members_short_of(self, hosts: Collection[str]) -> set[str]:
-        """The members of the groups in which too few would serve without these hosts."""
-        return {member for group in self.groups if not _does_without(group, *hosts) for member in group.members}
+    def service_groups(self, finding: Finding) -> list[RedundancyGroup]:
+        """Return the groups of the one service that a finding is about; empty if it is about its host in general."""
+        role, _dot, _name = finding.check.partition(".")
+        is_about_uplink = self.details[finding.check].impact == "gateway" or self.functions_of(finding) == ["outside"]
+        return self.groups_of(finding.subject.host, "gateway" if is_about_uplink else role)
+
+    def is_last_gateway(self, host: str) -> bool:
+        """Tell whether the host is a gateway, and no other one of its group works."""
+        failing = {host}.union(*(self.failing_hosts[function] for function in _FORWARDING))
+        return any(failing.issuperset(group.serving) for group in self.groups_of(host, "gateway"))
 
     def what_is_left(self, hosts: Collection[str]) -> list[str]:
-        """Such as "1 of 2 gateways is left", for each kind of server that one of these hosts has ceased to be."""
+        """Return a phrase such as "1 of 2 gateways is left", for each kind of server that one of these hosts has ceased to be."""
         phrases: dict[str, str] = {}
         for group in self.groups:
             if set(group.members).difference(group.serving).intersection(hosts):
@@ -94,69 +118,30 @@ class Account:
     def _knows_vms_of(self, host: str) -> bool:
         return self.unknown_hosts is not None and host not in self.unknown_hosts
 
-    def _is_dispensable(self, host: str) -> bool:
-        return all(_does_without(group, host) for group in self.groups if host in group.members)
-
-    def _gateway_groups(self, host: str) -> list[RedundancyGroup]:
-        return [group for group in self.groups if group.kind == "gateway" and host in group.members]
-
-    def _is_gateway_in_use(self, host: str) -> bool:
-        return any(host not in group.down for group in self._gateway_groups(host))
-
-    def _holds_way_out(self, host: str) -> bool:
-        """Whether outside traffic depends on the host: it is a gateway that is not down, or no gateway of its group is serving."""
-        return self._is_gateway_in_use(host) or not all(group.serving for group in self._gateway_groups(host))
+    @cached_property
+    def failing_hosts(self) -> dict[Function, set[str]]:
+        """By function, the hosts on which it fails as a whole, whether or not a VM depends on it there."""
+        subjects = defaultdict(list)
+        for failure in filter(self._breaks_anything, self.failures):
+            if self.named_by(failure) is None:
+                for function in self.functions_of(failure):
+                    subjects[function].append(failure.subject)
+        return {function: blamed_hosts(subjects[function]) for function in FUNCTIONS}
 
     # Failures
 
-    def behind(self, failures: Collection[Finding]) -> list[Vm]:
-        """The VMs that these failures hurt."""
-        hurt: list[Vm] = []
-        of_hosts = []
-        gateways = set()
-        # A fault of a server hurts only through the agents that it makes fail, even on a host that has VMs too.
-        for failure in (failure for failure in failures if self._scope(failure) != "server"):
-            if self._scope(failure) == "gateway":
-                gateways.add(failure.subject.host)
-            elif self._scope(failure) == "outside":
-                hurt += self._with_way_out
-            elif (named := self._named_by(failure)) is not None:
-                hurt += named
-            else:
-                of_hosts.append(failure.subject)
-        for host in blamed_hosts(of_hosts):
-            hurt += self.on_host(host)
-            gateways.add(host)
-        if "" in gateways or any(map(self._holds_way_out, gateways)):  # "" is a failure of the gateways as a whole
-            hurt += self._with_way_out
-        return list({vm.port: vm for vm in hurt}.values())
+    def functions_of(self, finding: Finding) -> list[Function]:
+        """Return the functions that a finding breaks on its subject, going by its check's `breaks`. Only a failure breaks any."""
+        breaks = self.details[finding.check].broken_functions if finding.status == "fail" else {}
+        return [function for function, allowed in breaks.items() if _has_values(finding, allowed)]
 
-    def only_cost_capacity(self, failures: Collection[Finding]) -> bool:
-        """Whether it is certain that these failures hurt no VM, and that the cloud can do without their hosts."""
-        if not all(failure.subject.host for failure in failures) or self.behind(failures):
-            return False
-        of_hosts = []
-        for failure in failures:
-            group = self._service_group(failure)
-            if group is None:
-                of_hosts.append(failure.subject)
-            elif not _does_without(group, failure.subject.host):
-                return False
-        return all(self._knows_vms_of(host) and self.has_handed_over(host) for host in blamed_hosts(of_hosts))
-
-    def _service_group(self, finding: Finding) -> RedundancyGroup | None:
-        """The group of the one server that the finding is about, if any. The other services of its host go on."""
-        role, _dot, _name = finding.check.partition(".")
-        return next((group for group in self.groups if group.kind == role and finding.subject.host in group.members), None)
-
-    def _scope(self, finding: Finding) -> str:
-        return self.details[finding.check].impact
-
-    def _named_by(self, finding: Finding) -> list[Vm] | None:
-        """The VMs that a finding names by port or tap; all running VMs for a fleet-wide one. None if it is about a whole host."""
+    def named_by(self, finding: Finding) -> list[Vm] | None:
+        """Return the VMs that a finding names by port or tap, and all for one about the fleet. None if it is about a whole host."""
         subject = finding.subject
-        if subject.kind == "fleet":
+        if subject.kind == "fleet" or self.details[finding.check].impact == "outside":
             return self._running
+        if self.details[finding.check].impact == "gateway":
+            return None if subject.host else self._running
         ports = finding.values.get(AFFECTED_PORTS) or [subject.key]
         if named := [self.by_port[port] for port in ports if port in self.by_port]:
             return named
@@ -165,15 +150,85 @@ class Account:
         is_other_port = subject.kind == "port" and subject.key
         return [] if is_other_port or not subject.host else None
 
-    def impact(self, cause: Cause) -> Impact:
-        """The VMs, networks and projects that a cause affects. Symptoms with a peer are ignored, because probes only sample the hosts."""
-        symptoms = [symptom.finding for symptom in cause.symptoms]
-        failures = [*cause.findings, *(finding for finding in symptoms if finding.status == "fail" and not finding.subject.peer)]
-        vms = sorted(self.behind(failures), key=lambda vm: (natural(vm.host), natural(vm.name)))
-        hosts = blamed_hosts(root.subject for root in cause.findings)
-        # A server that goes on serving may do harm in ways that no check follows, and so may a port that is no VM's.
-        is_contained = self.what_is_left(hosts) or all(self._is_about_agent(root) for root in cause.findings)
+    def losses(self, findings: Iterable[Finding], at_fault: Collection[str] = ()) -> list[Loss]:
+        """Return what these findings break. A failure between two hosts is charged to the end in `at_fault`, if there is one."""
+        losses: list[Loss] = []
+        by_host: dict[str, set[Function]] = defaultdict(set)
+        pairs = []
+        for failure in filter(self._breaks_anything, findings):
+            scope = self.details[failure.check].impact
+            if scope == "server":  # it reaches VMs only through the agents that it makes fail
+                losses += [Loss(function, failure.subject.host) for function in self.functions_of(failure)]
+            elif (named := self.named_by(failure)) is not None:
+                losses += self._losses_of_named(failure, named)
+            elif _is_pair(failure.subject) and scope != "sender":
+                pairs.append(failure)
+            else:
+                by_host[failure.subject.host].update(self.functions_of(failure))
+        blamed = blamed_hosts((pair.subject for pair in pairs), {*at_fault, *by_host})
+        for pair in pairs:
+            for host in blamed.intersection((pair.subject.host, pair.subject.peer)):
+                by_host[host].update(self.functions_of(pair))
+        return losses + [loss for host, functions in by_host.items() for loss in self._losses_on_host(host, functions)]
+
+    def _breaks_anything(self, finding: Finding) -> bool:
+        """Tell whether a finding breaks a function that no other subject of its check may still provide."""
+        if not self.functions_of(finding):
+            return False
+        others_may_work = any(map(self.counts.get(finding.check, {}).get, ("pass", "warn", "unknown")))
+        if not (self.details[finding.check].redundant and others_may_work):
+            return True
+        return any(group.is_down for group in self.service_groups(finding))
+
+    def _losses_of_named(self, failure: Finding, vms: Sequence[Vm]) -> list[Loss]:
+        host, functions = failure.subject.host, self.functions_of(failure)
+        if not vms:
+            is_no_vms_port = host and self._knows_vms_of(host)
+            return [] if is_no_vms_port else [Loss(function, host) for function in functions]
+        if functions[1:]:  # it cuts the VMs off, and they lose whatever they had
+            return [Loss(function, host, users) for function in functions if (users := self._users(function, vms))]
+        return [Loss(functions[0], host, self._users(functions[0], vms) if vms is self._running else vms)]
+
+    def _losses_on_host(self, host: str, functions: set[Function]) -> Iterator[Loss]:
+        gateway_groups = self.groups_of(host, "gateway")
+        carries_traffic = any(host not in group.down or not group.serving for group in gateway_groups)
+        if carries_traffic and functions & _FORWARDING:
+            yield Loss("outside", host, self._users("outside", self._running))
+        if gateway_groups and functions == {"outside"}:  # its own VMs use the uplinks like any others
+            return
+        for function in functions:
+            users = self._users(function, self.on_host(host))
+            providers = self.providers.get(function) or ()
+            is_lost_everywhere = not self.is_limited and self.failing_hosts[function].issuperset(providers)
+            is_needed = is_lost_everywhere or not self._knows_vms_of(host)
+            if users or (is_needed and host in providers):
+                yield Loss(function, host, users)
+
+    def _users(self, function: Function, vms: Sequence[Vm]) -> Sequence[Vm]:
+        """Return those of the VMs that have the function while the cloud works."""
+        if function == "outside":
+            return [vm for vm in vms if vm.has_way_out or vm.floating_ips]
+        return [] if self.providers.get(function, ()) is None else vms
+
+    # Causes
+
+    def losses_of(self, cause: Cause) -> list[Loss]:
+        """Return what a cause and its symptoms break."""
+        findings = [*cause.findings, *(symptom.finding for symptom in cause.symptoms)]
+        return self.losses(findings, blamed_hosts(root.subject for root in cause.findings))
+
+    def entry(self, cause: Cause) -> ImpactEntry:
+        """Describe the impact of a cause for the diagnosis."""
+        losses = self.losses_of(cause)
+        lost: dict[str, set[Function]] = defaultdict(set)
+        for loss in losses:
+            for vm in loss.vms:
+                lost[vm.port].add(loss.function)
+        vms = sorted(map(self.by_port.__getitem__, lost), key=lambda vm: (natural(vm.host), natural(vm.name), vm.port))
+        by_functions = group_by((vm.port for vm in vms), lambda port: frozenset(lost[port]))
         return {
+            "functions": _failing_hosts_by_function(losses),
+            "losses": [{"functions": sorted(functions, key=FUNCTIONS.index), "ports": ports} for functions, ports in by_functions.items()],
             "vm_count": count_servers(vms),
             "network_count": len({vm.network_id for vm in vms}),
             "floating_ip_count": sum(len(vm.floating_ips) for vm in vms),
@@ -181,66 +236,59 @@ class Account:
             "projects": _projects(vms),
             "vms": list(map(_listed, vms[:_MOST_LISTED])),
             "more_ports": [vm.port for vm in vms[_MOST_LISTED:]],
-            "only_capacity": bool(is_contained) and self.only_cost_capacity(failures),
-            "left": self.what_is_left(hosts),
+            "only_capacity": not losses and self._only_costs_capacity(cause),
+            "left": self.what_is_left(blamed_hosts(root.subject for root in cause.findings)),
         }
 
-    def _is_about_agent(self, finding: Finding) -> bool:
-        is_server = any(finding.subject.host in group.serving for group in self.groups if group.kind != "gateway")
-        return not is_server and finding.subject.kind != "port"
+    def _only_costs_capacity(self, cause: Cause) -> bool:
+        """Tell whether the cloud does without all that fails. A server that goes on serving may do harm that no check follows."""
+        hosts = blamed_hosts(root.subject for root in cause.findings)
+        serves = any(host in group.serving for host in hosts for group in self.groups_of(host))
+        if not hosts or (serves and not self.what_is_left(hosts)):
+            return False
+        return all(self.can_do_without(root) for root in cause.findings if root.subject.host in hosts)
 
-    # Each VM
-
-    def states(self, hurt: Collection[str], waived: Collection[str], findings: Collection[Finding]) -> dict[str, list[Vm]]:
-        """The VMs of the run by state. hurt, waived: ports. findings: all that did not pass."""
-        unchecked = self._unchecked_ports(findings)
-        in_flux = _keys_in_flux(findings)
-        with_note_or_warning = {finding.subject.key for finding in findings if finding.status in ("info", "warn")}
-
-        def state(vm: Vm) -> VmState:
-            if vm.port in hurt:
-                return "hurt"
-            if vm.port in waived:
-                return "waived"
-            if vm.port in in_flux:
-                return "on_its_way"
-            if vm.attachment == "stopped" or (vm.attachment == "unproven" and vm.port in with_note_or_warning):
-                return "not_running"
-            return "fine" if vm.attachment == "plugged" and vm.port not in unchecked else "unknown"
-
-        return group_by((vm for vm in self.vms if vm.attachment != "left_out" or vm.port in hurt), state)
-
-    def _unchecked_ports(self, findings: Iterable[Finding]) -> set[str]:
-        undecided = [finding for finding in findings if finding.status == "unknown" and self._is_needed(finding)]
-        return {vm.port for vm in self.behind(undecided)}
-
-    def _is_needed(self, undecided: Finding) -> bool:
-        return undecided.is_unsettled or "connections" in self.details[undecided.check].needed_for
+    def can_do_without(self, finding: Finding) -> bool:
+        """Tell whether nothing depends on the service that a finding is about, or else on its whole host."""
+        host = finding.subject.host
+        groups = self.service_groups(finding)
+        return all(group.can_spare(host) for group in groups) if groups else self.is_spare(host)
 
 
-def _keys_in_flux(findings: Iterable[Finding]) -> set[str]:
-    return {finding.subject.key for finding in findings if finding.status == "info" and finding.is_in_flux}
+def _failing_hosts_by_function(losses: Iterable[Loss]) -> dict[str, list[str]]:
+    by_function = group_by(losses, lambda loss: loss.function)
+    return {function: sorted({loss.host for loss in by_function[function]} - {""}) for function in FUNCTIONS if function in by_function}
 
 
-def _does_without(group: RedundancyGroup, *hosts: str) -> bool:
-    return len(set(group.serving).difference(hosts)) >= group.needed
+def _is_pair(subject: Subject) -> bool:
+    return subject.kind in _BETWEEN_HOSTS and bool(subject.peer)
 
 
-def hosts_at_fault(cause: Mapping[str, Any]) -> set[str]:
-    """The hosts that a cause of the diagnosis blames."""
+def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
+    """Tell whether the finding has an allowed value for each name. For a list, one allowed element is enough."""
+    for name, options in allowed.items():
+        value = finding.values.get(name)
+        elements = value if isinstance(value, list) else [value]
+        if not any(element in options for element in elements):
+            return False
+    return True
+
+
+def hosts_at_fault(cause: CauseEntry) -> set[str]:
+    """Return the hosts that a cause of the diagnosis blames."""
     return set() if cause["folded"] in _FAULTS_BETWEEN_HOSTS else blamed_hosts(map(subject_of, cause["findings"]))
 
 
-def blamed_hosts(subjects: Iterable[Subject]) -> set[str]:
-    """The hosts at fault for these failed subjects.
+def blamed_hosts(subjects: Iterable[Subject], known: Collection[str] = ()) -> set[str]:
+    """Return the hosts at fault for these failed subjects, including those that are `known` to be.
 
     Every host fails towards one that is cut off. So a pair is ignored if one end has a failure of its own.
     Otherwise the end in more failed pairs is blamed, or both in a tie.
     """
     pairs = set()
-    blamed = set()
+    blamed = set(known)
     for subject in subjects:
-        if subject.kind in _BETWEEN_HOSTS and subject.peer:
+        if _is_pair(subject):
             pairs.add(frozenset((subject.host, subject.peer)))
         else:
             blamed.add(subject.host)
@@ -252,9 +300,10 @@ def blamed_hosts(subjects: Iterable[Subject]) -> set[str]:
     return blamed - {""}
 
 
-def affected_ports(cause: Mapping[str, Any]) -> list[str]:
-    """The UUIDs of all ports behind a cause of the diagnosis."""
-    return [*(vm["port"] for vm in cause["impact"]["vms"]), *cause["impact"]["more_ports"]]
+def affected_ports(cause: NumberedCause, function: Function | None = None) -> list[str]:
+    """Return the UUIDs of the ports that have lost this function to a cause, or any function."""
+    losses = (loss for loss in cause["impact"]["losses"] if function is None or function in loss["functions"])
+    return [port for loss in losses for port in loss["ports"]]
 
 
 def count_servers(vms: Iterable[Vm]) -> int:
@@ -268,6 +317,6 @@ def _projects(vms: Iterable[Vm]) -> list[AffectedProject]:
 
 
 def _listed(vm: Vm) -> AffectedVm:
-    """The fields of a VM that the diagnosis shows."""
+    """Select the fields of a VM that the diagnosis shows."""
     shown = {name: getattr(vm, name) for name in AffectedVm.__annotations__}
     return cast("AffectedVm", {**shown, "floating_ips": list(vm.floating_ips)})

@@ -6,15 +6,15 @@ from __future__ import annotations
 
 import datetime
 import math
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from msgspec import Struct
 
-from ..model import EVALUATED, Cause, Finding, Function, Message
+from ..model import EVALUATED, Cause, Finding, Message
 from ..record.manifest import Run
 from .check_details import CheckDetails
-from .impact import Account
+from .impact import Impact
 from .types import OutOfServiceEntry, RecentChange, TimelineRow, Times
 
 
@@ -43,8 +43,9 @@ class DiagnosisInput:
     counts       status counts by layer and check; computed from `findings` if empty
     asserts      the assertion of each evaluated check, by ID
     details      how each check is reported
-    account      the VMs of the cloud, and the hosts that they need
-    waived       waived causes; their symptoms are waived too
+    impact       the VMs of the cloud, and what failures mean for them
+    waived_ports the ports whose loss the operator has accepted
+    waived       the causes among the waived findings
     unconfirmed  failures that are not counted as causes
     unexplained  log messages that belong to no cause
     today        the day from which a suggested waiver runs
@@ -52,7 +53,6 @@ class DiagnosisInput:
     unread       unreadable parts of the record
     needed       the role of each check that a function of the cloud needs, by ID, whether it was evaluated or not
     scope        what the run left out on purpose, in a few words
-    providers    by function, its hosts in this run; None if the cloud does not offer it
     passed_on    for each check that can show a function working, the hosts on which it passed; "" is the fleet
     login        Ansible's connection options: inventory, user, privileges
     options      playbook options to repeat in a recheck
@@ -60,11 +60,12 @@ class DiagnosisInput:
     """
 
     hosts: Sequence[HostSummary]
-    findings: Iterable[Finding]
+    findings: Sequence[Finding]
     run: Run = field(default_factory=Run)
     counts: Mapping[tuple[str, str], Mapping[str, int]] = field(default_factory=dict)
     causes: Sequence[Cause] = ()
-    account: Account = field(default_factory=Account)
+    impact: Impact = field(default_factory=Impact)
+    waived_ports: Collection[str] = ()
     out_of_service: Sequence[OutOfServiceEntry] = ()
     zones: Sequence[str] = ()
     waived: Sequence[Cause] = ()
@@ -77,7 +78,6 @@ class DiagnosisInput:
     unread: Sequence[str] = ()
     needed: Mapping[str, str] = field(default_factory=dict)
     scope: str = ""
-    providers: Mapping[Function, Sequence[str] | None] = field(default_factory=dict)
     passed_on: Mapping[str, Collection[str]] = field(default_factory=dict)
     login: str = "-i INVENTORY"
     options: str = ""

@@ -238,10 +238,17 @@ class AffectedProject(TypedDict):
     vm_count: Annotated[int, "How many of the VMs it has."]
 
 
-class Impact(TypedDict):
-    """Who lies behind a cause. The counts are 0 if the API listed no ports."""
+class LossEntry(TypedDict):
+    functions: Annotated[list[Function], "The functions that they have lost."]
+    ports: Annotated[list[str], "UUIDs of the ports."]
 
-    vm_count: Annotated[int, "VMs on the hosts, ports or objects that fail; for a gateway in use, all with a way out."]
+
+class ImpactEntry(TypedDict):
+    """What a cause breaks, and for whom. The counts are 0 if no ports could be read."""
+
+    functions: Annotated[dict[str, list[str]], "The functions that it breaks, each with the hosts on which it fails."]
+    losses: Annotated[list[LossEntry], "All affected ports, grouped by what they have lost."]
+    vm_count: Annotated[int, "VMs that have lost a function; for a gateway in use, all with external connectivity."]
     network_count: Annotated[int, "Their networks."]
     floating_ip_count: Annotated[int, "Their floating IPs."]
     hosts: Annotated[list[str], "Their hosts."]
@@ -253,10 +260,10 @@ class Impact(TypedDict):
 
 
 class NumberedCause(CauseEntry):
-    number: Annotated[int, "Its rank, starting at 1. New causes come first, and then those with more VMs behind them."]
+    number: Annotated[int, "Its rank, starting at 1. Causes that affect more VMs come first, and then newer ones."]
     is_new: Annotated[bool, "The run before this one could have seen it and did not, or it has spread since."]
     since: Annotated[str | None, "When the first of the earlier runs that saw it began, in ISO 8601; null if none did."]
-    impact: Annotated[Impact, "Who lies behind it."]
+    impact: Annotated[ImpactEntry, "What it breaks, and for whom."]
     prove: Annotated[list[str], "Read-only commands that show the fault, ready to paste where the run was started."]
     look_for: Annotated[str, "What the first of these commands shows while the fault lasts; may be empty."]
     confirm: Annotated[list[str], "Commands that show whether it is fixed, ready to paste where the run was started."]
@@ -384,6 +391,7 @@ class Diagnosis(_WithOwnChecks):
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
     vms: Annotated[dict[str, int], "Ports of VMs by state: fine, on_its_way, not_running, hurt, waived and unknown."]
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
+    ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
     history: Annotated[list[str], "Lines about the earlier runs: causes that are gone, and records that were passed over."]
     zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run knows the cloud."]
     in_flux: Annotated[list[FindingEntry], "Servers that are on their way, and suspicions that a second look did not confirm."]

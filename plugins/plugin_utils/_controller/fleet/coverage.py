@@ -19,6 +19,7 @@ from .builders import fleet_fact
 from .entry import Built, HostEntry, about
 from .hosts import Host
 from .index import Fleet, NsdbBinding
+from .topology.vms import all_vms
 
 
 class FleetHost(Struct, kw_only=True):
@@ -42,6 +43,7 @@ class RegisteredHost(Struct, kw_only=True):
     alive: Annotated[bool | None, "Whether its agent has a session with ZooKeeper."] = None
     in_inventory: Annotated[bool, "Whether a host of the inventory has its identity, name or address."]
     bindings: Annotated[int, "Virtual ports that are bound to it (count)."]
+    vm_ports: Annotated[list[str], "Outside the inventory: UUIDs of its VMs' ports, except for VMs that are stopped or run elsewhere."]
 
 
 class FormerIdentity(HostEntry, kw_only=True):
@@ -80,8 +82,12 @@ def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | Non
     shared = fleet.shared("topology.rest")
     if not nsdb_hosts.was_read:
         return None, about("not_applicable", fleet.topology.origin.reason, shared=shared)
-    bindings = Counter(binding.host_id for binding in fleet.bindings)
-    return [_registered_host(fleet, nsdb_host, bindings[nsdb_host.id]) for nsdb_host in nsdb_hosts.values()], about(shared=shared)
+    bindings = group_by(fleet.bindings, lambda binding: binding.host_id)
+    has_other_hosts = not all(binding.host for binding in fleet.bindings)
+    unseen = {vm.port for vm in all_vms(fleet) if vm.attachment == "left_out"} if has_other_hosts else set()
+    return [_registered_host(fleet, nsdb_host, bindings.get(nsdb_host.id, []), unseen) for nsdb_host in nsdb_hosts.values()], about(
+        shared=shared
+    )
 
 
 @fleet_fact("former_identities")
@@ -135,11 +141,14 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
                 )
 
 
-def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: int) -> RegisteredHost:
+def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: list[NsdbBinding], unseen_ports: set[str]) -> RegisteredHost:
     name = nsdb_host.name or ""
     aliases = (name, short_name(name), *nsdb_host.addresses)
     in_inventory = nsdb_host.id in fleet.by_id or any(alias in fleet.by_address for alias in aliases)
-    return RegisteredHost(id=nsdb_host.id, name=name, alive=nsdb_host.alive, in_inventory=in_inventory, bindings=bindings)
+    ports = [binding.port for binding in bindings if binding.port in unseen_ports]
+    return RegisteredHost(
+        id=nsdb_host.id, name=name, alive=nsdb_host.alive, in_inventory=in_inventory, bindings=len(bindings), vm_ports=ports
+    )
 
 
 # --- when each host was asked: comparisons between hosts need data from about the same time

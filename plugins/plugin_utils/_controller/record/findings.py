@@ -11,7 +11,7 @@ from typing import Any
 
 import msgspec
 
-from ..model import Finding, QuietCount, Status, Subject
+from ..model import Finding, QuietCount, RedundancyGroup, Status, Subject, Vm
 
 
 class QuietSubject(msgspec.Struct, array_like=True):
@@ -21,6 +21,14 @@ class QuietSubject(msgspec.Struct, array_like=True):
     status: Status
     reason: str
     values: dict[str, Any]
+
+
+@dataclass
+class LatestState:
+    """Newer states than those of the first collection. vms: by port, None for one that is gone. groups: empty if they are unchanged."""
+
+    vms: dict[str, Vm | None] = field(default_factory=dict)
+    groups: list[RedundancyGroup] = field(default_factory=list)
 
 
 @dataclass
@@ -34,6 +42,7 @@ class CheckResults:
     findings        of the subjects that did not pass, and that the check did not skip
     quiet_counts    how many others there are
     quiet_subjects  those others, where causes or pictures need them
+    latest          what the confirmation has shown of the cloud; the same for all roles
     """
 
     role: str
@@ -44,6 +53,7 @@ class CheckResults:
     findings: dict[str, list[Finding]] = field(default_factory=dict)
     quiet_counts: list[QuietCount] = field(default_factory=list)
     quiet_subjects: dict[str, list[QuietSubject]] = field(default_factory=dict)
+    latest: LatestState = field(default_factory=LatestState)
 
     @property
     def counts(self) -> dict[str, Counter[str]]:

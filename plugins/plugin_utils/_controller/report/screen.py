@@ -76,21 +76,7 @@ class _Screen(Page):
         causes = diagnosis["causes"]
         if not causes:
             self._no_cause(diagnosis)
-        has_new = any(cause["is_new"] for cause in causes)
-        # New causes come first. If there are any, those known from earlier runs are shown only briefly.
-        detailed_count = sum(not (has_new and cause["since"]) for cause in causes)
-        for number, cause in enumerate(causes[:_SHORT_CAUSES], start=1):
-            if number > detailed_count:
-                self._old_cause(cause)
-            elif number <= _FULL_CAUSES:
-                self._full_cause(cause, _FACTS.get(detailed_count, _FEWEST_FACTS))
-            else:
-                self._short_cause(cause)
-        if len(causes) > _SHORT_CAUSES:
-            rest = causes[_SHORT_CAUSES:]
-            failures = sum(cause["explains"]["findings"] for cause in rest)
-            self.blank()
-            self.put(" … ", t("screen.more_causes", n=len(rest), failures=failures), "red")
+        self._causes(causes)
         self._changes(_untold_changes(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())))
         if not playbook_named(diagnosis["kind"]).is_role:  # a single role checks hardly any of the functions
             self._functions(diagnosis["functions"], most_lines=1 if causes else 2)
@@ -100,6 +86,25 @@ class _Screen(Page):
         return self.text()
 
     # ---- the parts, top to bottom
+
+    def _causes(self, causes: Sequence[Mapping[str, Any]]) -> None:
+        """Add the first causes, and the first new ones wherever they rank. Beside a new one, old ones that break nothing are folded."""
+        new = [cause["number"] for cause in causes if cause["is_new"]][:_FULL_CAUSES]
+        folded = {cause["number"] for cause in causes if new and cause["since"] and not cause["impact"]["functions"]}
+        rest = []
+        for cause in causes:
+            number = cause["number"]
+            if number > _SHORT_CAUSES and number not in new:
+                rest.append(cause["explains"]["findings"])
+            elif number in folded:
+                self._old_cause(cause)
+            elif number <= _FULL_CAUSES:
+                self._full_cause(cause, _FACTS.get(len(causes) - len(folded), _FEWEST_FACTS))
+            else:
+                self._short_cause(cause)
+        if rest:
+            self.blank()
+            self.put(" … ", t("screen.more_causes", n=len(rest), failures=sum(rest)), "red")
 
     def _no_cause(self, diagnosis: Mapping[str, Any]) -> None:
         verdict = diagnosis["verdict"]
@@ -301,7 +306,7 @@ class _Screen(Page):
             first, *others = diagnosis["unexplained"]
             self.put(" ~  ", t("screen.unexplained", title=plain(first["title"]), more=len(others)), most=_WARNING_LINES)
         for line in context_lines(diagnosis):
-            self.put(" -  ", plain(line), most=2)
+            self.put(" -  ", plain(line), most=4)
         for note in diagnosis["notes"][:_NOTES]:
             self.put(" -  ", f"{plain(note['message'])}. {plain(note['remedy'])}", "dim", most=3)
         waived = diagnosis["waived"]

@@ -9,22 +9,45 @@ import io
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..diagnosis.impact import affected_ports
 from ..model import Vm
 from ..texts.plain import plain
 
-_AFFECTED_COLUMNS = ("project", "project_id", "server", "server_id", "port_id", "vm", "floating_ips", "network", "host", "cause", "title")
+_AFFECTED_COLUMNS = (
+    "project",
+    "project_id",
+    "server",
+    "server_id",
+    "port_id",
+    "vm",
+    "floating_ips",
+    "network",
+    "host",
+    "cause",
+    "title",
+    "lost",
+)
 _FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 
 def affected_csv(causes: Iterable[Mapping[str, Any]], vms: Iterable[Vm]) -> str:
-    """Whom to tell: a row for each cause and each port that it hurts, in the order of projects."""
+    """Render a row for each cause and each port that it affects, in the order of projects."""
     by_port = {vm.port: vm for vm in vms}
     rows = []
     for cause in causes:
-        for vm in map(by_port.__getitem__, affected_ports(cause)):
+        lost = {port: " ".join(loss["functions"]) for loss in cause["impact"]["losses"] for port in loss["ports"]}
+        for vm in map(by_port.__getitem__, lost):
             whose = (vm.project_name, vm.project, vm.server_name, vm.server)
-            cells = (*whose, vm.port, vm.name, " ".join(vm.floating_ips), vm.network, vm.host, cause["number"], cause["title"])
+            cells = (
+                *whose,
+                vm.port,
+                vm.name,
+                " ".join(vm.floating_ips),
+                vm.network,
+                vm.host,
+                cause["number"],
+                cause["title"],
+                lost[vm.port],
+            )
             rows.append([plain(cell or "") for cell in cells])
     return as_csv(_AFFECTED_COLUMNS, sorted(rows))
 

@@ -7,8 +7,8 @@ rules        the checks, thresholds and waivers that apply to a record
 facts        the facts of its hosts, and the overview of them that the diagnosis needs
 stamps       whether the findings in a record are still valid
 results      the findings of each role, from the record or evaluated now
-second_look  confirms that two readings really disagree
-material     everything that goes into the diagnosis
+confirmation confirms that two readings really disagree
+diagnosis_input  everything that goes into the diagnosis
 differences  what sets suspected hosts apart from their peers
 reports      the files that are rendered from a diagnosis
 """

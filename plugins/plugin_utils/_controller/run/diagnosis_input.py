@@ -4,27 +4,32 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from itertools import chain
-
-from msgspec import structs
+from pathlib import Path
+from typing import Any
 
 from .. import causes
 from ..diagnosis.commands import as_given
+from ..diagnosis.impact import Impact
 from ..diagnosis.inputs import DiagnosisInput
+from ..diagnosis.suppression import Suppression
 from ..diagnosis.verdict import scope, times
-from ..model import Finding, crash_text
-from ..record.findings import CheckResults
+from ..model import QUIET, Finding, Vm, crash_text
+from ..record.findings import CheckResults, LatestState
+from ..record.playbooks import RESTRICTED_OPTIONS
 from ..record.record import ERROR_LOG, Record
+from ..topology.model import group_by
 from .differences import with_differences
 from .facts import HostOverview
-from .out_of_service import OutOfService
-from .results import checks_needing_quiet_subjects, command_line
 from .rules import Rules
 from .server_names import with_late_names
 
 # In the error log, each entry begins with this, the time and a one-line summary.
 _ERROR_HEADER = "==== "
+_UNDECIDED = frozenset({"unknown", "error"})
 
 
 class _AllResults:
@@ -32,6 +37,7 @@ class _AllResults:
 
     def __init__(self, results: Collection[CheckResults], rules: Rules) -> None:
         self._results = results
+        self.latest = next((role_results.latest for role_results in results), LatestState())
         self.findings: list[Finding] = []
         self.counts: dict[str, dict[str, int]] = {}
         self.asserts: dict[str, str] = {}
@@ -72,6 +78,44 @@ class _AllResults:
         return {(layer_of[check], check): counts for check, counts in self.counts.items() if check in layer_of}
 
 
+def latest_vms(record: Record, overview: HostOverview, latest: LatestState) -> list[Vm]:
+    """Return every VM in its last known state."""
+    by_port = {**{vm.port: vm for vm in overview.vms}, **latest.vms}
+    return with_late_names(filter(None, by_port.values()), record)
+
+
+def _suppression(record: Record, rules: Rules, overview: HostOverview, results: _AllResults) -> Suppression:
+    impact = Impact(
+        vms=latest_vms(record, overview, results.latest),
+        groups=results.latest.groups or overview.groups,
+        unknown_hosts=None if overview.unknown_hosts is None else set(overview.unknown_hosts),
+        details=rules.details,
+        providers={function: hosts and set(hosts) for function, hosts in overview.providers.items()},
+        failures=[finding for finding in results.findings if finding.status == "fail" and not finding.waiver],
+        counts=results.counts,
+        is_limited=record.run.is_limited,
+    )
+    planned = frozenset(filter(rules.is_in_maintenance, overview.hosts))
+    guarded = {host for host in planned if record.run.playbook.is_role and overview.hosts[host].answered}
+    return Suppression(impact, rules.waivers, rules.today, overview.hosts, planned, guarded, rules.edges.traits.having("effect"))
+
+
+def with_suppression(by_role: dict[str, CheckResults], record: Record, rules: Rules) -> dict[str, CheckResults]:
+    """Apply waivers and maintenance to the results themselves, so that reports, comparisons and guards all agree."""
+    if not rules.waivers and not rules.maintenance:
+        return by_role
+    results = _AllResults(by_role.values(), rules)
+    overview = HostOverview.of(record, rules)
+    suppression = _suppression(record, rules, overview, results)
+    symptoms_of = causes.symptom_lookup(results.findings, rules.edges, overview.labels, results.quiet_of, suppression.effects)
+    by_check = group_by(suppression.apply(results.findings, symptoms_of), lambda finding: finding.check)
+    for role_results in by_role.values():
+        role_results.findings = {check: by_check.pop(check, []) for check in role_results.findings}
+    *_others, last = by_role.values()
+    last.findings.update(by_check)  # the notes about waivers belong to no check
+    return by_role
+
+
 def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResults]) -> DiagnosisInput:
     results = _AllResults(by_role.values(), rules)
     overview = HostOverview.of(record, rules)
@@ -83,9 +127,11 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     errors += _not_yet_reported(overview.crashes, errors)
     try:
         effects = rules.edges.traits.having("effect")
-        roots = causes.find(results.findings, rules.edges, overview.labels, results.quiet_of, effects)
+        counting = [replace(finding, status="skipped") if finding.waiver else finding for finding in results.findings]
+        roots = causes.find(counting, rules.edges, overview.labels, results.quiet_of, effects)
+        waived = causes.find([finding for finding in results.findings if finding.waiver], rules.edges)
     except Exception as error:  # then each failure stands for itself
-        roots = causes.RootCauses(())
+        roots = waived = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")
     try:
         root_causes = with_differences(record, answered, roots.causes, rules, results.of_check)
@@ -94,6 +140,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         errors.append(f"comparing hosts: {crash_text(error)}")
 
     run = record.run
+    suppression = _suppression(record, rules, overview, results)
     login, options = as_given(command_line(record))
     can_be_rechecked = not run.playbook.is_role and not run.in_worker
     return DiagnosisInput(
@@ -102,10 +149,11 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         findings=[*results.findings, *results.sightings_of(silent)],
         counts=results.counts_by_layer(rules),
         causes=root_causes,
-        account=structs.replace(overview, vms=with_late_names(overview.vms, record)).account(rules),
-        out_of_service=list(OutOfService(overview, rules).entries()),
+        impact=suppression.impact,
+        waived_ports=suppression.waived_ports(results.findings),
+        out_of_service=list(suppression.entries()),
         zones=overview.zones,
-        waived=roots.waived,
+        waived=waived.causes,
         unconfirmed=roots.unconfirmed,
         unexplained=roots.unexplained,
         today=rules.today,
@@ -118,7 +166,6 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         changes_source=overview.changes_source,
         last_known=overview.last_known,
         cut_off=frozenset(host for host in silent if run.is_interrupted and not record.failed_to_answer(host)),
-        providers=overview.providers,
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
         needed={check.id: check.role for check in rules.checks if check.definition.report.needed_for},
         scope=scope(run),
@@ -127,6 +174,34 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         record=record.path.name if can_be_rechecked else "",
         times=times(run.started, run.finished),
     )
+
+
+def command_line(record: Record) -> dict[str, Any]:
+    """How the run was started, without inventories that came inside the record: an inventory can be a program."""
+    record_directory = record.path.resolve()
+
+    def is_trusted(inventory: object) -> bool:
+        if not isinstance(inventory, str) or not inventory.isprintable():
+            return False
+        return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
+
+    given = {name: value for name, value in record.run.given.items() if name.removeprefix("midonet_") not in RESTRICTED_OPTIONS}
+    if "record_dir" in record.run.judged_by:
+        given["midonet_record_dir"] = record.run.judged_by["record_dir"]
+    inventories = given.get("inventory")
+    given["inventory"] = list(filter(is_trusted, inventories)) if isinstance(inventories, list) else []
+    return given
+
+
+def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
+    """The checks whose passed and skipped ("quiet") subjects matter for naming causes, given the statuses of each check's findings."""
+    undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
+    with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(QUIET, _UNDECIDED)}
+    edges = rules.edges
+    # One probe that gets through shows that a host is not cut off.
+    probing_checks = edges.traits.having("shows_partition")
+    probes = probing_checks if with_problems.intersection(probing_checks) else ()
+    return with_problems.union(rules.details.having("probes_peer"), probes, causes.checks_to_know(edges, undecided))
 
 
 def _collection_errors(record: Record) -> list[str]:

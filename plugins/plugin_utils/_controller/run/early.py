@@ -19,9 +19,8 @@ from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
 from .confirmation.review import Review
-from .diagnosis_input import gather_input
+from .diagnosis_input import gather_input, with_suppression
 from .facts import LoadedFacts
-from .out_of_service import with_excuses
 from .results import findings_of
 from .rules import Rules, checks_of_trace, roles_of
 from .stamps import stamp_of_findings
@@ -52,8 +51,8 @@ class EarlyCauses:
         findings = findings_of([check for check in rules.checks_of(*roles_of(self._record)) if check.id in needed], facts, rules)
 
         def is_certain(cause: Cause) -> bool:
-            is_in_service = not any(rules.is_out_of_service(root.subject.host) for root in cause.findings)
-            return is_in_service and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
+            may_be_suppressed = any(map(rules.may_suppress, cause.findings))
+            return not may_be_suppressed and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
 
         self._show(filter(is_certain, causes.find(findings, rules.edges, {}).causes), {})
 
@@ -67,9 +66,9 @@ class EarlyCauses:
             return not review.is_suspected(root) and root.check not in may_be_symptoms
 
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
-            inputs = gather_input(self._record, rules, with_excuses(review.results_so_far(), self._record, rules))
+            inputs = gather_input(self._record, rules, with_suppression(review.results_so_far(), self._record, rules))
             certain = (cause for cause in inputs.causes if cause.certainty != "possible")
-            self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.account.by_port)
+            self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.impact.by_port)
 
     def account_for(self, diagnosis: Mapping[str, Any]) -> None:
         """Say of each early cause that the diagnosis does not name, or names only in part, what became of it."""

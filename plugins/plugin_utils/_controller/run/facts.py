@@ -12,7 +12,6 @@ import msgspec
 
 from .. import fleet
 from ..diagnosis.entries import change_entry
-from ..diagnosis.impact import Account
 from ..diagnosis.inputs import HostSummary
 from ..diagnosis.types import RecentChange, TimelineRow
 from ..fleet.index import Fleet, index_hosts
@@ -47,7 +46,7 @@ class HostOverview(msgspec.Struct):
     providers: dict[Function, list[str] | None]  # the hosts of each function; None if it is not offered
     changes: list[RecentChange]  # to the topology, in the last hour
     groups: list[RedundancyGroup]
-    unknown_hosts: list[str] | None  # as in an Account
+    unknown_hosts: list[str] | None  # as in an Impact
     zones: list[str]  # UUIDs of the tunnel zones
     changes_source: str  # a sentence, if they come from ZooKeeper's log
     last_known: str  # a clause, if the VMs and changes come from a reading without a quorum
@@ -59,10 +58,6 @@ class HostOverview(msgspec.Struct):
 
     def save(self, record: Record, rules: Rules) -> None:
         Derived(record, "hosts", HostOverview, rules.stamp_of_facts).write(self)
-
-    def account(self, rules: Rules) -> Account:
-        unknown_hosts = None if self.unknown_hosts is None else set(self.unknown_hosts)
-        return Account(self.vms, self.groups, unknown_hosts, rules.details)
 
     @property
     def labels(self) -> dict[str, dict[str, str]]:

@@ -15,7 +15,7 @@ from typing import Any
 from ..diagnosis.build import diagnosis as build_diagnosis
 from ..diagnosis.entries import FindingKey, entry_key, excused_hosts, findings_of
 from ..diagnosis.inputs import DiagnosisInput
-from ..diagnosis.types import NumberedCause
+from ..diagnosis.types import Diagnosis, NumberedCause
 from ..model import EVALUATED
 from ..record.names import records_in
 from ..record.record import Record, RecordError
@@ -62,12 +62,12 @@ class DiagnosedRun:
         return has_looked and could_see and key not in self.since and key not in self._set_aside
 
 
-def diagnose_with_history(inputs: DiagnosisInput, record: Record) -> dict[str, Any]:
-    """The diagnosis with the age of each cause, the newest first. Ages never change the verdict."""
+def diagnose_with_history(inputs: DiagnosisInput, record: Record) -> Diagnosis:
+    """Build the diagnosis with the age of each cause. Ages never change the verdict."""
     ageless = build_diagnosis(inputs)
     records = records_in(record.path.parent)
     if record.path not in records[1:] or not record.run.playbook.has_history or inputs.times["seconds"] is None:
-        return dict(ageless)
+        return ageless
     now = DiagnosedRun(record, ageless)
     before, notes = _run_before(now, records[: records.index(record.path)], inputs.scope)
     notes += reuse_notes(record)
@@ -76,8 +76,8 @@ def diagnose_with_history(inputs: DiagnosisInput, record: Record) -> dict[str, A
     gone = [title for title, roots in before.roots if all(now.rules_out(root, before) for root in roots)]
     if gone and not record.run.recheck.hosts:  # a recheck tells what was fixed in its own words
         notes.insert(0, t("history.gone", title=gone[0], more=len(gone) - 1))
-    causes = _newest_first([_with_age(cause, before, now) for cause in ageless["causes"]])
-    return {**(build_diagnosis(inputs, causes) if causes else ageless), "history": notes}
+    dated = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now)) if ageless["causes"] else ageless
+    return {**dated, "history": notes}
 
 
 def _run_before(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple[DiagnosedRun | None, list[str]]:
@@ -121,10 +121,3 @@ def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> 
     if has_spread:
         return {**cause, "is_new": True}
     return {**cause, "since": max(before.since[root] for root in known)} if known == roots else cause
-
-
-def _newest_first(causes: Sequence[NumberedCause]) -> list[NumberedCause]:
-    """Causes without an age first, then old ones from newest to oldest. Old causes that only cost capacity come last."""
-    recent = [cause for cause in causes if not cause["since"]]
-    old = [cause for cause in causes if cause["since"]]
-    return recent + sorted(old, key=lambda cause: (not cause["impact"]["only_capacity"], cause["since"]), reverse=True)

@@ -26,6 +26,7 @@ from ..report.pictures import checks_drawn
 from ..report.quotes import Quote
 from ..report.screen import screen
 from ..report.spreadsheet import affected_csv
+from .diagnosis_input import latest_vms
 from .facts import HostOverview
 from .host_facts import topology_of
 from .results import results_by_role
@@ -51,7 +52,7 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
         "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
-        "affected.csv": lambda: affected_csv(diagnosis["causes"], hosts.vms),
+        "affected.csv": lambda: affected_csv(diagnosis["causes"], latest_vms(record, hosts, next(iter(results)).latest)),
         "report.md": lambda: markdown(diagnosis, quote),
         "report.html": page,
     }

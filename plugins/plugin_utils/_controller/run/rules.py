@@ -17,9 +17,11 @@ from typing import Any
 
 from .. import causes, texts
 from ..check_files import role_files
-from ..checks import Check, CheckError, WaiverRule, load_checks, load_waivers
+from ..checks import Check, CheckError, load_checks
 from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.waivers import WaiverRule, load_waivers
 from ..fleet.log_meanings import known_messages
+from ..model import Finding
 from ..record.names import safe_name
 from ..record.record import Record
 from ..report.pictures import checks_drawn
@@ -94,12 +96,13 @@ class Rules:
         """All maintenance patterns as one regex, because a group or Nova may name a thousand hosts. "(?!)" matches nothing."""
         return re.compile("|".join(map(translate, self.maintenance)) or "(?!)")
 
-    def is_waived(self, host: str) -> bool:
-        """Whether a waiver covers everything on the host."""
-        return any(rule.is_for_whole_hosts and fnmatchcase(host, rule.host) and not rule.expired(self.today) for rule in self.waivers)
-
     def is_out_of_service(self, host: str) -> bool:
-        return self.is_in_maintenance(host) or self.is_waived(host)
+        """Tell whether the host is in maintenance, or waived as a whole."""
+        waivers = (rule for rule in self.waivers if rule.is_for_whole_hosts and not rule.expired(self.today))
+        return self.is_in_maintenance(host) or any(fnmatchcase(host, rule.host) for rule in waivers)
+
+    def may_suppress(self, finding: Finding) -> bool:
+        return self.is_in_maintenance(finding.subject.host) or any(rule.covers(finding) for rule in self.waivers)
 
     @cached_property
     def checks_with_quiet_subjects(self) -> set[str]:

@@ -150,6 +150,7 @@ cause:
     - "affects {vms:VM} on {networks:network}, with {floating:floating IP}"
     - "affects {vms:VM} on {networks:network}"
   no_impact: no VM is affected
+  no_known_impact: nothing shows that a VM has lost connectivity
   impact_unknown: which VMs it affects, if any, is not known
   impact_whose: ["{impact}: {whose}", "{impact}"]
   impact_project: "{n} of {project}"
@@ -279,7 +280,6 @@ function:
 function_state: {seen_working: seen working, configured: configured, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
 function_detail:
   vms: ["for {n:VM}", ""]
-  pairs: for at least {n:host pair}
   share: on {n} of {total:host}
   seen: ["by {means}, {where}; {pairs:host pair} tested", "by {means}, {where}", "by {means}"]
   cause: ["{where}: cause {numbers}", "cause {numbers}"]
@@ -325,6 +325,7 @@ gap:
   unaccounted:
     - "nothing shows that {vm} on {host} has its network, nor {more:other}"
     - "nothing shows that {vm} on {host} has its network"
+  other_host: a host outside this run
   unaccounted_fix: run midonet.diagnostics.locate with -e midonet_vm={port}, and without --limit
   interrupted: the run was interrupted
   interrupted_fix: run again and let it finish
@@ -381,6 +382,19 @@ service:
   skipped: a host is out of service
   no_host: "midonet_maintenance: no host of the inventory matches {pattern}"
   no_nova: "Nova did not tell which hosts are disabled: {why}"
+
+# Why a waiver does not apply.
+objection:
+  line: "The waiver of {check} on {subject} does not apply: {why}"
+  expired: it ended on {until}
+  expired_fix: Fix the finding, or extend the waiver.
+  vital: the whole cloud depends on what has failed
+  vital_fix: The last gateway and the quorum cannot be waived.
+  vms: it would hide affected VMs
+  function: it would hide a broken function
+  service: it would hide a service that is down
+  clients: the server still serves clients
+  accept: "To accept that, write a waiver with `{keys}`."
 
 history:
   new: new
@@ -859,6 +873,8 @@ look:
   overtaken: "changed after its host was asked: {message}"
   changing: "not confirmed, because it kept changing: {message}"
   unread: "not confirmed, because it could not be read again: {message}"
+  idle: "not confirmed, because its traffic has stopped: {message}"
+  new: "not confirmed, because it appeared at the end of the run: {message}"
   unasked: "not confirmed, because its hosts were too many to ask again, or not in this run: {message}"
   fix: run again; if many hosts differ, choose some of them with --limit
   again: Leave its port as it is, and check again in a few minutes.

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections import ChainMap, Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
@@ -31,6 +32,7 @@ from .processing import FLOW_LIFETIME_S, has_stopped
 
 _PROTOCOLS = {"tcp": TCP, "udp": UDP, "icmp": ICMP, "arp": ARP_REQUEST}
 _AGENTS_TO_OUTVOTE_US = 3
+_JUST_NOW_S = FLOW_LIFETIME_S + 30  # changes are dated from the snapshot, which is taken after the slowest host has answered
 _MOST_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
 
 
@@ -48,6 +50,9 @@ class RevalidatedFlows(HostEntry, kw_only=True):
     vm_ports: Annotated[list[str], "UUIDs of the ports at which it enters and should end."] = field(default_factory=list)
     changed: Annotated[str | None, "The change until which it was right, as a clause."] = None
     may_linger: Annotated[bool, "It may be left from a change of the last minute."] = False
+    is_just_outdated: Annotated[bool, "It was right until a change in the minute before the sample."] = False
+    traffic: Annotated[str, "Its ingress port, destination, service and ending."] = ""
+    agreeing: Annotated[list[str], "The same for each flow of the host that agrees; only in a confirmation."] = field(default_factory=list)
     outvotes_us: Annotated[bool, "Several agents do the same, and nothing supports the simulator."] = False
 
 
@@ -74,6 +79,11 @@ class Replay(NamedTuple):
     def decision(self) -> tuple[str, str]:
         """The ending and the service. Flows of other agents with the same one put the simulator to the same test."""
         return self.ending, names.service(self.outcome.endings[0].packet)
+
+    @property
+    def traffic(self) -> str:
+        """What a later flow must share with this one to show that the agent has caught up."""
+        return " ".join([self.flow.port_id, self.flow.received.destination, *self.decision])
 
 
 @intermediate("replays")
@@ -128,11 +138,14 @@ def build_revalidated_flows(fleet: Fleet, replays: list[Replay]) -> Built[Iterab
     """What the replay of each agent's flows has shown."""
     by_host = group_by(replays, lambda replay: replay.host.name)
     outvoted = _outvoted_decisions(replays)
-    past = _whole_past(fleet.topology)
+    past = _past(fleet.topology)
+    last_minute = _past(fleet.topology, _JUST_NOW_S)
     entries = []
     for host in fleet.agents:
         own = by_host.get(host.name, [])
-        entries += _disagreements(own, outvoted, past) or [_without_disagreement(host, own)]
+        entries += _disagreements(own, outvoted, past, last_minute) or [_without_disagreement(host, own)]
+        if host.is_asked_again:
+            entries[-1].agreeing = sorted({replay.traffic for replay in own if replay.verdict == "agrees"})
     explained = {entry.ending for entry in entries if entry.changed}
     for entry in entries:
         entry.outvotes_us &= entry.ending not in explained
@@ -156,14 +169,16 @@ def _outvoted_decisions(replays: Sequence[Replay]) -> set[tuple[str, str]]:
     return {replay.decision for group in widespread for replay in group}
 
 
-def _whole_past(topology: Topology) -> Past | None:
+def _past(topology: Topology, most_s: int = sys.maxsize) -> Past | None:
     history = topology.history
     if history is None or history.until_ms < history.since_ms:
         return None
-    return Past(topology, Since(ago_s=(history.until_ms - history.since_ms) // 1000))
+    return Past(topology, Since(ago_s=min(most_s, (history.until_ms - history.since_ms) // 1000)))
 
 
-def _disagreements(replays: Sequence[Replay], outvoted: set[tuple[str, str]], past: Past | None) -> list[RevalidatedFlows]:
+def _disagreements(
+    replays: Sequence[Replay], outvoted: set[tuple[str, str]], past: Past | None, last_minute: Past | None
+) -> list[RevalidatedFlows]:
     """The entries of one host. One missed change shows that its agent is at fault, and an old one that waiting will not help."""
     disagreeing = [replay for replay in replays if replay.verdict == "disagrees"]
     by_ends = group_by(disagreeing, lambda replay: (replay.flow.port_id, replay.ending))
@@ -178,8 +193,17 @@ def _disagreements(replays: Sequence[Replay], outvoted: set[tuple[str, str]], pa
             ages_s.append(event.age_s)
     for entry, replay in zip(entries, examples, strict=True):
         entry.may_linger = max(ages_s, default=0) <= FLOW_LIFETIME_S
+        entry.is_just_outdated = _is_just_outdated(last_minute, replay, entry.path.split())
         entry.outvotes_us = replay.decision in outvoted and not ages_s
     return entries
+
+
+def _is_just_outdated(last_minute: Past | None, replay: Replay, path: Sequence[str]) -> bool:
+    """Tell whether the flow was right a moment ago. Without ZooKeeper's log, a recent write to an object on its path must do."""
+    if last_minute is None:
+        changes = filter(None, map(replay.revalidator.topology.last_changes.get, path))
+        return any(change.age_s <= _JUST_NOW_S for change in changes)
+    return _missed_change(last_minute, replay, path) is not None
 
 
 def _missed_change(past: Past, replay: Replay, path: Sequence[str]) -> Event | None:
@@ -195,6 +219,7 @@ def _entry(replay: Replay) -> RevalidatedFlows:
         host=replay.host.name,
         interface=str(topology.port(flow.port_id).interface),
         ending=replay.ending,
+        traffic=replay.traffic,
         source=flow.received.source,
         destination=flow.received.destination,
         actual=_actual(replay.revalidator, flow),

@@ -8,13 +8,15 @@ from collections.abc import Collection, Iterator
 
 from ...model import Attachment, Vm
 from ...topology.explain import names
-from ...topology.guest_state import has_ended
+from ...topology.guest_state import has_ended, unasked_hosts
 from ...topology.links import distances_from, floating_ips
 from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
 from ..agent.bindings import tap_name
 from ..agent.guests import Guests
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
+
+_STOPPED_IN_NOVA = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED")
 
 
 def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
@@ -25,14 +27,30 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
     unlinked = (port for port in fleet.topology.ports.values() if not port.peer_id)
     running_on = {port.id: host for port in unlinked if (host := attached.get(tap_name(port.vif or port.id)))}
     in_use = _vms_in_use(fleet, running_on)
+    live_guests = _live_guests(fleet)
 
     def located(vm: Vm) -> Vm:
         attachment = attachments.get(vm.port, "left_out")
-        if vm.port in running_on and attachment != "plugged":
+        if attachment in ("plugged", "in_transition"):
+            return vm._replace(attachment=attachment)
+        if vm.port in running_on:
             return vm._replace(host=running_on[vm.port], attachment="unproven")
-        return vm._replace(attachment=attachment)
+        if in_nova := fleet.topology.directory.states.get(vm.server or ""):
+            is_stopped = in_nova.status in _STOPPED_IN_NOVA
+        else:
+            is_stopped = live_guests is not None and vm.server is not None and vm.server not in live_guests
+        return vm._replace(attachment="stopped" if is_stopped else attachment)
 
     return list(map(located, [*in_use, *_unbound_vms(fleet.topology, {vm.port for vm in in_use})]))
+
+
+def _live_guests(fleet: Fleet) -> set[str | None] | None:
+    """Return the UUIDs of all VMs that libvirt runs, or None if a host could run one unnoticed."""
+    computes = fleet.in_group("compute")
+    if unasked_hosts(fleet.topology, fleet.by_id) or {host.state("libvirt") for host in computes} != {"known"}:
+        return None
+    listings = filter(None, (host.facts["libvirt"] for host in computes))
+    return {domain["uuid"] for libvirt in listings for domain in libvirt["domains"] if not has_ended(domain)}
 
 
 def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
@@ -55,10 +73,14 @@ def _attachment(fleet: Fleet, guests: Guests, binding: NsdbBinding, idle_hosts: 
     if link and link["carrier"]:
         port = fleet.topology.ports.get(binding.port)
         is_active = port is not None and port.active is not False and not fleet.is_dead(binding.host_id)
-        return "plugged" if is_active and is_in_datapath(host, binding.interface) else "unproven"
+        if is_active and is_in_datapath(host, binding.interface):
+            return "plugged"
     guest = guests.of(binding)
-    is_stopped = guest is not None and has_ended(guest.domain) and guest.outcome != "fail"
-    return "stopped" if is_stopped else "unproven"
+    if guest is None or guest.outcome == "fail":
+        return "unproven"
+    if has_ended(guest.domain):
+        return "in_transition" if link and link["carrier"] else "stopped"  # it ended after the links were listed
+    return "in_transition" if guest.condition == "busy" else "unproven"
 
 
 def _unbound_vms(topology: Topology, bound: Collection[str]) -> Iterator[Vm]:

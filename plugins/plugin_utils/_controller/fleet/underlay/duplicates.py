@@ -16,11 +16,13 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, PairEntry, about
 from ..hosts import Host, OwnAddress, is_shared
 from ..index import Fleet
+from .links import LinkUses
 
 
 class HeldAddress(PairEntry, kw_only=True):
     key: Annotated[str, "The address."]
     link: Annotated[str | None, "Interface with the address."] = None
+    used_for: Annotated[list[str] | None, "What that interface carries, such as tunnel."] = None
     address: Annotated[str | None, "The address; null when the host's addresses are not known."] = None
     holders: Annotated[int | None, "Hosts and unknown devices that have it, this one included."] = None
     others: Annotated[list[str] | None, "The other hosts that have it."] = None
@@ -50,9 +52,12 @@ _VIRTUAL_ROUTER = "00:00:5e:00:01:"
 
 
 @fleet_fact("addresses")
-def build_addresses(fleet: Fleet, machines: dict[str, str]) -> Built[Iterable[HeldAddress]]:
+def build_addresses(fleet: Fleet, machines: dict[str, str], link_uses: Mapping[str, LinkUses]) -> Built[Iterable[HeldAddress]]:
     """Every address that a host should have for itself alone, and the hardware addresses that several hosts have in one network."""
-    return _held_addresses(fleet, machines), about(evidence=["underlay.ip_addr", "underlay.ip_neigh"])
+    addresses = list(_held_addresses(fleet, machines))
+    for address in addresses:
+        address.used_for = link_uses.get(address.host, {}).get(address.link or "")
+    return addresses, about(evidence=["underlay.ip_addr", "underlay.ip_neigh"])
 
 
 @fleet_fact("identities")

@@ -16,18 +16,33 @@ from itertools import chain, product
 from typing import NamedTuple
 
 from ...checks import Check
+from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.agent.transits import PLUG_LIMIT_S
+from ...fleet.providers import redundancy_groups
 from ...fleet.topology.problems import coverage_of
-from ...model import SECOND_LOOK, UUID, Finding, Vm
-from ...record.findings import CheckResults
+from ...fleet.topology.vms import all_vms
+from ...model import AFFECTED_PORTS, SECOND_LOOK, TRANSIT, UUID, Finding, Vm
+from ...record.findings import CheckResults, LatestState
 from ...record.record import LOOK_NUMBERS, Record
 from ...texts import t
 from ...topology.model import Topology, group_by
-from ..facts import HostOverview
+from .. import promises
+from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
 from ..rules import Rules
 from .hindsight import Hindsight
-from .suspicions import Suspicion, compares_readings, find_suspected, is_problem, is_sliced, needs_watch, server_hosts, topic_of, worst
+from .suspicions import (
+    Suspicion,
+    compares_readings,
+    find_suspected,
+    is_problem,
+    is_sliced,
+    is_snapshot,
+    needs_watch,
+    server_hosts,
+    topic_of,
+    worst,
+)
 
 MOST_HOSTS = 100  # in one look
 
@@ -49,22 +64,44 @@ class Questions(NamedTuple):
 class Look:
     """What a look has shown. The absence of a finding counts only where it was able to see."""
 
-    def __init__(self, topology: Topology, findings: Sequence[Finding], asked: set[str], answered: set[str]) -> None:
-        self.topology = topology
+    def __init__(self, facts: LoadedFacts, findings: Sequence[Finding], asked: set[str]) -> None:
+        self.facts = facts
+        self.topology = facts.topology
         self.findings = findings
         self.asked = asked
-        self._answered = answered
         undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
         # (check, host, key) without a result. A check of the topology has no host, and gets the key "", which covers all objects.
         self._blind_spots = {(finding.check, finding.subject.host, finding.subject.host and finding.subject.key) for finding in undecided}
 
+    @cached_property
+    def vms(self) -> dict[str, Vm]:
+        return {vm.port: vm for vm in all_vms(self.facts.indexed())}
+
     @property
-    def follows_a_change(self) -> bool:
-        return any(change.age_s <= PLUG_LIMIT_S for change in self.topology.changes)
+    def follows_a_move(self) -> bool:
+        """Whether a port may have been bound, unbound or deleted in the last minutes."""
+        return any(change.age_s <= PLUG_LIMIT_S and change.kind in ("Port", "Host") for change in self.topology.changes)
+
+    def clears_flow(self, finding: Finding) -> bool:
+        """Tell whether an outdated flow that is no longer seen was harmless. Its absence shows nothing: traffic may have paused."""
+        has_lost_port = any(map(self.topology.ports.lacks, finding.values.get(AFFECTED_PORTS, ())))
+        if has_lost_port or finding.values.get("is_just_outdated"):
+            return True
+        entries = self.facts.of_fleet["revalidated_flows"] or ()
+        return any(entry.host == finding.subject.host and finding.values.get("traffic") in entry.agreeing for entry in entries)
+
+    def is_changing(self, suspicion: Suspicion) -> bool:
+        """Tell whether the objects of a disagreement were written so recently that a change in progress explains it."""
+        if suspicion.kind == "flow":
+            return self.clears_flow(suspicion.findings[0])
+        change = self.topology.last_changes.get(suspicion.findings[0].subject.key)
+        if suspicion.kind == "port" and suspicion.findings[0].subject.key in self.topology.ports:
+            return change is not None and change.age_s <= PLUG_LIMIT_S
+        return not is_snapshot(self.topology)
 
     def has_failed(self, suspicion: Suspicion) -> bool:
         lacks_topology = not self.topology.origin.host and not suspicion.needs_watch
-        return lacks_topology or not suspicion.hosts <= self._answered
+        return lacks_topology or not suspicion.hosts <= self.facts.renewed
 
     def could_miss(self, suspicion: Suspicion) -> bool:
         """Whether this look could have overlooked the problem: its check gave no result, or the topology is incomplete."""
@@ -92,6 +129,8 @@ class Review:
     settled: dict[str, list[Finding]] = field(default_factory=dict)
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
     silent: set[str] = field(default_factory=set)  # hosts that have not answered from the start
+    new_failures: dict[FindingKey, Finding] = field(default_factory=dict)  # of the checks that need no confirmation
+    latest: LatestState = field(default_factory=LatestState)
     looks_taken: int = 0
     tool_errors: list[str] = field(default_factory=list)  # of the looks
     is_preliminary: bool = False  # the slow checks are still to come
@@ -159,11 +198,13 @@ class Review:
                 hosts |= suspicion.hosts
         return chosen, hosts
 
-    def checks_to_repeat(self, rules: Rules) -> list[Check]:
-        """All checks of the suspected kinds of subject, because a port may go from one fault to another."""
-        kinds = {suspicion.kind for suspicion in self.open.values()}
-        repeatable = (check for check in rules.checks if check.id in self.rests_on)
-        return [check for check in repeatable if check.definition.subject.kind in kinds or "fleet" in kinds]
+    def checks_to_repeat(self, rules: Rules, topology: Topology) -> list[Check]:
+        """Return all checks of the run. Those that simulate a large cloud are repeated only if its topology is in question."""
+        doubts_topology = any(suspicion.kind in ("object", "fleet") for suspicion in self.open.values())
+        if len(topology.ports) >= promises.LARGE_CLOUD_PORTS and not doubts_topology:
+            rules = rules.without_slow_checks()
+        evaluated = {check for results in self.results.values() for check in results.asserts}
+        return [check for check in rules.checks if check.id in evaluated]
 
     def consider(self, look: Look) -> None:
         """Settle what this look confirms or rules out."""
@@ -177,15 +218,35 @@ class Review:
             topics = dict.fromkeys([topic, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
             now = self._suspicion([finding for related in topics for finding in by_topic.pop(related, ())], topology)
             self._advance(topic, before, now, look)
-        if had_gap:
-            self._admit(by_topic, topology)
+            if before.kind == "port" and topic not in self.open:
+                port = before.findings[0].subject.key
+                self.latest.vms[port] = look.vms.get(port)
+        self._admit(by_topic, look, had_gap)
+        self._add_new_failures(look)
 
-    def _admit(self, by_topic: dict[str, list[Finding]], topology: Topology) -> None:
-        """Open a suspicion for each object that is faulty only in this reading, because the earlier readings may have lacked it."""
-        known = set(map(topic_of, filter(is_problem, self._first_findings()))).union(self.settled)
+    def _admit(self, by_topic: dict[str, list[Finding]], look: Look, had_gap: bool) -> None:
+        """Open a suspicion for each disagreement that fails only now. After a gap, an object's warning may be new as well."""
+        known = group_by(self._first_findings(), topic_of) | self.settled
         for topic, findings in by_topic.items():
-            if findings[0].subject.kind == "object" and any(map(is_problem, findings)) and topic not in known:
-                self.open[topic] = replace(self._suspicion(findings, topology), obstacle="changing")
+            suspicion = self._suspicion(findings, look.topology)
+            counts = is_problem if had_gap and suspicion.kind == "object" else _is_failure
+            is_known = any(counts(finding) or TRANSIT in finding.values for finding in known.get(topic, ()))
+            if is_known or not any(map(counts, findings)):
+                continue
+            is_changing = look.is_changing(suspicion)
+            # The old output of a host that was not asked again is bound to disagree with whatever has changed since.
+            if suspicion.hosts <= look.facts.renewed or not is_changing:
+                self.open[topic] = replace(suspicion, obstacle="overtaken" if is_changing and not had_gap else "new")
+                self.vms = look.vms
+
+    def _add_new_failures(self, look: Look) -> None:
+        """Keep the failures that have begun since the first collection, and that need no confirmation."""
+        known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.not_quiet())}
+        failures = (finding for finding in filter(_is_failure, look.findings) if finding.check not in self.rests_on)
+        new = {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
+        if new:
+            self.new_failures |= new
+            self.latest.groups = list(redundancy_groups(look.facts.indexed()))
 
     def _advance(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
         """Settle one suspicion, or note why it stays open. before, now: as the last look and this one show it."""
@@ -209,7 +270,9 @@ class Review:
             self._settle(topic, confirmed)
         elif now.claims:
             self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="changing")
-        elif before.kind == "pair" and not self.of_slices and not look.follows_a_change:
+        elif before.kind == "flow" and not look.clears_flow(before.findings[0]):
+            before.obstacle = "idle"
+        elif before.kind == "pair" and not self.of_slices and not look.follows_a_move:
             self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused
         else:
             self._settle(topic, now.findings or [_gone(finding, "gone") for finding in before.findings])
@@ -236,7 +299,9 @@ class Review:
         settled = dict(self.settled)
         earlier = Hindsight(record)
         for topic, suspicion in self.open.items():
-            if self.looks_taken:
+            if suspicion.obstacle == "overtaken":
+                settled[topic] = [_gone(finding, "overtaken") for finding in suspicion.findings]
+            elif self.looks_taken:
                 settled[topic] = [_unconfirmed(finding, suspicion.obstacle, rules) for finding in suspicion.findings]
             elif earlier.is_overtaken(list(filter(is_problem, suspicion.findings))):
                 settled[topic] = [_gone(finding, "overtaken") for finding in suspicion.findings]
@@ -245,13 +310,17 @@ class Review:
         return replace(self, open={}, settled=settled)
 
     def results_so_far(self) -> dict[str, CheckResults]:
-        """The first results, with what the looks have settled."""
-        untouched = [finding for finding in self._first_findings() if topic_of(finding) not in self.settled]
-        by_check = group_by(chain(untouched, *self.settled.values()), lambda finding: finding.check)
+        """Return the first results, with what the confirmation has settled or found."""
+        later = group_by(chain(self.new_failures.values(), *self.settled.values()), lambda finding: finding.check)
+
+        def is_current(finding: Finding) -> bool:
+            return (
+                topic_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.new_failures
+            )
 
         def updated(results: CheckResults) -> CheckResults:
-            compared = {check: by_check.get(check, []) for check in results.asserts if self.settled and check in self.rests_on}
-            return replace(results, findings=results.findings | compared, tool_errors=[*results.tool_errors, *self.tool_errors])
+            findings = {check: [*filter(is_current, results.not_quiet(check)), *later.get(check, ())] for check in results.asserts}
+            return replace(results, findings=findings, latest=self.latest, tool_errors=[*results.tool_errors, *self.tool_errors])
 
         return {role: updated(results) for role, results in self.results.items()}
 
@@ -261,7 +330,7 @@ class Review:
     def completed_by(self, whole: Review) -> Review:
         """Go on with a new review of all checks. If it suspects anything else than this one, it must consider the looks again."""
         suspected = (finding for suspicion in whole.open.values() for finding in suspicion.findings)
-        has_same_topics = whole.open.keys() == {*self.open, *self.settled}
+        has_same_topics = whole.open.keys() <= {*self.open, *self.settled}
         if self.of_slices or not has_same_topics or any(finding.check not in self.rests_on for finding in suspected):
             return whole
         return replace(self, results=whole.results, rests_on=whole.rests_on, is_preliminary=False)
@@ -285,10 +354,14 @@ class Review:
         return [repr((finding.check, finding.status, finding.subject.host, *choice)) for choice in product(*choices)]
 
 
+def _is_failure(finding: Finding) -> bool:
+    return finding.status == "fail"
+
+
 def _gone(finding: Finding, how: str) -> Finding:
     """Downgrade a finding that no longer holds to "info". how: "gone" or "overtaken", which selects the message."""
     message = t(f"look.{how}", message=finding.reason or finding.message)
-    return replace(finding, status="info", message=message, reason="", remedy=t("look.again"), values={SECOND_LOOK: "gone"})
+    return replace(finding, status="info", message=message, reason="", remedy=t("look.again"), values={SECOND_LOOK: how})
 
 
 def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:

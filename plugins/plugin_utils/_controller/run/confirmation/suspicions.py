@@ -33,7 +33,7 @@ class Suspicion:
     claims: dict[str, list[int | None]]  # what they say, each with the versions of the objects that it names
     constant: set[str]  # the claims that every look has shown
     hosts: set[str]  # whose answers they rest on
-    obstacle: Literal["changing", "unread", "unasked"] = "unasked"  # why it is still open
+    obstacle: Literal["changing", "unread", "unasked", "idle", "new", "overtaken"] = "unasked"  # why it is still open
 
     @property
     def kind(self) -> str:
@@ -72,7 +72,7 @@ def compares_readings(check: Check, record: Record) -> bool:
 def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
     """Those findings of comparing checks that need a second look. results: of all checks, by role."""
     topology = topology_of(record)
-    is_snapshot = _is_snapshot(topology)
+    is_consistent = is_snapshot(topology)
     declared = {check.id for check in rules.checks if check.definition.rests_on is not None}
     servers = server_hosts(record)
 
@@ -86,7 +86,7 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
             return subject.host not in servers and any(source.host in servers for source in finding.evidence)
         if subject.kind not in _OF_TOPOLOGY:
             return True
-        return _may_have_torn_gaps(topology) if finding.is_doubt else not is_snapshot
+        return _may_have_torn_gaps(topology) if finding.is_doubt else not is_consistent
 
     suspected = [finding for finding in filter(_needs_confirmation, comparisons) if spans_readings(finding)]
     return _without_symptoms(suspected, results, rules) if suspected else []
@@ -98,7 +98,7 @@ def _needs_confirmation(finding: Finding) -> bool:
 
 
 def needs_watch(finding: Finding) -> bool:
-    return not finding.waiver and bool(finding.values.get(_NEEDS_WATCH))
+    return bool(finding.values.get(_NEEDS_WATCH))
 
 
 def _may_have_torn_gaps(topology: Topology) -> bool:
@@ -109,7 +109,7 @@ def _may_have_torn_gaps(topology: Topology) -> bool:
     return topology.overlaps_writes or bool(topology.changing)
 
 
-def _is_snapshot(topology: Topology) -> bool:
+def is_snapshot(topology: Topology) -> bool:
     """Whether the reading is consistent: nothing was written during it, or in the _QUIET_S seconds before."""
     ages_s = chain((change.age_s for change in topology.changes), topology.copy_ages_s.values())
     return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_S for age_s in ages_s)
@@ -124,19 +124,19 @@ def _without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResul
         return suspected
     doubtful = set(map(finding_key, suspected))
     explained = set()
-    for cause in (*found.causes, *found.waived):
+    for cause in found.causes:
         if all(root.status == "fail" and finding_key(root) not in doubtful for root in cause.findings):
             explained |= {finding_key(symptom.finding) for symptom in cause.symptoms}
     return [finding for finding in suspected if finding_key(finding) not in explained]
 
 
 def is_problem(finding: Finding) -> bool:
-    """Whether a finding is not waived, and fails, warns or is in doubt.
+    """Whether a finding fails, warns or is in doubt.
 
     An unknown pair of hosts counts too, because only counters sampled at the same time tell an idle tunnel from a dead one.
     """
     is_undecided_pair = finding.status == "unknown" and finding.subject.kind == "pair" and bool(finding.subject.peer)
-    return not finding.waiver and (finding.status in ("fail", "warn") or finding.is_doubt or is_undecided_pair)
+    return finding.status in ("fail", "warn") or finding.is_doubt or is_undecided_pair
 
 
 def topic_of(finding: Finding) -> str:

@@ -10,6 +10,7 @@ from typing import Any
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
+from ...diagnosis.types import Diagnosis, NumberedCause
 from ...model import AFFECTED_PORTS, Function
 from ...texts import t
 from ...topology.guest_state import Party
@@ -28,7 +29,7 @@ _TOLD_BY_STAGES = ("vm.guest.state", "topology.port.vm_admin")
 class Faults:
     """Sorts a diagnosis into stages. host, gateways: inventory names of the port's host, and of those with its uplinks."""
 
-    def __init__(self, topology: Topology, diagnosis: Entry, vm: ResolvedEndpoint, host: str | None, gateways: Collection[str]) -> None:
+    def __init__(self, topology: Topology, diagnosis: Diagnosis, vm: ResolvedEndpoint, host: str | None, gateways: Collection[str]) -> None:
         self._topology = topology
         self._diagnosis = diagnosis
         self._details = CheckDetails.of(diagnosis)
@@ -45,15 +46,15 @@ class Faults:
         return function not in self._functions or self._functions[function]["state"] != "not_offered"
 
     def breaking(self, name: str, function: Function) -> list[Stage]:
-        """A broken stage `name` for each cause that hurts this port and breaks `function`, such as "dhcp", on the hosts that provide it."""
-        status = self._functions.get(function)
-        causes = [cause for cause in self._causes_on_providers(function) if status and cause["number"] in status["causes"]]
-        return [Stage(name, Status.BROKEN, cause["description"], "operator", cause["remedy"]) for cause in filter(self._hurts_port, causes)]
+        """Return a broken stage `name` for each cause on the port's hosts that has cost it `function`, such as "dhcp"."""
+        causes = [cause for cause in self._causes_on_providers(function) if self._has_lost(function, cause)]
+        return [Stage(name, Status.BROKEN, cause["description"], "operator", cause["remedy"]) for cause in causes]
 
-    def _hurts_port(self, cause: Entry) -> bool:
-        """Whether a cause lists this port as affected. One that lists no ports is assumed to hurt it, unless it only reduces capacity."""
-        ports = affected_ports(cause)
-        return self._vm["port"] in ports if ports else not cause["impact"]["only_capacity"]
+    def _has_lost(self, function: Function, cause: NumberedCause) -> bool:
+        """Tell whether the port has lost a function to a cause. One whose VMs are not known may have broken it for any."""
+        if not cause["impact"]["vm_count"]:
+            return function in cause["impact"]["functions"]
+        return self._vm["port"] in affected_ports(cause, function)
 
     def unless_doubted(self, working: Stage, function: Function) -> list[Stage]:
         """The stages for the function's missed checks and warnings; if there are none, just `working`."""
@@ -92,9 +93,16 @@ class Faults:
         return None
 
     def of_host(self) -> list[Stage]:
-        """All causes on the port's host, also those that are not known to break anything that it needs."""
-        causes = self._causes_on_providers("connections")
-        return [Stage("host", Status.WARNING, cause["description"], "operator", cause["remedy"]) for cause in causes]
+        """Return a stage for each cause on hosts that affects the port, and a warning for each other cause on its own host."""
+        on_own_host = self._causes_on_providers("connections")
+        stages = []
+        for cause in self._diagnosis["causes"]:
+            is_affected = self._vm["port"] in affected_ports(cause) and not self._root_for_port(cause)
+            if is_affected or cause in on_own_host:
+                stages.append(
+                    Stage("host", Status.BROKEN if is_affected else Status.WARNING, cause["description"], "operator", cause["remedy"])
+                )
+        return stages
 
     def of_port(self, name: str) -> list[Stage]:
         """The causes and warnings about the port and its objects that belong to the stage "tap", "binding" or "topology"."""
@@ -130,7 +138,7 @@ class Faults:
         of_ports = (symptom for symptom in symptoms_of(group) if symptom["subject"]["kind"] == "port")
         return group["findings"][0] if any(map(self._is_about_port, of_ports)) else None
 
-    def _causes_on_providers(self, function: Function) -> list[Entry]:
+    def _causes_on_providers(self, function: Function) -> list[NumberedCause]:
         hosts = self._providers(function)
         return [cause for cause in self._diagnosis["causes"] if any(self._is_on(hosts, function, found) for found in _failures(cause))]
 

@@ -1,0 +1,230 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Apply waivers and maintenance, as the last stage before the causes are named (docs/internals/impact.md).
+
+There is one rule: a finding and its symptoms are suppressed only if the operator has accepted all of their impact.
+"""
+
+from __future__ import annotations
+
+import datetime
+import json
+import re
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
+from functools import cached_property
+from typing import NamedTuple
+
+from ..model import OTHER_HOST, Finding, Subject
+from ..texts import plain, t
+from .impact import Impact, blamed_hosts, count_servers
+from .types import OutOfServiceEntry
+from .waivers import WaiverRule
+
+Symptoms = Callable[[Iterable[Finding]], list[Finding]]
+
+_WORD = re.compile(r"[\w.-]+")
+_HOST_ANSWERED = "meta.host.answered"
+
+
+class _Acceptance(NamedTuple):
+    """What the operator has accepted by one waiver, or by declaring maintenance.
+
+    host   the host whose services may be down, if any
+    ports  the ports that may be affected
+    """
+
+    rule: WaiverRule | None
+    host: str = ""
+    ports: Collection[str] = ()
+
+
+@dataclass(frozen=True)
+class Suppression:
+    """The waivers and the maintenance of one run.
+
+    hosts, planned  all hosts of the run, and those in maintenance
+    guarded         the hosts that a role verifies; they keep their own findings during maintenance
+    effects         the checks that show only an effect, such as a peer that does not answer
+    """
+
+    impact: Impact
+    waivers: Sequence[WaiverRule]
+    today: datetime.date
+    hosts: Collection[str]
+    planned: frozenset[str]
+    guarded: Collection[str]
+    effects: Collection[str]
+
+    def apply(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> list[Finding]:
+        """Return the findings, waived or skipped where they are suppressed, and a note for each waiver that does not apply."""
+        accepted, objections = self._accepted(findings, symptoms_of)
+        # A failure that still counts keeps all its symptoms, so that its impact is complete.
+        explained = set(map(id, symptoms_of(finding for finding in findings if finding.status == "fail" and id(finding) not in accepted)))
+        roots = [finding for finding in findings if id(finding) in accepted and id(finding) not in explained]
+        suppressed = set(map(id, [*roots, *symptoms_of(roots)]))
+        revised = [_suppressed(one, accepted[id(one)].rule) if id(one) in suppressed else one for one in findings]
+        return revised + self._notes((finding for finding in findings if id(finding) not in suppressed), objections)
+
+    def _accepted(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> tuple[dict[int, _Acceptance], dict[int, str]]:
+        """Return what accepts each finding or symptom, and the objection to each that is not accepted. The keys are their id()."""
+        accepted: dict[int, _Acceptance] = {}
+        objections = {}
+        matched = [[finding, *symptoms_of([finding])] for finding in findings if any(self._acceptances(finding))]
+        # Symptoms come before their causes: one that is accepted by itself no longer counts against its cause.
+        for finding, *symptoms in sorted(matched, key=len):
+            remaining = [finding, *(symptom for symptom in symptoms if id(symptom) not in accepted)]
+            for acceptance in self._acceptances(finding):
+                objections[id(finding)] = self._objection(acceptance, remaining)
+                if not objections[id(finding)]:
+                    accepted.update(dict.fromkeys(map(id, remaining), acceptance))
+                    break
+        return accepted, objections
+
+    # What the operator has accepted
+
+    @cached_property
+    def _valid(self) -> list[WaiverRule]:
+        return [rule for rule in self.waivers if not rule.expired(self.today)]
+
+    def _host_waiver(self, host: str) -> WaiverRule | None:
+        return next((rule for rule in self._valid if rule.is_for_whole_hosts and fnmatchcase(host, rule.host)), None)
+
+    @cached_property
+    def _waived(self) -> frozenset[str]:
+        return frozenset(filter(self._host_waiver, self.hosts))
+
+    @cached_property
+    def _absent(self) -> set[str]:
+        """The hosts that may be away altogether."""
+        return {*filter(self.impact.is_spare, self.planned), *filter(self.impact.has_handed_over, self._waived)}
+
+    @cached_property
+    def _port_by_waiver(self) -> dict[WaiverRule, str]:
+        """The waivers whose subject names exactly one VM's port, with its UUID."""
+        with_subject = (rule for rule in self._valid if rule.subject.strip("*?"))
+        ports = {rule: [vm.port for vm in self.impact.vms if rule.names_port_of(vm)] for rule in with_subject}
+        return {rule: named[0] for rule, named in ports.items() if len(named) == 1}
+
+    def _acceptances(self, finding: Finding) -> Iterator[_Acceptance]:
+        """Yield the waivers and declarations that match a finding, whatever its impact."""
+        for host in self._hosts_accounting_for(finding):
+            rule = self._host_waiver(host)
+            # The VMs of a host outside the inventory are known only from the finding about it.
+            vms = self.impact.on_host(host) if host in self.hosts else self.impact.named_by(finding) or ()
+            yield _Acceptance(rule, host, {vm.port for vm in vms} if rule else ())
+        for rule in self._valid:
+            if rule.covers(finding) and not rule.is_for_whole_hosts:
+                yield _Acceptance(rule, ports={self._port_by_waiver.get(rule, "")})
+
+    def _hosts_accounting_for(self, finding: Finding) -> list[str]:
+        """Return the hosts that are out of service, and whose absence the finding may show."""
+        subject = finding.subject
+        host = subject.name if subject.kind == "agent" else subject.host
+        if finding.status in ("error", "info"):
+            return []
+        is_result = finding.status != "unknown" and finding.check != _HOST_ANSWERED
+        if self._is_planned(finding) or (self._host_waiver(host) and (is_result or host in self._absent)):
+            return [host]
+        others = {subject.peer, finding.values.get(OTHER_HOST)}
+        if finding.status == "unknown":
+            is_needed = finding.is_unsettled or self.impact.details[finding.check].needed_for
+            return sorted(self._absent & others.union(() if is_needed else _WORD.findall(finding.reason)))
+        return sorted(self._absent & others) if finding.check in self.effects else []
+
+    def _is_planned(self, finding: Finding) -> bool:
+        subject = finding.subject
+        is_guarded = subject.host in self.guarded and not subject.peer
+        return subject.host in self.planned and not is_guarded and self.impact.can_do_without(finding)
+
+    # The rule
+
+    def _objection(self, acceptance: _Acceptance, findings: Sequence[Finding]) -> str:
+        """Return why a finding and its symptoms cannot be suppressed, as a key of "objection" in en.yml; empty if they can."""
+        rule, host, ports = acceptance
+        at_fault = [host] if host else blamed_hosts([findings[0].subject])
+        failures = [finding for finding in findings if finding.status == "fail"]
+        if self._is_vital(failures, at_fault):
+            return "vital"
+        if rule and rule.accept_impact and rule.names_one_finding:
+            return ""
+        for loss in self.impact.losses(failures, at_fault):
+            if any(vm.port not in ports for vm in loss.vms):
+                return "vms"
+            is_on_waived_host = rule and host == loss.host and host in self._absent
+            if not loss.vms and not is_on_waived_host:
+                return "function"
+        return next(filter(None, (self._objection_to_service(failure, host) for failure in failures)), "")
+
+    def _is_vital(self, failures: Sequence[Finding], at_fault: Collection[str]) -> bool:
+        """Tell whether these failures take away the quorum or the last gateway."""
+        if any(failure.subject.kind in ("ensemble", "fleet") and self.impact.functions_of(failure) for failure in failures):
+            return True
+        of_hosts = (failure for failure in failures if self.impact.named_by(failure) is None)
+        return any(loss.function == "outside" and self.impact.is_last_gateway(loss.host) for loss in self.impact.losses(of_hosts, at_fault))
+
+    def _objection_to_service(self, failure: Finding, accepted_host: str) -> str:
+        host, details = failure.subject.host, self.impact.details[failure.check]
+        groups = self.impact.service_groups(failure)
+        if details.stops_service or details.redundant:
+            is_accepted = bool(host) and host == accepted_host and all(group.works_without(host) for group in groups)
+            if not is_accepted:
+                return "service"
+        misleads_clients = self.impact.functions_of(failure) and any(host in group.serving for group in groups if group.kind != "gateway")
+        return "clients" if misleads_clients else ""
+
+    # What the operator is told
+
+    def _notes(self, remaining: Iterable[Finding], objections: dict[int, str]) -> list[Finding]:
+        """Return a note for each waiver that matches a finding that still counts."""
+        notes: dict[WaiverRule, Finding] = {}
+        for finding in remaining:
+            for rule in self.waivers:
+                objection = "expired" if rule.expired(self.today) else objections.get(id(finding))
+                if objection and rule not in notes and rule.covers(finding):
+                    notes[rule] = _note(rule, finding, objection)
+        return list(notes.values())
+
+    def waived_ports(self, findings: Sequence[Finding]) -> set[str]:
+        """Return the ports that may not work, as the operator has accepted. findings: the result of apply()."""
+        lost = self.impact.losses((finding for finding in findings if finding.waiver), self._absent)
+        named = set(self._port_by_waiver.values()).intersection(finding.subject.key for finding in findings if finding.waiver)
+        unproven = [vm for vm in self.impact.vms if vm.attachment != "plugged" and (vm.host in self._waived or vm.port in named)]
+        return {vm.port for vms in (unproven, *(loss.vms for loss in lost)) for vm in vms}
+
+    def entries(self) -> Iterator[OutOfServiceEntry]:
+        """Describe the hosts that are in maintenance, and those that are waived as a whole."""
+        at_risk = (group for group in self.impact.groups if not group.works_without(*self.planned, *self._waived))
+        last_members = {member for group in at_risk for member in group.members}
+        for how, hosts in (("planned", self.planned - self._waived), ("waived", self._waived)):
+            if not hosts:
+                continue
+            absent = hosts & self._absent
+            hidden = count_servers(vm for host in absent for vm in self.impact.on_host(host))
+            parts = [t(f"service.{how}", hosts=plain.hosts(hosts), vms=hidden), *self.impact.what_is_left(absent)]
+            text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - (absent - last_members)))
+            yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(absent))
+
+
+def _suppressed(finding: Finding, rule: WaiverRule | None) -> Finding:
+    if rule and finding.status != "unknown":
+        return replace(finding, waiver=rule.waiver)
+    return replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={})
+
+
+def _note(rule: WaiverRule, finding: Finding, objection: str) -> Finding:
+    subject = finding.subject
+    keys = {"check": finding.check, "host": subject.host, "subject": subject.name if subject.host else str(subject), "accept_impact": True}
+    if finding.check == _HOST_ANSWERED:  # nothing on a silent host was checked
+        keys = {"check": "*", "host": subject.host}
+    accepting = ", ".join(f"{key}: {json.dumps(value)}" for key, value in keys.items() if value)
+    why = t(f"objection.{objection}", until=rule.waiver.until)
+    return Finding(
+        check="meta.waiver.expired" if objection == "expired" else "meta.waiver.exceeded",
+        subject=Subject("waiver", name=f"{rule.check} {rule.host} {rule.subject}", key=rule.check),
+        status="info",
+        layer=finding.layer,
+        message=t("objection.line", check=finding.check, subject=str(subject), why=why),
+        remedy=t(f"objection.{objection}_fix") if objection in ("expired", "vital") else t("objection.accept", keys=accepting),
+    )

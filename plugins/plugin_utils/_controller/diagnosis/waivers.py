@@ -1,0 +1,79 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Waivers: an operator's decision, with a reason and a last day, not to act on a finding. PRIVATE to the collection.
+
+diagnosis/suppression.py decides whether they apply.
+"""
+
+from __future__ import annotations
+
+import datetime
+from collections.abc import Sequence
+from fnmatch import fnmatchcase
+from pathlib import Path
+from typing import Any, Literal, get_args
+
+from ..check_files import read_yaml
+from ..model import Finding, Vm, Waiver
+from ..schema import FileError, Strict, Text, convert
+
+_Waivable = Literal["fail", "warn", "info"]
+
+
+class WaiverRule(Strict, frozen=True):
+    """An entry of a waiver file. check, host and subject are patterns (* and ?); the last matches a subject's name, key or text."""
+
+    check: Text
+    reason: Text
+    until: datetime.date  # the last day on which it holds
+    host: Text = "*"
+    subject: Text = "*"
+    status: _Waivable | None = None
+    accept_impact: bool = False
+
+    @property
+    def waiver(self) -> Waiver:
+        return Waiver(self.reason, self.until.isoformat())
+
+    def expired(self, today: datetime.date) -> bool:
+        return self.until < today
+
+    @property
+    def is_for_whole_hosts(self) -> bool:
+        """Whether it waives everything on hosts that it names."""
+        return self.check == self.subject == "*" and self.status is None and bool(self.host.strip("*?"))
+
+    def covers(self, finding: Finding) -> bool:
+        subject = finding.subject
+        if finding.status not in get_args(_Waivable) or self.status not in (None, finding.status):
+            return False
+        if not fnmatchcase(finding.check, self.check) or not fnmatchcase(subject.host, self.host):
+            return False
+        return any(fnmatchcase(name, self.subject) for name in (subject.name, subject.key, str(subject)))
+
+    def names_port_of(self, vm: Vm) -> bool:
+        return any(fnmatchcase(name, self.subject) for name in (vm.port, vm.interface or f"tap{vm.port[:11]}", f"{vm.host}:{vm.interface}"))
+
+    @property
+    def names_one_finding(self) -> bool:
+        """Whether it names its check, and its host or subject, without wildcards."""
+        return _is_literal(self.check) and (_is_literal(self.host) or _is_literal(self.subject))
+
+
+def _is_literal(pattern: str) -> bool:
+    return "*" not in pattern
+
+
+def load_waivers(source: Path | str | Sequence[Any]) -> list[WaiverRule]:
+    """The waivers of a file (a list, or a mapping with the list "waivers") or of a list. Raises FileError, one line."""
+    if isinstance(source, (str, Path)):
+        place = str(source)
+        data = read_yaml(Path(source), FileError)
+        if isinstance(data, dict):
+            data = data.get("waivers")
+    else:
+        place = "waivers"
+        data = list(source)
+    if not isinstance(data, list):
+        raise FileError(f"{place}: has no list of waivers")
+    return [convert(entry, WaiverRule, f"{place}: waiver {number}", FileError) for number, entry in enumerate(data, 1)]
