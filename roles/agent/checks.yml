@@ -55,7 +55,6 @@ checks:
       proof: {run: 'pgrep -lf [M]idolman || echo stopped', output: agent.processes}
     causes:
       effect: true
-      failure: {modes: [agent_start]}
       seen_directly: true
       ruled_out_by: [nsdb.zookeeper.session]
     explains:
@@ -111,7 +110,6 @@ checks:
       proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
     causes:
       effect: true
-      failure: {modes: [agent_start]}
       circumstantial: true
     explains:
       # Seen on a real agent of 2015.06.
@@ -203,7 +201,6 @@ checks:
       proof: {run: '', output: agent.watchdog_log, line: died}
     causes:
       effect: true
-      failure: {modes: [agent_start]}
     explains:
       - checks: [overlay.host.alive, bgp.session, bgp.session.stable, overlay.datapath.exists, agent.bindings.port_active]
         join: same

@@ -415,7 +415,6 @@ checks:
         line: ^{name}
     causes:
       effect: true
-      failure: {modes: [silence], over: [uplink]}
       group_by: key
     explains:
       - checks: [bgp.session]
@@ -544,7 +543,6 @@ checks:
       picture: bgp_sessions
     causes:
       effect: true
-      failure: {modes: [loss], over: [uplink], reasons: {down_reason: []}}
       group_by: key
     explains:
       - checks: [bgp.prefixes, bgp.routes.default]
@@ -601,7 +599,6 @@ checks:
         line: ^{name}
     causes:
       effect: true
-      failure: {modes: [loss, large_packets], over: [uplink], reasons: {last_reset_reason: []}}
 
   - id: bgp.prefixes
     asserts: The peer sends prefixes, and stays below the agent's limit.

@@ -28,7 +28,6 @@ checks:
       proof: {run: 'pgrep -lf [C]assandraDaemon || echo stopped', output: agent.processes}
     causes:
       effect: true
-      failure: {modes: [cassandra_start]}
       conclusive: true
       seen_directly: true
       ruled_out_by: [cassandra.native_port]
@@ -173,7 +172,6 @@ checks:
       picture: ring
     causes:
       effect: true
-      failure: {modes: [silence], over: [cassandra]}
       per_path: true
       shows_partition: {rank: 6}
       members_from: cassandra.process

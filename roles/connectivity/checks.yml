@@ -126,7 +126,6 @@ checks:
       tunnel_map: {fail: lost, pass: tested}
     causes:
       effect: true
-      failure: {modes: [tunnel, loss], over: [tunnel]}
       explained_like: [overlay.tunnel.delivery]
       one_way: true
       needs_network: true
@@ -163,7 +162,6 @@ checks:
       tunnel_map: {fail: lost, pass: tested}
     causes:
       effect: true
-      failure: {modes: [tunnel], over: [tunnel]}
 
   - id: connectivity.tunnel.full_size
     asserts: The tunnel carries packets as large as the MTU that DHCP offers.
@@ -185,7 +183,6 @@ checks:
       tunnel_map: {fail: narrow, pass: tested}
     causes:
       effect: true
-      failure: {modes: [large_packets], over: [tunnel]}
       explained_like: [overlay.tunnel.large]
       one_way: true
     explains:
@@ -216,7 +213,6 @@ checks:
       tunnel_map: {fail: narrow, pass: tested}
     causes:
       effect: true
-      failure: {modes: [tunnel, loss], over: [tunnel]}
       explained_like: [overlay.tunnel.large]
       one_way: true
     explains:
@@ -305,7 +301,6 @@ checks:
       tunnel_map: {fail: slow, pass: tested}
     causes:
       effect: true
-      failure: {modes: [delay], over: [tunnel]}
 
   - id: connectivity.times
     asserts: The steps of the connectivity test were timed.

@@ -38,7 +38,6 @@ checks:
       proof: {output: nsdb.zookeeper_connect, line: '{result}'}
     causes:
       effect: true
-      failure: {modes: [connections, silence], over: [zookeeper], reasons: {result: [timeout, unreachable]}}
       needs_network: true
       per_path: {result: [timeout]}
       shows_partition: {rank: 3, values: {result: [timeout, unreachable]}}
@@ -90,7 +89,6 @@ checks:
         look_for: no connection
     causes:
       effect: true
-      failure: {modes: [connections, loss], over: [zookeeper]}
       needs_network: true
     explains:
       # Seen on a real agent of 2015.06.
@@ -155,7 +153,6 @@ checks:
       rate: true
     causes:
       effect: true
-      failure: {modes: [loss], over: [zookeeper]}
       needs_network: true
 
   - id: nsdb.cassandra.connect
@@ -174,7 +171,6 @@ checks:
       proof: {output: nsdb.cassandra_connect, line: '{result}'}
     causes:
       effect: true
-      failure: {modes: [connections, silence], over: [cassandra], reasons: {result: [timeout, unreachable]}}
       needs_network: true
       per_path: {result: [timeout]}
       shows_partition: {rank: 4, values: {result: [timeout, unreachable]}}

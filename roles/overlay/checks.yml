@@ -522,7 +522,6 @@ checks:
         line: '{name}'
     causes:
       effect: true
-      failure: {modes: [tunnel, large_packets, queue], over: [tunnel]}
       needs_network: true
 
   - id: overlay.tunnel.dropped
@@ -552,7 +551,6 @@ checks:
         line: '{name}'
     causes:
       effect: true
-      failure: {modes: [tunnel, large_packets, queue], over: [tunnel]}
       needs_network: true
     explains:
       - checks: [overlay.tunnel.delivery]
@@ -581,7 +579,6 @@ checks:
       rate: true
     causes:
       effect: true
-      failure: {modes: [tunnel], over: [tunnel]}
       needs_network: true
 
   - id: overlay.tunnel.balance
@@ -642,7 +639,6 @@ checks:
       tunnel_map: {fail: lost, pass: fine}
     causes:
       effect: true
-      failure: {modes: [tunnel, loss], over: [tunnel]}
       one_way: true
       needs_network: true
       per_path: true
@@ -683,7 +679,6 @@ checks:
       tunnel_map: {fail: narrow, pass: fine}
     causes:
       effect: true
-      failure: {modes: [tunnel, large_packets], over: [tunnel]}
       one_way: true
       per_path: true
     explains:

@@ -26,7 +26,6 @@ checks:
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
-      lists_interfaces: true
       conclusive: true
       ruled_out_by: [underlay.link.oper_up]
     explains:
@@ -160,7 +159,6 @@ checks:
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
       effect: true
-      failure: {modes: [errors]}
     explains:
       - checks: [underlay.ping.server]
         join: pair
@@ -211,7 +209,6 @@ checks:
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
     causes:
       effect: true
-      failure: {modes: [queue]}
     explains:
       - checks: [underlay.ping.server]
         join: pair
@@ -301,8 +298,6 @@ checks:
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
-    causes:
-      lists_interfaces: true
     explains:
       - through: [packet_loss, isolation, timeouts]
         because: Packets are lost each time the link goes down.
@@ -568,7 +563,6 @@ checks:
       tunnel_map: {fail: narrow, pass: pinged}
     causes:
       effect: true
-      failure: {modes: [large_packets], over: [tunnel]}
       per_path: true
     explains:
       - checks: [underlay.mtu.server]
@@ -895,7 +889,6 @@ checks:
       volatile: [state]
     causes:
       effect: true
-      failure: {modes: [silence], over: [tunnel, zookeeper, cassandra]}
       needs_network: true
       configured_in: the tunnel zone, the agents' list of servers or the routes
     explains:
@@ -966,7 +959,6 @@ checks:
       probes_peer: true
     causes:
       effect: true
-      failure: {modes: [silence], over: [tunnel]}
       needs_network: true
       per_path: true
       shows_partition: {rank: 1, values: {status: [fail]}}
@@ -1024,7 +1016,6 @@ checks:
       tunnel_map: {fail: slow, pass: pinged}
     causes:
       effect: true
-      failure: {modes: [loss], over: [tunnel]}
       per_path: {status: [fail]}
     explains:
       - checks: [underlay.kernel.reassembly]
@@ -1080,7 +1071,6 @@ checks:
         line: duplicates
     causes:
       effect: true
-      failure: {modes: [duplicates], over: [tunnel]}
       circumstantial: true
 
   - id: underlay.ping.server
@@ -1109,7 +1099,6 @@ checks:
         line: ' [1-9][\d.]*% packet loss|Frag needed|too long|is unreachable'
     causes:
       effect: true
-      failure: {modes: [loss, silence], over: [zookeeper, cassandra]}
       needs_network: true
       per_path: {status: [fail]}
     explains:
@@ -1148,7 +1137,6 @@ checks:
         section: '{name}'
     causes:
       effect: true
-      failure: {modes: [large_packets], over: [zookeeper, cassandra]}
       per_path: true
 
   - id: underlay.firewall.ports
@@ -1771,7 +1759,6 @@ checks:
       proof: {run: nstat -asz; tc -s qdisc show; ip -s link show}
     causes:
       effect: true
-      failure: {modes: [queue, tap]}
       circumstantial: true
       group_by: key
     explains:
@@ -2338,7 +2325,6 @@ checks:
       proof: {run: 'systemctl --no-pager list-timers --all', output: underlay.watch}
     causes:
       effect: true
-      failure: {modes: [loss], over: [tunnel]}
     explains:
       - checks: [underlay.watch.path]
         join: pair
@@ -2374,7 +2360,6 @@ checks:
       proof: {run: 'ping -n -c 120 {name}', output: underlay.watch}
     causes:
       effect: true
-      failure: {modes: [loss], over: [tunnel]}
     explains:
       - checks: [underlay.ping.peer, underlay.ping.quality, underlay.ping.server, underlay.mtu.path, underlay.mtu.server,
                  overlay.tunnel.delivery, nsdb.zookeeper.connect, nsdb.cassandra.connect, nsdb.watch.session]

@@ -20,7 +20,6 @@ checks:
       proof: {output: agent.processes, run: 'pgrep -lf [Q]uorumPeerMain || echo stopped'}
     causes:
       effect: true
-      failure: {modes: [zookeeper_start]}
       conclusive: true
       seen_directly: true
       ruled_out_by: [zookeeper.ruok, zookeeper.mode]
@@ -151,7 +150,6 @@ checks:
       picture: voters
     causes:
       effect: true
-      failure: {modes: [zookeeper_member]}
       needs_network: true
     explains:
       - checks: [zookeeper.followers]
@@ -420,7 +418,6 @@ checks:
       label: election ports unreachable
     causes:
       effect: true
-      failure: {modes: [silence], over: [zookeeper]}
       needs_network: true
       per_path: true
       shows_partition: {rank: 5}
@@ -559,7 +556,6 @@ checks:
         line: ^Outstanding
     causes:
       effect: true
-      failure: {modes: [delay], over: [zookeeper]}
     explains:
       - through: [expired_sessions]
         because: Sessions expire when the server is too slow.
@@ -602,7 +598,6 @@ checks:
         line: ^Latency
     causes:
       effect: true
-      failure: {modes: [delay], over: [zookeeper]}
     explains:
       - checks: [zookeeper.outstanding]
         join: all
@@ -837,7 +832,6 @@ checks:
       proof: {run: 'grep -e LOOKING -e LEADING -e FOLLOWING /var/log/zookeeper/zookeeper.log | tail', output: underlay.watch}
     causes:
       effect: true
-      failure: {modes: [zookeeper_member]}
     explains:
       - checks: [nsdb.watch.session]
         join: all

@@ -96,8 +96,6 @@ def judge_proof(advice: Advice, patterns: tuple[str, ...]) -> None:
 def attempts_for(cause: Mapping[str, Any]) -> list[list[Fix]]:
     """The first fix of every finding, then the fallback of every finding, and so on: "do the same on …" spelt out."""
     printed = fixes_in(cause["remedy"])
-    if any(difference["weight"] == "cause" for difference in cause.get("differences", ())):  # its findings are only effects
-        return [[fix] for fix in printed]
     of_findings = [fixes_in(finding["remedy"], finding["subject"]["host"]) for finding in cause["findings"]]
     return [list(dict.fromkeys(fixes[number] for fixes in of_findings if number < len(fixes))) for number in range(len(printed))]
 

@@ -91,6 +91,7 @@ netem:
   source: https://github.com/litmuschaos/litmus/issues/3530
   says: 'netem'
   first_try: host
+  now: host
   hosts: {A: compute}
   simulator:
     - {host: A, item: underlay.ip_link, regex: [['(eth1: .* qdisc )\S+', '\1netem']]}

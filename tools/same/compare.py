@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("MIDONET_SAME_CACHE") or ROOT / ".cache/same")
-KINDS = ("records", "faults", "cases", "twins", "checks", "traces")
+KINDS = ("records", "faults", "cases", "checks", "traces")
 _NOWHERE = "(?!)"
 _SHOWN = 5  # differences of one case
 _PROSE = re.compile(r"[a-z] [a-z]")

@@ -4,7 +4,6 @@
 records  every record that is kept in the repository, and one for each real tree of NSDB
 faults   the smallest generated fleet with each fault, and healthy ones, of both generations
 cases    the edited records of tests/cases
-twins    fleets whose cause is named by a difference from working hosts
 checks   the small fleets in which each check fails, warns or cannot decide
 
 The name of a record ends with a digest of what it was made from, so that it and its snapshots can be used again.
@@ -33,7 +32,6 @@ import real_neutron  # noqa: E402
 import recorded_cloud  # noqa: E402
 import recorded_nsdb  # noqa: E402
 import test_cases  # noqa: E402
-import test_twins  # noqa: E402
 from accuracy_cases import GENERATIONS  # noqa: E402
 from accuracy_harness import faults_of, smallest  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
@@ -127,12 +125,6 @@ def edited_records() -> Iterator[Input]:
             yield Input(name.replace("/", "-"), bases + digest_of(directory), writer)
 
 
-def twin_fleets() -> Iterator[Input]:
-    digest = generator_digest()
-    for name, case in test_twins.CASES.items():
-        yield Input(f"twins-{name.replace(' ', '-')}", digest + _digest_of_case(case), partial(test_twins.write_record, case))
-
-
 def fleets_of_checks() -> Iterator[Input]:
     digest = generator_digest()
     for case in check_cases.CASES:
@@ -159,7 +151,6 @@ def main(directory: str, *kinds: str) -> None:
         "records": kept_records,
         "faults": generated_fleets,
         "cases": edited_records,
-        "twins": twin_fleets,
         "checks": fleets_of_checks,
     }
     Path(directory).mkdir(parents=True, exist_ok=True)

@@ -181,14 +181,10 @@ class PossibleCause:
 
 @dataclass(frozen=True)
 class Difference:
-    """A way in which a suspected host differs from its peers. It is not a finding.
-
-    weight  cause: it is the title; candidate: it is one of several that can produce the failure; remark: an unusual firewall rule
-    """
+    """A firewall rule that a suspected host has and its peers lack. It is not a finding."""
 
     host: str
     text: str
-    weight: Literal["cause", "candidate", "remark"]
 
 
 # One log message: its finding on each host that logs it.

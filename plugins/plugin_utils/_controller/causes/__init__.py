@@ -11,18 +11,15 @@ from __future__ import annotations
 from .declarations import EdgeError, read_edges
 from .edges import Edge, Edges, checks_to_know, values_to_know
 from .root_causes import RootCauses, find, symptom_lookup
-from .twins import Surroundings, with_contrasts
 
 __all__ = [
     "Edge",
     "EdgeError",
     "Edges",
     "RootCauses",
-    "Surroundings",
     "checks_to_know",
     "find",
     "read_edges",
     "symptom_lookup",
     "values_to_know",
-    "with_contrasts",
 ]

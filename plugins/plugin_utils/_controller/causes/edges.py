@@ -57,10 +57,10 @@ class Edges:
 def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     """The checks whose passing findings are needed even if they never failed.
 
-    They identify voters, agents and interfaces, and rule out failures of checks that could not be evaluated.
+    They identify voters and agents, and rule out failures of checks that could not be evaluated.
     """
     traits = edges.traits
-    needed = {*traits.having("members_from").values(), *traits.having("lists_interfaces")}
+    needed = set(traits.having("members_from").values())
     consulted = set(traits.having("shows_partition"))
     for condition in edges.host_conditions:
         consulted.add(condition.check)
@@ -77,5 +77,4 @@ def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
 def values_to_know(edges: Edges, check: str) -> frozenset[str]:
     """The values to keep from passing findings."""
     traits = edges.traits[check]
-    uses = ["used_for"] if traits.lists_interfaces else []
-    return frozenset((*JOINED_VALUES, *uses, traits.other_hosts, *traits.settings))
+    return frozenset((*JOINED_VALUES, traits.other_hosts, *traits.settings))

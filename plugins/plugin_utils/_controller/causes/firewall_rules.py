@@ -71,7 +71,7 @@ def _unique_rules(
                 rules_of_peers = [rules_of(peer)[tool] for peer in peers if tool in rules_of(peer)]
                 is_unique = not any(general_form in of_peer for of_peer in rules_of_peers)
                 if is_unique and len(rules_of_peers) >= _FEWEST_PEERS:
-                    yield Difference(suspect, t("cause.unique_rule", tool=tool, rule=text, n=len(rules_of_peers)), "remark")
+                    yield Difference(suspect, t("cause.unique_rule", tool=tool, rule=text, n=len(rules_of_peers)))
 
 
 def _peers(suspect: str, suspects: Collection[str], groups: Mapping[str, Collection[str]]) -> list[str]:

@@ -7,7 +7,6 @@ docs/reference/check-keys.md and docs/reference/cause-edges.md explain them with
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Annotated, Any, Literal
 
 from msgspec import Meta, field
@@ -62,24 +61,6 @@ class EdgeEntry(Strict, frozen=True):
 
 # ---- under `causes`
 
-_NetworkMode = Literal["delay", "duplicates", "errors", "large_packets", "loss", "queue", "silence", "tap", "tunnel"]
-_ServiceMode = Literal["agent_start", "cassandra_start", "connections", "zookeeper_member", "zookeeper_start"]
-
-
-class FailureMode(Strict, frozen=True):
-    """How a check's subject fails, in the terms of causes/twins/factors.yml.
-
-    over     the uses of the interfaces that its traffic takes
-    reasons  the fields of a finding that say why it fails, each with the values that are too vague to count as a reason
-    """
-
-    modes: list[_NetworkMode | _ServiceMode]
-    over: list[Literal["tunnel", "uplink", "zookeeper", "cassandra", "default_route"]] = []
-    reasons: dict[str, list[str]] = {}
-
-    def has_reason(self, values: Mapping[str, Any]) -> bool:
-        return any(values.get(name) and values[name] not in vague for name, vague in self.reasons.items())
-
 
 class Outage(Strict, frozen=True):
     """The wording for a failure of a group of servers, such as a lost quorum."""
@@ -123,7 +104,6 @@ class Traits(Strict, frozen=True):
     from_log: bool = False  # it reports what a service logs
     needs_network: bool = False  # a host that is cut off explains its failures
     one_way: bool = False  # a finding about a pair holds only from its host to its peer
-    lists_interfaces: bool = False  # its subjects are the interfaces that FailureMode.over chooses from
     explained_like: OneOrMore[CheckId] = []  # whatever explains those checks explains this one
     ruled_out_by: OneOrMore[CheckId] = []  # where one of those passes, this one is no possible cause
     members_from: CheckId = ""  # a finding about the whole fleet belongs to the hosts of that check
@@ -135,7 +115,6 @@ class Traits(Strict, frozen=True):
     group_by: Literal["key", "name"] | None = None  # findings whose subjects share this are one cause
     per_path: bool | AllowedValues = False  # one bad path of several can produce its failures, or those with these values
     shows_partition: PartitionSign | None = None
-    failure: FailureMode | None = None
     outage: Outage | None = None
     needs_confirmation: ConfirmationRule | None = None
 

@@ -417,9 +417,7 @@ def _cause(cause: Cause, inputs: DiagnosisInput) -> CauseEntry:
         "symptoms": symptoms,
         "remedy": cause.remedy,
         "quotes": [_message(message) for message in cause.quotes if not _is_in_findings(message, cause)],
-        "differences": [
-            {"host": difference.host, "text": difference.text, "weight": difference.weight} for difference in cause.differences
-        ],
+        "differences": [{"host": difference.host, "text": difference.text, "weight": "remark"} for difference in cause.differences],
         "folded": cause.folded,
         "group": cause.group,
     }

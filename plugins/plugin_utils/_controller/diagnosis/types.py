@@ -174,12 +174,9 @@ class SymptomGroup(TypedDict):
 class DifferenceEntry(TypedDict):
     """A way in which a suspected host differs from its peers."""
 
-    host: Annotated[str, "The suspected host, or a list of them in words."]
-    text: Annotated[str, "The host's value, with its peers' value in brackets; or the firewall rule."]
-    weight: Annotated[
-        Literal["cause", "candidate", "remark"],
-        "cause: the title names it; candidate: one of several that can produce the failure; remark: an unusual firewall rule.",
-    ]
+    host: Annotated[str, "The suspected host."]
+    text: Annotated[str, "The firewall rule that its peers lack."]
+    weight: Annotated[Literal["remark"], "It is a hint, and does not decide the title."]
 
 
 class MessageEntry(TypedDict):

@@ -56,7 +56,7 @@ _CLIENT_PORTS = {"api": api_port, "cassandra": cassandra_port, "zookeeper": zook
 # The server itself under another main class, or what forwards to its container.
 _MAYBE_THE_SERVER = ("java", "jsvc", "docker-proxy")
 _ANY_ADDRESS = ("*", "0.0.0.0", "::")
-_TWINS = 10  # enough agents to tell how they are installed
+_COMPARED_AGENTS = 10  # enough agents to tell how they are installed
 _RECENT_S = 600
 # These only repeat that the other end is gone.
 _ECHO = re.compile(r"(?i)\bdown\b|\bdead\b|timed? ?out|cannot open channel|connection (?:refused|reset|broken)|no route|broken pipe|eof")
@@ -91,7 +91,7 @@ def _not_installed(fleet: Fleet, host: Host, service: Service) -> Obstacle | Non
     if host.agent["packages"] is None or not host.is_complete("agent", "agent.packages") or _package(host, service):
         return None
     # A cloud that was built from source has no packages anywhere.
-    other_hosts = fleet.agents[:_TWINS] if service == "agent" else fleet.hosts
+    other_hosts = fleet.agents[:_COMPARED_AGENTS] if service == "agent" else fleet.hosts
     package = next(filter(None, (_package(other, service) for other in other_hosts)), None)
     return _obstacle("installed", host, "agent.packages", package=package) if package else None
 

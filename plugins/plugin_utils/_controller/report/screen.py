@@ -136,16 +136,9 @@ class _Screen(Page):
             self._explains(cause)
         elif cause["explains"]["findings"]:
             self.put("    ", _symptom_count(cause), "dim", most=1)
-        self._differences(cause["differences"])
+        for difference in cause["differences"]:
+            self.put("      ", t("cause.remark", host=plain(difference["host"]), difference=plain(difference["text"])), "dim", most=2)
         self._advice(cause)
-
-    def _differences(self, differences: Sequence[Mapping[str, Any]]) -> None:
-        for difference in differences:
-            words = {"host": plain(difference["host"]), "difference": plain(difference["text"])}
-            if difference["weight"] == "candidate":
-                self.put("    ?   ", t("cause.candidate", **words), "yellow")
-            elif difference["weight"] == "remark":
-                self.put("      ", t("cause.remark", **words), "dim", most=2)
 
     def _short_cause(self, cause: Mapping[str, Any]) -> None:
         self._title(cause, keep_certainty=False)

@@ -56,10 +56,6 @@ class _AllResults:
             for role_results in self._results:
                 yield from role_results.quiet_of(check)
 
-    def of_check(self, check: str) -> Iterator[Finding]:
-        yield from (finding for finding in self.findings if finding.check == check)
-        yield from self.quiet_of(check)
-
     def sightings_of(self, hosts: Collection[str]) -> Iterator[Finding]:
         """The passed or skipped findings of other hosts that probed these hosts."""
         if not hosts:
@@ -125,8 +121,8 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
 
     errors = [*_collection_errors(record), *results.tool_errors]
     errors += _not_yet_reported(overview.crashes, errors)
+    effects = rules.edges.traits.having("effect")
     try:
-        effects = rules.edges.traits.having("effect")
         counting = [replace(finding, status="skipped") if finding.waiver else finding for finding in results.findings]
         roots = causes.find(counting, rules.edges, overview.labels, results.quiet_of, effects)
         waived = causes.find([finding for finding in results.findings if finding.waiver], rules.edges)
@@ -134,7 +130,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         roots = waived = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")
     try:
-        root_causes = with_differences(record, answered, roots.causes, rules, results.of_check)
+        root_causes = with_differences(record, answered, roots.causes, effects)
     except Exception as error:  # the causes hold without them
         root_causes = roots.causes
         errors.append(f"comparing hosts: {crash_text(error)}")

@@ -157,7 +157,6 @@ cause:
   impact_projects: ["{listed}, and those of {more:more project} (affected.csv)", "{listed}"]
   look_for: "look for: {what}"
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
-  candidate: "may be the cause, on {host}: {difference}"
   remark: "on {host}: {difference}"
   rule_first: "Check first whether the firewall rules that only {host} has are to blame. {fix}"
   unique_rule: "an {tool} rule that {n} other hosts don't have: {rule}"
@@ -204,16 +203,6 @@ table:
   host: asked
   files: "wrote matrix.html, matrix.csv and matrix.json to {directory}"
   more: -v shows all the data. A dash means none, unless a line with ? says that it is unknown.
-# A difference that is the cause.
-twin:
-  title: "{hosts}: {difference}"
-  difference: "{place} has {settings} ({values} {twins})"
-  named: "on {names}"
-  counted: "on {n} working hosts"
-  when_healthy: in the last healthy run
-  unset: not set
-  remedy: "Before you change anything, check that {test}. If so, {fix}."
-  otherwise: ["{fix} If not: {of_effect}", "{fix}"]
 
 title:
   more: ["{title} (and {n} more)", "{title}"]

@@ -113,8 +113,3 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
 )
 def test_the_cause_stands_alone(host: str, changes: Changes, title: str, tmp_path: Path) -> None:
     assert title in only_cause(host, changes, tmp_path)["description"]
-
-
-def test_a_file_that_the_server_cannot_read_is_listed_first(tmp_path: Path) -> None:
-    cause = only_cause("zk1", edit("agent.files", "644 root", "600 root") + STOPPED, tmp_path)
-    assert "600 root" in cause["differences"][0]["text"]
