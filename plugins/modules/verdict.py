@@ -22,7 +22,7 @@ options:
     description: The result of M(midonet.diagnostics.diagnose).
     type: dict
   kind:
-    description: Use V(gather) for a run without checks, to report only failures of the collection itself.
+    description: Use V(gather) for a run without checks, which fails only on an internal error or if no host answered.
     type: str
     choices: [fleet, gather]
     default: fleet

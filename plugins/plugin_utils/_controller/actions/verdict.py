@@ -12,6 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from ..record.playbooks import playbook_named
+from ..record.record import ANSWERED, Record
+from ..texts import plain
 from . import errors
 from .base import BaseAction
 
@@ -42,15 +44,20 @@ class ActionModule(BaseAction):
             crashes += arguments.get("tool_errors") or ()
             return _role_verdict(arguments, crashes, str(task_vars.get("inventory_hostname", "")))
         if not playbook_named(arguments.get("kind", "")).diagnoses:
-            return _gather_verdict(crashes, log)
+            return _gather_verdict(record, crashes, log)
         return _run_verdict(arguments.get("diagnosed") or {}, crashes, log)
 
 
-def _gather_verdict(crashes: list[str], log: Path) -> dict[str, Any]:
-    """Gathering evaluates nothing, so only an internal error fails it."""
+def _gather_verdict(path: str, crashes: list[str], log: Path) -> dict[str, Any]:
+    """Fail on an internal error, or if no host answered. The parts of a sliced run must be handed over, so merge decides for them."""
     if crashes:
         return errors.crash_result(f"{crashes[0]}; see {log}")
-    return {"msg": "no internal errors"}
+    record = Record.open(path)
+    silent = [host for host in record.hosts() if record.host(host).state not in ANSWERED]
+    if record.run.plan or record.run.playbook.splits or not silent:
+        return {"msg": "no internal errors"}
+    is_empty = len(silent) == len(record.hosts())
+    return {"failed": is_empty, "verdict": "incomplete", "msg": f"incomplete: nothing was collected from {plain.hosts(silent)}"}
 
 
 def _run_verdict(diagnosed: Mapping[str, Any], crashes: list[str], log: Path) -> dict[str, Any]:
