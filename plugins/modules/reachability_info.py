@@ -14,7 +14,7 @@ description:
   - Simulates each request and its reply through ports, networks, routers, security groups, firewalls, NAT and load balancers, and names
     the object that stops it. No traffic is sent, so tunnels and the VMs themselves are not tested.
   - Without O(questions) it returns the whole matrix for IPv4, which is each address that answers, with who reaches it and on which
-    services.
+    services. The matrix is computed as if all links, agents and BGP sessions were up, whereas questions use their real state.
   - Run it on one host that has Python and reaches ZooKeeper, such as an agent's. On an API host, the API stands in if that fails.
 options:
   questions:
@@ -147,7 +147,7 @@ matrix:
   type: dict
   contains:
     vms:
-      description: The senders. A running VM is listed once for each of its fixed addresses.
+      description: The senders. A VM with a bound port is listed once for each of its fixed addresses.
       type: list
       elements: dict
       contains:
@@ -248,9 +248,24 @@ matrix:
         connections: {description: 'Services and addresses, in words.', type: list, elements: str}
         reason: {description: Why they were not simulated., type: str}
     unaddressed:
-      description: The running VMs that are no senders, because the topology has no IPv4 address for them.
+      description: The VMs that are no senders, because the topology has no IPv4 address for them.
       type: list
       elements: str
+    left_out:
+      description: What was not read, is malformed or is not bound to a host, in words.
+      type: list
+      elements: str
+    assumed_up:
+      description: The uplinks, agents, BGP sessions and ports that are down and were treated as up, in words.
+      type: list
+      elements: str
+about:
+  description: What limits the result.
+  returned: when the host answered
+  type: dict
+  contains:
+    state: {description: 'V(known), or V(partial) if something is down or left out.', type: str}
+    reason: {description: What that is., type: str}
 """
 
 # The action plugin of the same name does the work.

@@ -22,7 +22,7 @@ ANSWERS = {
     "locate": (2, "runs on gw1, but its port is bound to compute1"),
     "trace": (2, "lets tcp/22 in from 10.0.1.11"),
     "bgp_info": (0, "gw1 bgp-0413b6b 198.51.100.1 64513 established"),
-    "reachability_info": (0, "not simulated controller 5 18 0 0 wrote matrix.html"),
+    "reachability_info": (0, "not simulated controller 6 23 0 0 ? controller: Computed as if these were up: uplinks (eth1 on gw1)"),
 }
 
 

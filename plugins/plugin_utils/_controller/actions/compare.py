@@ -13,8 +13,9 @@ from ..run import pipeline
 from ..run.garbage import without_garbage_collection
 from ..texts import t
 from ..texts.plain import moment
+from ..topology.access.past import Past
 from ..topology.model.history import LAST_HOUR
-from . import common, display, errors
+from . import common, display, errors, lookup, readers
 from .base import BaseAction
 from .current_run import current_run
 from .settings import Settings
@@ -32,7 +33,7 @@ class ActionModule(BaseAction):
             raise errors.UserError("compare takes either midonet_before or midonet_since")
         before = None if options.since else _open_side("before", earlier_path)
         after = _open_side("after", arguments.get("after") or options.after or (current_run().record if options.since else ""))
-        comparison = _compare(before, after, settings)
+        comparison = _compare(before, after, settings, self.note)
         text = comparison_screen(comparison, display.width(), display.coloured(options.color))
         report_line = f"{t('word.report'):<7} {display.short_path(after.path / 'comparison.html')}\n"
         self.say(f"\n{text}\n{report_line}")
@@ -50,13 +51,17 @@ class ActionModule(BaseAction):
 
 
 @without_garbage_collection()
-def _compare(before: Record | None, after: Record, settings: Settings) -> dict[str, Any]:
+def _compare(before: Record | None, after: Record, settings: Settings, note: lookup.Note) -> dict[str, Any]:
     options = settings.options
     if before and before.path.resolve() == after.path.resolve():
         raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
     for record in filter(None, (before, after)):
         record.assume({"judged_by": settings.criteria_for(record, f"{display.short_path(record.path)}: ")})
     earlier = before or common.past_of(after, options.since or LAST_HOUR)
+    # Nova knows only the present, so it is not asked about a record of an earlier run.
+    is_live = str(after.path) == current_run().record and not readers.Progress.of(after).is_replayed
+    if is_live and isinstance(earlier, Past):
+        lookup.ask_for_states(after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), note)
     return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
 
 

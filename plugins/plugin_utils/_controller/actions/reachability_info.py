@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -15,8 +15,10 @@ from ansible.utils.vars import load_extra_vars
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
 from ..run.garbage import without_garbage_collection
+from ..texts import t
 from ..texts.plain import plain
 from ..topology import access, reachability
+from ..topology.access.outages import outages
 from ..topology.audit.cloud import Cloud
 from ..topology.explain import names
 from ..topology.model import Directory, Topology
@@ -83,10 +85,31 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
     if arguments["questions"] is None:
         record = public.read_one("midonet_record", task_vars, action.template)
         given = command_line_options(load_extra_vars(action.loader)) | ({"midonet_record": record} if record else {})
-        return {"matrix": _whole_matrix(topology, arguments["dest"], facts["started"], given)}
+        matrix = _whole_matrix(topology, arguments["dest"], facts["started"], given)
+        return {"matrix": matrix, "about": _about(_caveats_of_matrix(matrix))}
     asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
     decider = Decider(topology)
-    return {"questions": [_answered(topology, decider, entry) for entry in asked]}
+    return {"questions": [_answered(topology, decider, entry) for entry in asked], "about": _about(_caveats_of_answers(topology))}
+
+
+def _about(caveats: Iterable[str]) -> dict[str, str]:
+    reason = "; ".join(caveats)
+    return {"state": "partial" if reason else "known", "reason": reason}
+
+
+def _caveats_of_matrix(matrix: access.Matrix) -> Iterator[str]:
+    if matrix["assumed_up"]:
+        yield t("matrix.assumed_up", outages=", ".join(matrix["assumed_up"]))
+    yield from matrix["left_out"]
+    if matrix["not_simulated"] or matrix["unaddressed"]:
+        yield t("matrix.some_unknown")
+
+
+def _caveats_of_answers(topology: Topology) -> Iterator[str]:
+    if down := outages(topology):
+        yield t("matrix.real_state", outages=", ".join(down))
+    if not topology.is_part and not topology.ports.is_intact:
+        yield t("matrix.unread", names=topology.ports.label)
 
 
 def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> QueryFacts | str:

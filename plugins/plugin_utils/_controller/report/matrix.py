@@ -58,6 +58,8 @@ def _not_simulated(matrix: Entry) -> Iterator[_Row]:
         yield _Row("", "", "", "", ", ".join(entry["sources"]), "not_simulated", f"{'; '.join(entry['connections'])}: {entry['reason']}")
     if matrix["unaddressed"]:
         yield _Row("", "", "", "vms", ", ".join(matrix["unaddressed"]), "not_simulated", "all")
+    for result in ("left_out", "assumed_up"):
+        yield from (_Row("", "", "", "", "", result, phrase) for phrase in matrix[result])
 
 
 def _addresses(entry: Entry) -> str:

@@ -16,7 +16,6 @@ from ..texts import count, t
 from ..texts.plain import natural, plain
 from ..topology.access import Matrix
 from ..topology.model import Topology
-from ..topology.model.gaps import gaps
 from .drawing import Drawing, Drawings, Mark, Node
 from .html import render
 
@@ -63,7 +62,7 @@ def matrix_html(topology: Topology, matrix: Matrix, date: str, given: Mapping[st
             "transits": [{**transit, "senders": _two_way(transit["senders"])} for transit in matrix["transits"]],
         },
     }
-    values = {"d": matrix, "date": date, "gaps": gaps(topology), "drawings": drawings, "blocks": blocks, "packed": _packed}
+    values = {"d": matrix, "date": date, "drawings": drawings, "blocks": blocks, "packed": _packed}
     return render("matrix", CheckDetails(), ("connections.js", "matrix.js"), **values)
 
 

@@ -43,6 +43,9 @@ TABLES: Mapping[str, Sequence[Table]] = {
     "zookeeper_info": [Table("zookeeper", "running serving mode version zxid outstanding connections followers_synced")],
 }
 
+# In any other column, null means that the value is not known.
+_NULL_MEANS_NONE = ("error", "namespace", "note", "policy")
+
 
 def table_for(module: str, result: Result) -> Table | None:
     """The table that fits a module's result. None if the module has no table, or no_log or a loop has reshaped the result."""
@@ -54,18 +57,20 @@ def render(table: Table, results: Mapping[str, Result]) -> str:
     columns = table.columns.split()
     rows = [[t("table.host"), *map(_heading, columns)]]
     for host in natural_order(results):
-        for entry in _entries_or_parent(results[host], table.rows.split()):
+        for entry in _entries_or_parent(results[host], table.rows.split(), dict.fromkeys(columns)):
             cells = [_cell(_value(entry, column), column) for column in columns]
             rows.append([plain(host), *cells])
     return "\n".join([*_aligned(rows), *_gaps(results)])
 
 
-def _entries_or_parent(result: Result, paths: Sequence[str]) -> list[Result]:
+def _entries_or_parent(result: Result, paths: Sequence[str], unknown: Result) -> list[Result]:
+    """Return the entries, or else what encloses them, with the values of `unknown` if their list was not read."""
     entries = [entry for path in paths for entry in _entries(result, path.split("."))]
     if entries:
         return entries
-    parent = paths[0].rpartition(".")[0]
-    return _entries_or_parent(result, [parent]) if parent else [{}]
+    path, _dot, name = paths[0].rpartition(".")
+    parents = _entries_or_parent(result, [path], unknown) if path else [{name: result.get(name)}]
+    return [{**unknown, **parent} if _value(parent, name) is None else parent for parent in parents]
 
 
 def _entries(parent: Result, path: Sequence[str]) -> Iterator[Result]:
@@ -81,9 +86,10 @@ def _entries(parent: Result, path: Sequence[str]) -> Iterator[Result]:
 
 
 def _value(entry: Result, column: str) -> Any:
+    """Return a column's value, which is empty if this kind of entry has no such field."""
     value: Any = entry
     for name in column.split("."):
-        value = value.get(name) if isinstance(value, Mapping) else None
+        value = value.get(name, "") if isinstance(value, Mapping) else None
     return value
 
 
@@ -92,6 +98,8 @@ def _heading(column: str) -> str:
 
 
 def _cell(value: Any, column: str) -> str:
+    if value is None and column not in _NULL_MEANS_NONE:
+        return "?"
     if value is None or value == "":
         return "-"
     if isinstance(value, bool):

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from itertools import product
 from pathlib import Path
 from typing import NamedTuple
@@ -14,6 +14,7 @@ from ..diagnosis.comparison import not_compared, without_topology
 from ..diagnosis.entries import change_entry
 from ..diagnosis.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..fleet.topology.problems import coverage_of
+from ..inventory.servers import ServerState
 from ..model import Finding, Subject, Waiver
 from ..record.record import Record
 from ..texts import t
@@ -43,12 +44,14 @@ class _Context(NamedTuple):
     accepts_neutron_changes: bool
     past: Past | None
     record: Path  # the later one, in which the examples can be traced
+    states: Mapping[str, ServerState]  # by VM, what Nova last said in that record
 
 
 def connection_changes(before: Record | Past, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
     """Compare who can reach whom, with the later record's waivers. accepts_neutron_changes: accept changes that Neutron explains."""
     past = before if isinstance(before, Past) else None
-    context = _Context(Rules.of(after), accepts_neutron_changes, past, after.path)
+    states = {vm: state for record in (after, *after.looks()) for vm, state in record.run.lookup.states.items()}
+    context = _Context(Rules.of(after), accepts_neutron_changes, past, after.path, states)
     if isinstance(before, Past):
         return {**_changes(before.then, before.now, context), "from_log": t("past.compared", reach=before.reach)}
     earlier, later = topology_of(before), topology_of(after)
@@ -106,9 +109,14 @@ def _stranded(host: str, vms: list[NamedEndpoint], context: _Context, topology: 
 
 
 def _unbound(past: Past, context: _Context) -> Iterator[ConnectionChange]:
-    """Between two records, a VM that has lost its binding is a cause on its host. Here no host is asked."""
+    """Report the VMs that lost their binding, unless Nova shelved them. Between two records, that is a cause on their host instead."""
     for guest in past.unbound():
-        change = _all_lost([NamedEndpoint.of_guest(guest)], Edit(guest.port_id, t("past.unbound")), context, past.then)
+        vm = past.now.owner(guest.port_id).server
+        state = context.states.get(vm or "")
+        if state and state.status.startswith("SHELVED"):
+            continue
+        reason = t("past.unbound_or_shelved" if vm and not state else "past.unbound")
+        change = _all_lost([NamedEndpoint.of_guest(guest)], Edit(guest.port_id, reason), context, past.then)
         yield {**change, "events": list(map(change_entry, past.unbinding_of(guest.port_id)))}
 
 

@@ -202,7 +202,7 @@ message:
 table:
   host: asked
   files: "wrote matrix.html, matrix.csv and matrix.json to {directory}"
-  more: -v shows all the data. A dash means none, unless a line with ? says that it is unknown.
+  more: -v shows all the data. A dash means none, and ? means not reported.
 
 title:
   more: ["{title} (and {n} more)", "{title}"]
@@ -1207,6 +1207,7 @@ past:
   reach_at_least: ZooKeeper's files on {host} reach back at least to {oldest}
   perhaps: "perhaps (one of {n} writes to that object): {change}"
   unbound: its port is no longer bound to a host
+  unbound_or_shelved: its port is no longer bound to a host; without an answer from Nova, it is unknown whether it was shelved
   compared: Only the virtual topology was compared, not the hosts. {reach}.
   no_history:
     - "the past is not known: {why}"
@@ -1295,7 +1296,17 @@ matrix:
     checked: troubleshoot and locate do that. The files also have fragments and all types of ICMP.
   transit: "transit {id}"
   incomplete: Not everything could be simulated, so more may pass than is listed
-  unread: "not read in full: {lists}"
+  assumed_up: "Computed as if these were up: {outages}"
+  real_state: "More may pass once these are up: {outages}"
+  uplinks_down: uplinks ({names})
+  agents_down: agents ({names})
+  sessions_down: BGP sessions ({names})
+  ports_down: inactive ports ({names})
+  no_uplink: no router has a bound uplink, so traffic from the internet was not simulated
+  unbound: "not bound to a host, and so left out: {names}"
+  malformed: "malformed objects: {names}"
+  unread: "not read in full: {names}"
+  some_unknown: some connections were not simulated
   unknown: "not simulated: some connections of {sources}, because {reason}"
 
 # For matrix.js, which fills in only {n}.
@@ -1310,13 +1321,14 @@ matrix_view:
   unlike: "and {n} more that differ"
   broken: "{n} broken"
   nothing: None found.
+  nothing_known: None in what could be read and simulated; see the note at the top.
   filter: Filter by name, address or tcp/22
   choose_service: Choose a service for its trace command, and add your inventory or record. A plain tcp or udp means all ports.
   any_address: any address
   on_some_paths: "on some paths:"
   without_reply: "arrives without a reply:"
   not_simulated: "Not simulated from here:"
-  no_sender: This port is not active or has no known IPv4 address, so what it reaches was not computed.
+  no_sender: This port is not bound or has no known IPv4 address, so what it reaches was not computed.
   failed: "This view could not be shown; matrix.csv has the same connections."
   owner: owner
   server: server ID

@@ -70,6 +70,16 @@ def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(pas
         assert (named[clock]["writer"] == "neutron") == by_neutron and value in named[clock]["text"]
 
 
+@pytest.mark.parametrize(("status", "words"), [("SHELVED_OFFLOADED", []), ("ACTIVE", ["host"]), (None, ["shelved"])])
+def test_an_unbound_vm_is_a_loss_unless_nova_has_shelved_it(record, status, words):
+    past = Past(cloud(), at("16:28:50"))
+    [vm] = past.unbound()
+    past.now.ports[vm.port_id].server = "a-vm"
+    record.assume({"lookup": {"states": {"a-vm": {"status": status}} if status else {}}})
+    changes = pipeline.compare(past, record)["connections"]["changes"]
+    assert [change["reason"].split()[-1] for change in changes if change["object"] == vm.port_id] == words
+
+
 def test_a_host_that_died_and_came_back_is_no_change(past, record):
     compared = pipeline.compare(Past(past.now, at("16:31:30")), record)
     assert not compared["connections"]["changes"] and not compared["verdict"]["exceeded"]

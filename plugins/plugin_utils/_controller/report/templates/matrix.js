@@ -40,7 +40,7 @@ const wordsOf = (text) => text.toLowerCase().split(/\s+/).filter(Boolean);
 
 // The first items, and a button that adds more. label: the name of that button's text.
 function list(items, rowOf, first = FIRST_ROWS, label = "more") {
-  if (!items.length) return note(texts.nothing);
+  if (!items.length) return note(document.getElementById("gaps") ? texts.nothing_known : texts.nothing);
   const rows = element("ul", { className: "rows" });
   const more = element("button", { className: label, onclick: () => add(FURTHER_ROWS) });
   function add(count) {

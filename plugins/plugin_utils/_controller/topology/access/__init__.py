@@ -8,7 +8,7 @@
 Both raise NotComputed. docs/internals/topology-code.md says what they cover, and explains "The words of the code".
 
 snapshot         one topology's senders with their reach; receivers: their kinds, names and addresses
-listing          the matrix; description: its shape
+listing          the matrix; description: its shape; outages: what it assumes to be up
 comparison       each sender's difference; ipv6: that of the ports' filters
 witness          one connection of a difference, walked by the simulator in both versions
 edits            the object that differs on its path

@@ -79,3 +79,5 @@ class Matrix(TypedDict):
     private_networks: dict[str, list[str]]
     not_simulated: list[Unknown]
     unaddressed: list[str]
+    left_out: list[str]
+    assumed_up: list[str]

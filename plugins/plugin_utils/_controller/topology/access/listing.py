@@ -12,14 +12,17 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from ...texts import t
 from ..explain import names
 from ..guests import Guest
 from ..model import Topology
+from ..model.gaps import gaps
 from ..progress import tracked
 from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space
 from ..symbolic.reach import Branch, FanOut
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
 from .description import CrowdedFanOut, Destination, FromVms, Home, Matrix, Result, ToFanOut, Traffic, Unknown, Vm
+from .outages import as_if_up, outages
 from .receivers import THE_OUTSIDE, each_address, receiver_kind, receiver_name
 from .snapshot import Snapshot
 
@@ -34,9 +37,22 @@ class _VmBranch(NamedTuple):
 
 
 def matrix(topology: Topology) -> Matrix:
-    """All IPv4 connections of the running VMs and of the outside. Raises NotComputed."""
-    with header_space(topology) as space:
-        return _Listing(Snapshot(topology, space)).matrix()
+    """List the IPv4 connections of the VMs and of the outside, as if links, agents and BGP sessions were up. Raises NotComputed."""
+    assumed_up = outages(topology)
+    with as_if_up(topology) as configured, header_space(configured) as space:
+        return _Listing(Snapshot(configured, space)).matrix(assumed_up)
+
+
+def _left_out(topology: Topology) -> list[str]:
+    """Describe what the matrix cannot cover, because it was not read or is not bound to a host."""
+    unbound = [port for port in topology.ports.values() if port.server and not port.is_bound and not port.peer_id]
+    by_kind = {
+        "matrix.unread": "; ".join(gaps(topology)),
+        "matrix.malformed": names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken()),
+        "matrix.unbound": names.listing(names.port(topology, port.id).name for port in unbound),
+    }
+    phrases = [t(key, names=listed) for key, listed in by_kind.items() if listed]
+    return phrases if topology.uplinks else [t("matrix.no_uplink"), *phrases]
 
 
 class _Listing:
@@ -49,7 +65,7 @@ class _Listing:
         self._destinations: dict[tuple[str, Addresses], Destination] = {}
         self._unknown: dict[tuple[str, Connections], list[str]] = defaultdict(list)
 
-    def matrix(self) -> Matrix:
+    def matrix(self, assumed_up: list[str]) -> Matrix:
         """List what the outside reaches, then what each VM does: pair by pair, or in two halves where a fan-out is crowded."""
         guests = self._guests
         self._list_outside()
@@ -65,6 +81,8 @@ class _Listing:
             private_networks={router: sorted(networks) for router, networks in self._snapshot.private_networks.items()},
             not_simulated=[self._not_simulated(*unknown, sources) for unknown, sources in self._unknown.items()],
             unaddressed=sorted(names.port(self._topology, port).name for port in self._snapshot.guests.unaddressed),
+            left_out=_left_out(self._topology),
+            assumed_up=assumed_up,
         )
 
     def _reach_noting_unknown(self, name: str, sender: Guest | None) -> Reach:

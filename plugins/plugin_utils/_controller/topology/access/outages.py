@@ -1,0 +1,92 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Find the links, agents and BGP sessions that are down, and assume that they are up: an outage must not hide what is exposed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+
+from ...network.ip import contains, is_ipv4
+from ...texts import t
+from ..explain import names
+from ..model import BgpPeer, Port, Route, Topology
+
+_DEFAULT = "0.0.0.0/0"
+
+
+def outages(topology: Topology) -> list[str]:
+    """Describe what as_if_up() assumes to be up, with one phrase for each kind."""
+    ports = _inactive_ports(topology)
+    dead_hosts = {host.id for host in topology.hosts.values() if host.alive is False}
+    by_kind = {
+        "matrix.uplinks_down": [names.port(topology, port.id).name for port in ports if port.is_uplink],
+        "matrix.agents_down": [names.host(topology, host) for host in {port.host_id for port in ports} & dead_hosts],
+        "matrix.sessions_down": [peer.address for uplink, peer in _sessions_down(topology) if uplink.is_active],
+        "matrix.ports_down": [names.port(topology, port.id).name for port in ports if not port.is_uplink],
+    }
+    return [t(key, names=names.listing(sorted(down), most=10)) for key, down in by_kind.items() if down]
+
+
+@contextmanager
+def as_if_up(topology: Topology) -> Iterator[Topology]:
+    """Yield the topology with all bound ports active, and a default route from each BGP session that is down.
+
+    Ports and routers are shared with the original, which must not be used until they are restored on exit.
+    """
+    ports = _inactive_ports(topology)
+    sessions = list(_sessions_down(topology))
+    tables = (topology.routers[uplink.device_id].routes for uplink, _peer in sessions)
+    real_routes = {table: table.known for table in tables}
+    try:
+        for port in ports:
+            port.active = True
+        for uplink, peer in sessions:
+            _add_default_route(topology, uplink, peer)
+        yield replace(topology)  # with empty caches
+    finally:
+        for port in ports:
+            port.active = False
+        for table, routes in real_routes.items():
+            table.fill(routes)
+
+
+def _inactive_ports(topology: Topology) -> list[Port]:
+    return [port for port in topology.ports.values() if port.is_bound and not port.is_active]
+
+
+def _sessions_down(topology: Topology) -> Iterator[tuple[Port, BgpPeer]]:
+    """Yield the sessions that show no sign of life, of the routers whose routes were read in full."""
+    for router, uplinks in topology.uplinks.items():
+        routes = topology.routers.resolve(router).routes
+        if router not in topology.routers or not routes.is_whole:
+            continue
+        for uplink in uplinks:
+            peers = (peer for peer in topology.bgp_peers.known if _is_peer_of(uplink, peer))
+            yield from ((uplink, peer) for peer in peers if not _is_established(uplink, peer, routes.known))
+
+
+def _is_peer_of(uplink: Port, peer: BgpPeer) -> bool:
+    if not is_ipv4(peer.address):
+        return False
+    if peer.port_id:
+        return peer.port_id == uplink.id
+    return peer.router_id == uplink.device_id and is_ipv4(uplink.network) and contains(str(uplink.network), peer.address)
+
+
+def _is_established(uplink: Port, peer: BgpPeer, routes: list[Route]) -> bool:
+    """Tell by a learned route or by the daemon's status, which not every source has."""
+    has_route = any(route.learned is not False and (route.port_id, route.gateway) == (uplink.id, peer.address) for route in routes)
+    states = [session.state for session in uplink.bgp_sessions or () if session.address == peer.address]
+    return uplink.is_active and (has_route or "established" in states or "state = Established" in (peer.status or ""))
+
+
+def _add_default_route(topology: Topology, uplink: Port, peer: BgpPeer) -> None:
+    """Give an uplink a default route, unless it has one. It shares the traffic with those of other uplinks."""
+    table = topology.routers[uplink.device_id].routes
+    defaults = [route for route in table.known if route.type == "normal" and route.destination == _DEFAULT]
+    if all(route.port_id != uplink.id for route in defaults):
+        weight = min((route.weight for route in defaults), default=0)
+        assumed = Route(uplink.device_id, "normal", _DEFAULT, gateway=peer.address, port_id=uplink.id, weight=weight, learned=True)
+        table.fill([*table.known, assumed])
