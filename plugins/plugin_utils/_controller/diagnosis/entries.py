@@ -96,11 +96,19 @@ def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Sequence[Rece
     The VMs that it affects do not count. In a cloud that is in use, something has always just changed.
     """
     findings = [finding for cause in causes for finding in cause["findings"]]
-    text = "\n".join(f"{finding['subject']['key']} {finding['message']} {finding['remedy']}" for finding in findings)
+    text = "\n".join(map(_text_about_own_objects, findings))
     hosts = {("host", finding["subject"]["host"]) for finding in findings}
     # For other objects a name would not do: every project has a security group "default".
     named = [change for change in changes if change["id"] in text or change["text"] in text]
     return named + [change for change in changes if (change["kind"], change["name"]) in hosts and change not in named]
+
+
+def _text_about_own_objects(finding: Mapping[str, Any]) -> str:
+    """Return the text that names a finding's objects. The fix for a virtual object also names bystanders, such as an example's sender."""
+    subject, values = finding["subject"], finding["values"]
+    if subject["kind"] == "object":
+        return f"{subject['key']} {values.get('nodes', '')} {finding['message'].replace(values.get('vms') or '', '')}"
+    return f"{subject['key']} {finding['message']} {finding['remedy']}"
 
 
 def age_of(cause: Mapping[str, Any]) -> str:
