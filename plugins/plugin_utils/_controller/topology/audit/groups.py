@@ -160,7 +160,7 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
     wanted = {rule.id for rule in security_groups.rules_of(topology, group)}
     for chain in filter(None, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):
         for rule in topology.rules_of(chain).known:
-            if rule.id in wanted or rule.condition.fragments == "nonheader":
+            if rule.id in wanted or rule.condition.fragments == "nonheader" or _names_lost_object(topology, rule):
                 continue
             kind = Kind.TOO_OPEN if rule.type == "accept" else Kind.NOT_MADE
             subject = names.group(topology, group)
@@ -168,6 +168,12 @@ def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             fix = delete_rule(rule, "Unless it was added on purpose, delete it")
             vms = _members(cloud, group)
             yield Problem(kind, subject, text, fix, vms, nodes=[rule.id], suspect=rule.id)
+
+
+def _names_lost_object(topology: Topology, rule: Rule) -> bool:
+    """Tell whether a rule refers to a group or chain that is gone, which is reported once for all such rules."""
+    has_lost_chain = rule.jump_chain is not None and topology.is_missing_chain(rule.jump_chain)
+    return has_lost_chain or any(map(topology.is_missing_group, rule.condition.groups))
 
 
 def remote_groups(topology: Topology) -> list[str]:

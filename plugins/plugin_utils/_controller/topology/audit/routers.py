@@ -261,10 +261,16 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         # Packets miss a NAT rule on the router itself, but an ARP entry before they get there.
         place, prefixes = (router, [address, floating.fixed_address]) if chains else ("", [address])
         yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, place, prefixes, nodes=chains)
-    elif not _is_attached(topology, router, str(floating.fixed_address)):
+    elif not _is_attached(topology, router, str(floating.fixed_address)) and not _has_lost_interface(cloud, floating):
         text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
         yield Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [address])
+
+
+def _has_lost_interface(cloud: Cloud, floating: FloatingAddress) -> bool:
+    """Tell whether interfaces() already reports that the floating IP's router has lost its link to the VM."""
+    of_router = (port for port in cloud.topology.neutron.ports.values() if port.device_id == floating.router_id)
+    return any(floating.port_id in problem.vms for port in of_router for problem in interfaces(cloud, port))
 
 
 def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> tuple[str, Sequence[str]]:

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from ...network.ip import MalformedAddress
 from ..audit import Kind, Problem
 from ..explain.names import Named
-from ..model import NotSimulated
+from ..model import NotSimulated, group_by
 from ..reachability import Question, trace_command
 
 _SIMULATION = Named("simulation", "simulation", "of the topology")
@@ -68,7 +68,18 @@ def join(violations: Iterable[Violation], differences: Sequence[Problem], verifi
             unexplained.append(problem)
             superseded.update(index for index in related if differences[index].fix == problem.fix)
     kept = (_graded(one, examples.get(index), verified) for index, one in enumerate(differences) if index not in superseded)
-    return [*kept, *_merged(unexplained)]
+    return _one_per_lost_object([*kept, *_merged(unexplained)])
+
+
+def _one_per_lost_object(problems: Sequence[Problem]) -> list[Problem]:
+    """Merge the losses of one object's parts, such as both chains and the address list of a security group."""
+    losses = group_by((problem for problem in problems if problem.kind is Kind.MISSING_CHAIN), lambda problem: problem.subject.id)
+    merged = []
+    for first, *others in losses.values():
+        vms = list(dict.fromkeys(vm for problem in (first, *others) for vm in problem.vms))
+        fix = f"{first.fix} Then recheck: {first.subject} has lost {len(others) + 1} parts in all."
+        merged.append(replace(first, fix=fix, vms=vms) if others else first)
+    return merged + [problem for problem in problems if problem.kind is not Kind.MISSING_CHAIN]
 
 
 def _severity(problem: Problem) -> int:
