@@ -184,9 +184,9 @@ cassandra:
           stack: []
       last_burst: []
       messages:
-        - {name: cassandra_overloaded, signature: cassandra_overloaded, level: warn, thread: 'GossipTasks:1', message: Not
-            marking nodes down due to local pause of 30870094313ns > 5000000000ns, exception: null, count: 1, span_s: 0.0,
-          ongoing: false, age_s: 699.0}
+        - {name: cassandra_overloaded, signature: cassandra_overloaded, level: warn, thread: 'GossipTasks:1', of_minions: false,
+          message: Not marking nodes down due to local pause of 30870094313ns > 5000000000ns, exception: null, count: 1,
+          span_s: 0.0, ongoing: false, age_s: 699.0}
     compactions: null
 about:
   description:

@@ -568,6 +568,7 @@ ansible_facts:
                 signature: {description: ID of a known message; null for other messages., type: str}
                 level: {description: Level of the last occurrence; null where the log has no levels., type: str}
                 thread: {description: The thread that logged the last occurrence; null where the log names none., type: str}
+                of_minions: {description: Whether only the agent's second process (minions) has logged it., type: bool}
                 message: {description: 'The last occurrence, limited to 300 characters.', type: str}
                 exception: {description: 'Its innermost exception, without the package; null if it has none.', type: str}
                 count: {description: Number of occurrences in the eleven minutes up to the last one., type: int}

@@ -96,9 +96,14 @@ messages:
 
   # A part of the process gives up, and says so only once.
   - id: minion_not_started
-    pattern: [Minion failed to start, Failure in Agent services startup, Failed to start binding API service]
+    pattern: [Minion failed to start, Failed to start binding API service]
     lost: one of MidoNet's services does not start
     lasting: true
+  - id: minions_exited
+    pattern: Failure in Agent services startup
+    lost: one of MidoNet's services does not start
+    lasting: true
+    refuted_by: minions_process
   - id: updates_ended
     pattern: [stop processing host updates, cannot be recovered again, 'observable: stopping BGP daemon', 'channel, ABORTING']
     lasting: true

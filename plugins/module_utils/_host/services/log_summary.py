@@ -224,7 +224,9 @@ def _is_routing_record(record: logs.Record) -> bool:
 
 def _occurrence(record: logs.Record, now: int | None) -> messages.Occurrence:
     age = _age(record, now)
-    return messages.Occurrence(age, record["level"], record["signature"], record["message"], record["stack"], record["thread"])
+    return messages.Occurrence(
+        age, record["level"], record["signature"], record["message"], record["stack"], record["thread"], _is_of_minions(record)
+    )
 
 
 def _last_burst(errors: list[logs.Record]) -> list[logs.Record]:

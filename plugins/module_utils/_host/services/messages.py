@@ -18,6 +18,7 @@ class MessageGroup(TypedDict):
     signature: Annotated[str | None, "ID of a known message; null for other messages."]
     level: Annotated[str | None, "Level of the last occurrence; null where the log has no levels."]
     thread: Annotated[str | None, "The thread that logged the last occurrence; null where the log names none."]
+    of_minions: Annotated[bool, "Only the agent's second process (minions) has logged it."]
     message: Annotated[str, "The last occurrence, limited to 300 characters."]
     exception: Annotated[str | None, "Its innermost exception, without the package; null if it has none."]
     count: Annotated[int, "Occurrences in the eleven minutes up to the last one (count)."]
@@ -35,6 +36,7 @@ class Occurrence(NamedTuple):
     message: str
     stack: Sequence[str] = ()
     thread: str | None = None
+    of_minions: bool = False
 
 
 _OLDEST_S = 3600
@@ -91,6 +93,7 @@ def _summarise(name: str, alike: list[Occurrence]) -> MessageGroup:
         signature=last.signature,
         level=last.level,
         thread=last.thread,
+        of_minions=all(occurrence.of_minions for occurrence in alike),
         message=first_line(last.message, _LONGEST_MESSAGE),
         exception=first_line(innermost_exception(last.stack), _LONGEST_MESSAGE) or None,
         count=len(ages) or len(alike),

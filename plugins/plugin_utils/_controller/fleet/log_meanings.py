@@ -22,6 +22,7 @@ from .index import Fleet
 # The first remedy that matches wins, and an error of the host is more telling than the service's reaction to it.
 _FIRST_ROLES = ("underlay", "zookeeper")
 _FULL_RATIO = 0.95
+_MINIONS_START_S = 180
 
 
 class Defect(Strict, frozen=True):
@@ -122,6 +123,11 @@ def _has_disk_space(_fleet: Fleet, host: Host) -> bool:
     return fullest < _FULL_RATIO
 
 
+def _has_started_minions(_fleet: Fleet, host: Host) -> bool:
+    """Tell whether the agent's second process has survived its start. It exits if that fails."""
+    return (host.process_age_s("agent_minions") or 0) > _MINIONS_START_S
+
+
 def _reaches_zookeeper(fleet: Fleet, host: Host) -> bool:
     reached = [fleet.named(host_of(attempt["server"])) for attempt in host.nsdb["zookeeper"] or () if attempt["result"] == "open"]
     return any(fleet.by_name[name].zookeeper["serving"] for name in reached if name in fleet.by_name)
@@ -131,6 +137,7 @@ def _reaches_zookeeper(fleet: Fleet, host: Host) -> bool:
 MEASUREMENTS: dict[str, Callable[[Fleet, Host], bool]] = {
     "bgp_sessions": _has_all_bgp_sessions,
     "disk_space": _has_disk_space,
+    "minions_process": _has_started_minions,
     "nova_connection": _reaches_nova,
     "zookeeper_connection": _reaches_zookeeper,
 }

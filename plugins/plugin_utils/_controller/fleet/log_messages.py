@@ -178,11 +178,18 @@ def _meaning_on(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> 
     if service == "kernel":
         return Meaning(routine=not concerns_network(host, group["message"]))
     meaning = meaning_of(group["signature"])
+    if group["of_minions"] and _have_minions_restarted(host, group):
+        meaning = replace(meaning, lasting=False)
     if meaning.lost and is_refuted(fleet, host, meaning):
-        return replace(meaning, lost="", risk=t("message.refuted"))
+        return replace(meaning, lost="", lasting=False, risk=t("message.refuted"))
     if meaning.defect and not meaning.defect.affects(installed_release(host, service)):
         return replace(meaning, defect=None)
     return meaning
+
+
+def _have_minions_restarted(host: Host, group: MessageGroup) -> bool:
+    """Tell whether the agent's second process began after the message, and has stayed up."""
+    return _FRESH_S < (host.process_age_s("agent_minions") or 0) < (group["age_s"] or 0)
 
 
 def _weight(group: MessageGroup, meaning: Meaning) -> Weight:
