@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
+from math import isclose
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.underlay.links import Link
+from .....module_utils._host.underlay.links import Growth, Link
 from ...network.ip import host_of
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, HostEntry, about
@@ -25,7 +26,7 @@ LinkUses = Mapping[str, list[str]]  # by interface, what it is used for
 
 class UsedLink(HostEntry, kw_only=True):
     name: Annotated[str | None, "Name of the interface."] = None
-    interface: Annotated[Link | None, "Its flags, settings and counters."] = None
+    interface: Annotated[Link | None, "Its flags, settings and counters. Its delta leaves out what standby members discard."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
     is_stray_bridge: Annotated[bool | None, "It is a bridge without ports and without the default route, as docker0 may be."] = None
     used_for: Annotated[list[str] | None, "Why it matters: tunnel, default_route, zookeeper, cassandra, uplink."] = None
@@ -205,11 +206,40 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
     return UsedLink(
         host=host.name,
         name=link["name"],
-        interface=link,
+        interface=_without_standby_drops(host, link),
         oper_state=lower(link["oper_state"]),
         is_stray_bridge=_is_stray_bridge(host, link, used_for),
         used_for=used_for,
     )
+
+
+def _without_standby_drops(host: Host, link: Link) -> Link:
+    """Subtract what the standby members of a bond or team discard by design."""
+    growth = link["delta"]
+    if link["kind"] not in ("bond", "team") or not growth or not growth["rx_dropped"]:
+        return link
+    discarded = sum(member["rx_dropped"] or 0 for member in _standby_growths(host, link))
+    growth = growth.copy()
+    growth["rx_dropped"] = rx_dropped = max(0, (growth["rx_dropped"] or 0) - discarded)
+    dropped = rx_dropped + (growth["tx_dropped"] or 0)
+    growth["drop_ratio"] = dropped / max(1, dropped + (growth["rx_packets"] or 0) + (growth["tx_packets"] or 0))
+    return {**link, "delta": growth}
+
+
+def _standby_growths(host: Host, bundle: Link) -> list[Growth]:
+    """Return the counters of a bundle's standby members. Unless the driver names them, they are those that discard all they receive."""
+    members = {name: link["delta"] for name, link in host.all_links.items() if link["master"] == bundle["name"] and link["delta"]}
+    bond = next((bond for bond in host.facts["bonds"] or () if bond["name"] == bundle["name"]), None)
+    if bond and not bond["active"]:  # all members carry traffic
+        return []
+    if bond and "active-backup" in (bond["mode"] or ""):
+        return [growth for name, growth in members.items() if name != bond["active"]]
+    standby = list(filter(_discards_everything, members.values()))
+    return standby if len(standby) < len(members) else []
+
+
+def _discards_everything(growth: Growth) -> bool:
+    return isclose(growth["rx_dropped"] or 0, growth["rx_packets"] or 0, rel_tol=0.1)
 
 
 def _is_stray_bridge(host: Host, link: Link, used_for: list[str]) -> bool:
