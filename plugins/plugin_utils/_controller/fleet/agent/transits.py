@@ -63,7 +63,7 @@ def build_transits(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[Tr
 
 def has_just_migrated(topology: Topology, port: Port, host: Host) -> bool:
     """Whether the port's guest has resumed on this host so recently that Nova may not have told Neutron yet."""
-    return _is_newly_bound(topology, port) and _states_by_tap(host).get(port.interface) == ("running", "migrated")
+    return is_newly_bound(topology, port) and states_by_tap(host).get(port.interface) == ("running", "migrated")
 
 
 def activity_of(task: str) -> Activity | None:
@@ -82,7 +82,7 @@ def _told_by_nova(fleet: Fleet) -> Iterator[Transit]:
         if activity != "migrating":
             yield _transit(fleet, port, activity, state.unchanged_s)
         elif has_left:  # Nova keeps updating a server while its memory is copied. The outage began with the binding.
-            yield _transit(fleet, port, activity, _binding_age_s(topology, port))
+            yield _transit(fleet, port, activity, _outage_s(fleet, port))
         else:
             yield _transit(fleet, port, "waiting to migrate", state.unchanged_s)
 
@@ -93,14 +93,14 @@ def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
     ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
     attached = Counter(name for host in fleet.agents for name, tap in host.taps.items() if tap["carrier"])
     for host in fleet.agents:
-        guests = _states_by_tap(host)
+        guests = states_by_tap(host)
         for name, tap in host.taps.items():
             port = ports.get((host.name, name))
             if port is None or not tap["admin_up"]:
                 continue
             runs_elsewhere = attached[name] > bool(tap["carrier"])  # more taps of this name have a carrier than just this one
             if activity := _activity_on_host(topology, port, guests.get(name, (None, None)), tap["carrier"], runs_elsewhere):
-                transit = _transit(fleet, port, activity, _binding_age_s(topology, port))
+                transit = _transit(fleet, port, activity, _outage_s(fleet, port))
                 yield replace(transit, is_presumed=runs_elsewhere and not tap["carrier"])
 
 
@@ -114,30 +114,50 @@ def _activity_on_host(topology: Topology, port: Port, guest: _Guest, has_carrier
         return "migrating"
     has_never_run = state in (None, "stopped") and reason is None
     awaits_guest = reason == "starting up" or (has_never_run and not has_carrier)
-    if not awaits_guest or not _is_newly_bound(topology, port):
+    if not awaits_guest or not is_newly_bound(topology, port):
         return None
-    if not runs_elsewhere:
-        return "starting"
-    # If Nova was asked, it has told whether the migration is still going on.
-    return None if port.server in topology.directory.states else "migrating"
+    if reason is None and port.server in topology.directory.states:  # only the tap suggests it, and Nova knows better
+        return None
+    return "migrating" if runs_elsewhere else "starting"
 
 
-def _states_by_tap(host: Host) -> dict[str | None, _Guest]:
+def states_by_tap(host: Host) -> dict[str | None, _Guest]:
+    """Return libvirt's state of each tap's VM, with the reason."""
     libvirt = host.facts["libvirt"]
     domains = libvirt["domains"] if libvirt else []
     return {interface["tap"]: (domain["state"], domain["reason"]) for domain in domains for interface in domain["interfaces"]}
 
 
-def _is_newly_bound(topology: Topology, port: Port) -> bool:
-    change = topology.last_changes.get(port.id)
-    return change is not None and change.age_s <= PLUG_LIMIT_S
+def is_newly_bound(topology: Topology, port: Port) -> bool:
+    """Tell whether the port may have been bound within the time that Nova waits for it."""
+    return port.id in topology.last_changes and (_binding_age_s(topology, port) or 0) <= PLUG_LIMIT_S
 
 
-def _binding_age_s(topology: Topology, port: Port) -> int | None:
-    """The minimum age of a port's binding. NSDB dates only the last write, and only the newest objects' dates are collected."""
+def _binding_age_s(topology: Topology, port: Port, at_least_s: int = 0) -> int | None:
+    """Return the minimum age of a port's binding. NSDB dates only the last write, and only the newest objects' dates are collected."""
     if not topology.changes:
         return None
-    return topology.last_changes.get(port.id, topology.changes[-1]).age_s
+    oldest = topology.changes[-1]
+    last_write = topology.last_changes.get(port.id, oldest)
+    if last_write.id == port.id and last_write.writer == "binding":
+        return last_write.age_s
+    ages_s = [at_least_s, last_write.age_s]
+    if not topology.origin.is_legacy_nsdb:  # a host is written with each of its bindings
+        ages_s.append(topology.last_changes.get(port.host_id, last_write).age_s)
+    history = topology.history
+    if history and topology.versions.get(port.id, 0) * 1000 <= history.until_ms:
+        bound_ms = max(history.binding_times_ms(port.id), default=history.since_ms)
+        ages_s.append((history.until_ms - bound_ms) // 1000)
+    return max(ages_s)
+
+
+def _outage_s(fleet: Fleet, port: Port) -> int | None:
+    """Return how long a bound port has at least waited for its VM. An incoming VM's QEMU is no younger than the host's youngest."""
+    host = fleet.by_name.get(fleet.member(port.host_id or ""))
+    qemu_ages_s = []
+    if host and states_by_tap(host).get(port.interface) == ("paused", "migration"):
+        qemu_ages_s = [process["age_s"] or 0 for process in host.facts["processes"] or () if process["program"] == "qemu"]
+    return _binding_age_s(fleet.topology, port, min(qemu_ages_s, default=0))
 
 
 def _transit(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) -> Transit:

@@ -66,6 +66,15 @@ class History(Generic[T]):
                 index.setdefault(step, []).append(transaction)
         return index
 
+    def binding_times_ms(self, port_id: str) -> list[int]:
+        """Return when a port was bound, unbound or moved, oldest first."""
+        return [
+            transaction.time_ms
+            for transaction in self.by_object.get(port_id, ())
+            for write in transaction.writes
+            if write.kind == "Port" and port_id in write.node["at"] and _binding(write.old) != _binding(write.new)
+        ]
+
     def time_of(self, since: Since) -> int:
         return int(since.since_s * 1000) or self.until_ms - since.ago_s * 1000
 
@@ -73,6 +82,10 @@ class History(Generic[T]):
         """Such as "03:12:40 UTC", and with the date if that is not the reading's."""
         moment = as_datetime(time_ms)
         return f"{moment:%T} UTC" if moment.date() == as_datetime(self.until_ms).date() else f"{moment:%F %T} UTC"
+
+
+def _binding(port: Node | None) -> list[object]:
+    return [(port or {}).get(field) for field in ("host_id", "interface_name", "hostId", "interfaceName")]
 
 
 def as_datetime(time_ms: int) -> datetime:
