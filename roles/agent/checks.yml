@@ -703,6 +703,22 @@ checks:
     causes:
       effect: true
 
+  - id: agent.bindings.flaps
+    asserts: No bound port keeps going inactive.
+    subjects: fleet.port_flaps
+    subject: {kind: port, name: interface, key: key}
+    none_reason: no bound port went inactive in the last hour
+    # A port that has been steady for a quarter of an hour has recovered.
+    warns_when: flaps >= 5 and age_s <= 900
+    message: "port {port} is flapping: it went inactive {flaps} times in the last hour, most recently {age_s:duration} ago"
+    remedy: >-
+      Search /var/log/midolman/midolman.log and the kernel's log on {host} for {interface}. Look for a VM that keeps restarting, a link that
+      keeps going down, or another program that manages the interface.
+    report:
+      label: flapping ports
+      volatile: [flaps, age_s]
+      proof: {run: 'grep -h {key} /var/log/midolman/midolman.log | tail', look_for: the port going up and down, output: topology.nsdb, line: '{key}'}
+
   - id: agent.metadata.enabled
     asserts: Either all compute hosts serve metadata, or none does.
     subjects: fleet.metadata_proxies

@@ -74,6 +74,21 @@ checks:
         join: pair
         because: The destination host drops packets for a VM that cannot receive them.
 
+  - id: vm.guest.unique
+    asserts: A VM runs on only one host, unless it is migrating.
+    subjects: fleet.vm_copies
+    subject: {kind: port, name: interface, key: key}
+    rests_on: [key, bound_host]
+    none_reason: no VM runs on two hosts
+    warns_when: not is_migrating
+    message: "{server} runs on both {host} and {bound_host}; its port is bound to {bound_host}"
+    remedy: >-
+      Leave its port as it is. Look up the VM's host in Nova (openstack server show). Unless it is migrating, stop the other copy soon
+      (virsh destroy): two copies corrupt a shared disk.
+    report:
+      label: VMs that run twice
+      proof: {run: 'virsh list; ip link show {name}', look_for: a running VM and a tap with a carrier, output: vm.libvirt, line: '"{name}"'}
+
   - id: vm.tap.name
     asserts: The interface of each bound port exists, and a tap has the usual name.
     guide: [G47]

@@ -10,12 +10,12 @@ from typing import Annotated
 
 from ...topology.explain import names
 from ...topology.guest_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live, unasked_hosts
-from ...topology.model import Owner
+from ...topology.model import Owner, Port
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
-from .transits import Transits
+from .transits import PLUG_LIMIT_S, Transits, is_newly_bound, states_by_tap
 
 
 class Guest(HostEntry, kw_only=True):
@@ -29,6 +29,14 @@ class Guest(HostEntry, kw_only=True):
     party: Annotated[Party | None, "Whose matter it is: operator, tenant or guest; null if nobody has to act."] = None
     text: Annotated[str | None, "Its state as a clause that follows the server's name."] = None
     fix: Annotated[str | None, "What to do."] = None
+
+
+class VmCopy(HostEntry, kw_only=True):
+    interface: Annotated[str, "Name of the tap."]
+    key: Annotated[str, "ID of the virtual port."]
+    server: Annotated[str, "The VM, in words."]
+    bound_host: Annotated[str, "The host that the port is bound to, which also runs the VM."]
+    is_migrating: Annotated[bool, "A migration accounts for the two copies."]
 
 
 class Guests:
@@ -47,11 +55,15 @@ class Guests:
         state = guest_state(libvirt, port)
         if state is None or not has_ended(state.domain):
             return state
-        runs_on = {other for key in (state.domain["uuid"], port.tap) for other in self._running.get(key, ())}
+        runs_on = self.hosts_running(state.domain["uuid"], port.tap)
         topology = self._fleet.topology
         ruled_out = {names.host(topology, host_id) for host_id in topology.directory.absent.get(port.server_id or "", ())}
         unseen = [other for other in self._unseen if other != host.name and other not in ruled_out]
         return guest_state(libvirt, port._replace(runs_on=sorted(runs_on - {host.name}), unseen=unseen))
+
+    def hosts_running(self, vm_id: str | None, tap: str | None) -> set[str]:
+        """Return the hosts on which a VM has a process."""
+        return {host for key in (vm_id, tap) if key for host in self._running.get(key, ())}
 
     def _port(self, host: Host, binding: NsdbBinding) -> GuestPort:
         port = GuestPort(host.name, binding.interface)
@@ -118,6 +130,40 @@ def build_guests(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) 
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence)
     return _guests(fleet, guest_lookup, transit_by_port), about(evidence=evidence)
+
+
+@fleet_fact("vm_copies")
+def build_vm_copies(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[VmCopy] | None]:
+    """Further copies of VMs that run where their ports are bound; null when no topology was read."""
+    source = fleet.about_list(fleet.topology.bindings, "vm.libvirt", "underlay.ip_link")
+    if not fleet.topology.bindings.was_read:
+        return None, source
+    return _copies(fleet, guest_lookup, transit_by_port), source
+
+
+def _copies(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[VmCopy]:
+    for bound_host, tap, port_id, _host_id in fleet.bindings:
+        port = fleet.topology.ports.get(port_id)
+        if port is None or not tap.endswith(port_id[:11]):
+            continue
+        hosts = guests.hosts_running(port.server, tap)
+        if bound_host not in hosts:
+            continue
+        for host in sorted(hosts - {bound_host}):
+            name = names.port(fleet.topology, port_id).name
+            is_migrating = port_id in transits or _may_be_migrating(fleet, port, bound_host, host)
+            yield VmCopy(host=host, interface=tap, key=port_id, server=name, bound_host=bound_host, is_migrating=is_migrating)
+
+
+def _may_be_migrating(fleet: Fleet, port: Port, *hosts: str) -> bool:
+    """Tell whether libvirt shows a migration, or one may have ended between the samples of the hosts. The bound host comes first."""
+    reasons = [states_by_tap(fleet.by_name[host]).get(port.interface, (None, None))[1] for host in hosts]
+    nova = fleet.topology.directory.states.get(port.server or "")
+    if nova and not nova.task and (nova.unchanged_s or 0) > PLUG_LIMIT_S:
+        return False
+    if "migration" in reasons or "post-copy" in reasons:
+        return True
+    return reasons[0] in ("migrated", None) and is_newly_bound(fleet.topology, port)
 
 
 def _guests(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Guest]:

@@ -1,0 +1,59 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Count how often ZooKeeper's log shows each bound port going inactive."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from typing import Annotated
+
+from ...topology.explain import names
+from ...topology.model import Topology
+from ...topology.model.history import LAST_HOUR, History
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry, about
+from ..index import Fleet
+
+
+class PortFlaps(HostEntry, kw_only=True):
+    interface: Annotated[str, "Name of the interface."]
+    key: Annotated[str, "UUID of the virtual port."]
+    port: Annotated[str, "The port or its VM, in words."]
+    flaps: Annotated[int, "Times that it went inactive in the last hour while its binding and its agent stayed (count)."]
+    age_s: Annotated[int, "Seconds since it last went inactive."]
+
+
+_SAME_EVENT_MS = 20_000
+
+
+@fleet_fact("port_flaps")
+def build_port_flaps(fleet: Fleet) -> Built[Iterable[PortFlaps] | None]:
+    """Bound ports that went inactive in the last hour; null without ZooKeeper's log."""
+    topology = fleet.topology
+    if topology.history is None and topology.bindings.was_read:
+        return None, about("not_applicable", "ZooKeeper's transaction log was not read")
+    return _port_flaps(fleet, topology.history) if topology.history else None, fleet.about_list(topology.bindings)
+
+
+def _port_flaps(fleet: Fleet, history: History[Topology]) -> Iterator[PortFlaps]:
+    deactivations, agent_exits = _deletion_times_ms(history, "PortActive"), _deletion_times_ms(history, "HostAlive")
+    for host, interface, port_id, host_id in fleet.bindings:
+        if not host or port_id not in deactivations:
+            continue
+        expected = [*history.binding_times_ms(port_id), *agent_exits.get(host_id, ())]
+        flaps = [time for time in deactivations[port_id] if all(abs(time - other) > _SAME_EVENT_MS for other in expected)]
+        age_s = max(0, history.until_ms - max(flaps or deactivations[port_id])) // 1000
+        name = names.port(fleet.topology, port_id).name
+        yield PortFlaps(host=host, interface=interface, key=port_id, port=name, flaps=len(flaps), age_s=age_s)
+
+
+def _deletion_times_ms(history: History[Topology], kind: str) -> dict[str, list[int]]:
+    """Return when such nodes were deleted in the last hour, by each UUID in their paths. Skip ports that ended with a session."""
+    times = defaultdict(list)
+    for transaction in history.transactions:
+        if (transaction.ending and kind == "PortActive") or transaction.time_ms < history.time_of(LAST_HOUR):
+            continue
+        for uuid in {step for write in transaction.writes if write.kind == kind and write.new is None for step in write.node["at"]}:
+            times[uuid].append(transaction.time_ms)
+    return times
