@@ -1796,7 +1796,7 @@ checks:
       other_hosts: others
       group_by: key
     explains:
-      - checks: [topology.port.bound, agent.bindings.unique, vm.tap.name]
+      - checks: [topology.port.bound, agent.bindings.unique, vm.tap.name, vm.guest.unique]
         join: same
         from_warning: true
         because: A port that is bound by host name may end up on the other host of that name.
@@ -1834,24 +1834,22 @@ checks:
     subject: {kind: host}
     skip_when: daemon_stopped or (known(daemon) and not known(sources)) or facts.host.name in fleet.time_servers
     skip_reason: no time daemon is running or lists its sources, or this host is the time server for the others
-    fails_when: >-
-      count(one.answered > 0 and (not known(one.stratum) or one.stratum < 16) for one in sources) < 1
-      and (not known(facts.host.uptime_s) or facts.host.uptime_s > limit('underlay_time_settle_s'))
     warns_when: >-
-      any(one.state == 'selected' and one.answered < 4 for one in sources)
+      (count(one.answered > 0 and (not known(one.stratum) or one.stratum < 16) for one in sources) < 1
+      or any(one.state == 'selected' and one.answered < 4 for one in sources))
       and (not known(facts.host.uptime_s) or facts.host.uptime_s > limit('underlay_time_settle_s'))
     message:
-      fail:
-        - when: len(sources) == 0
-          text: "{daemon} has no time source but the host's own clock"
-        - "none of {daemon}'s time sources is responding"
-      warn: "the time source {source} answered fewer than 4 of the last 8 requests"
+      - when: len(sources) == 0
+        text: "{daemon} has no time source but the host's own clock"
+      - when: &source_answers any(one.state == 'selected' and one.answered > 0 for one in sources)
+        text: "the time source {source} answered fewer than 4 of the last 8 requests"
+      - "none of {daemon}'s time sources is responding"
     remedy:
-      fail:
-        - when: len(sources) == 0
-          text: Configure {daemon} on {host} with the time servers that the other hosts use.
-        - Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.
-      warn: Check whether {source} answers other hosts more reliably, or give {host} a closer source.
+      - when: len(sources) == 0
+        text: Configure {daemon} on {host} with the time servers that the other hosts use.
+      - when: *source_answers
+        text: Check whether {source} answers other hosts more reliably, or give {host} a closer source.
+      - Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.
     unknown_reason: no time daemon reported its sources
     report:
       label: time sources unreachable
@@ -1866,7 +1864,6 @@ checks:
       - checks: [underlay.time.synced]
         join: same
         because: The clock cannot synchronise without a source.
-        when: [{cause: status, in: [fail]}]
 
   - id: underlay.time.synced
     asserts: A time source is selected.
@@ -1875,8 +1872,7 @@ checks:
     subject: {kind: host}
     skip_when: facts.host.name in fleet.time_servers
     skip_reason: this host is the time server for the others
-    fails_when: not synced and (not known(facts.host.uptime_s) or facts.host.uptime_s > limit('underlay_time_settle_s'))
-    # Without any daemon, cron or a hypervisor may set the clock.
+    # This is only a risk. underlay.time.fleet fails once the clock is wrong.
     warns_when: not synced or daemon_stopped
     message:
       - when: daemon_stopped
@@ -1910,6 +1906,7 @@ checks:
     explains:
       - checks: [underlay.time.offset, underlay.time.fleet]
         join: same
+        from_warning: true
         because: An unsynchronised clock drifts.
 
   - id: underlay.time.offset

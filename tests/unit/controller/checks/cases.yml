@@ -187,10 +187,10 @@
 - {check: underlay.kernel.ovs_matches, host: c1, item: underlay.kernel_modules, expect: fail, replace: ["4.15.0-142-generic", "4.4.0-186-generic"]}
 - {check: underlay.kernel.ovs_matches, host: c1, item: underlay.kernel_modules, expect: unknown}
 
-- {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: fail, replace: ["Leap status     : Normal", "Leap status     : Not synchronised"]}
+- {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: warn, replace: ["Leap status     : Normal", "Leap status     : Not synchronised"]}
 - {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: warn, note: just booted, replace: ["Leap status     : Normal", "Leap status     : Not synchronised"],
    and: [{host: c1, item: underlay.system, replace: ["864000.00 6048000.35", "300.12 900.00"]}]}
-- {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: fail, note: one of two sources lies,
+- {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: warn, note: one of two sources lies,
    says: "its sources (172.16.1.5, 172.16.2.5) are 90 s apart", text: "### chronyc\nReference ID    : 00000000 ()\nStratum         : 0\nRef time (UTC)  : Thu Jan 01 00:00:00 1970\nSystem time     : 0.000000000 seconds fast of NTP time\nLast offset     : +0.000000000 seconds\nRMS offset      : 0.000000000 seconds\nFrequency       : 0.000 ppm slow\nResidual freq   : +0.000 ppm\nSkew            : 0.000 ppm\nRoot delay      : 1.000000000 seconds\nRoot dispersion : 1.000000000 seconds\nUpdate interval : 0.0 seconds\nLeap status     : Not synchronised\n### chronyc_sources\nMS Name/IP address         Stratum Poll Reach LastRx Last sample               \n===============================================================================\n^x 172.16.1.5                    3   0   377     0  -3019ns[-3019ns] +/-   49us\n^x 172.16.2.5                    3   0   377     0   +90.0s[ +90.0s] +/-   51us\n### ntpq\n### timedatectl\n"}
 - {check: underlay.time.synced, host: c1, item: underlay.time_daemon, expect: unknown}
 
@@ -729,8 +729,21 @@
 
 - {check: vm.guest.state, host: c1, item: vm.libvirt, expect: fail, says: created again, fix: virsh destroy, replace: ['"held":"yes"', '"held":"no"']}
 - {check: vm.guest.state, host: c1, item: vm.libvirt, expect: unknown}
+- {check: vm.guest.unique, host: c2, item: underlay.ip_link, expect: warn, says: runs on both c2 and c1, replace: &second_copy [tap12f2c21f-6b, tap11f2c21f-6b]}
+- {check: vm.guest.unique, host: c2, item: underlay.ip_link, expect: pass, note: a migration, replace: *second_copy,
+   and: [{host: c1, item: vm.libvirt, regex: ['"running","reason":"\w+"', '"paused","reason":"migration"']}]}
+- {check: vm.guest.unique, host: a1, item: topology.rest, at: "", expect: unknown}
+- {check: agent.bindings.flaps, host: a1, item: topology.nsdb, at: c1, expect: warn, says: inactive 5 times, nodes: [
+   &flap {kind: history, add: &inactive {type: PortActive, at: [11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000], deleted: {}, zxid: 1, time: 9000000, owner: null, state: ""}},
+   {kind: history, add: {<<: *inactive, zxid: 2}}, {kind: history, add: {<<: *inactive, zxid: 3}}, {kind: history, add: {<<: *inactive, zxid: 4}},
+   {kind: history, add: {<<: *inactive, zxid: 5}}],
+   and: [&with_history {host: a1, item: topology.nsdb, replace: ['"listed":', '"history":{"after":0,"size":5,"since":0,"until":9060000,"reach":0,"searched":false},"listed":']}]}
+- {check: agent.bindings.flaps, host: a1, item: topology.nsdb, at: c1, expect: pass, note: sessions that ended, and: [*with_history], nodes: [
+   *flap, {kind: history, add: &expired {<<: *inactive, zxid: 2, state: expired}}, {kind: history, add: {<<: *expired, zxid: 3}},
+   {kind: history, add: {<<: *expired, zxid: 4}}, {kind: history, add: {<<: *expired, zxid: 5}}]}
+- {check: agent.bindings.flaps, host: a1, item: topology.rest, at: "", expect: unknown}
 - {check: vm.transit, host: c1, item: vm.libvirt, expect: fail, says: has been migrating, fix: Leave its port, regex: &arriving ['"running","reason":"\w+"', '"paused","reason":"migration"']}
-- {check: vm.transit, host: c1, item: vm.libvirt, expect: info, says: is migrating, regex: *arriving, and: [{host: a1, item: topology.nsdb, nodes: [{kind: changes, set: {mtime: 1795317240}}]}]}
+- {check: vm.transit, host: c1, item: vm.libvirt, expect: info, says: is migrating, regex: *arriving, and: [{host: a1, item: topology.nsdb, nodes: [{kind: changes, set: {mtime: 1795317240, owner: 513}}]}]}
 - {check: vm.transit, host: c1, item: vm.libvirt, expect: unknown, says: since when, regex: *arriving, and: [{host: a1, item: topology.nsdb, nodes: [{kind: changes, remove: true}]}]}
 
 - {check: vm.tap.up, host: c1, item: underlay.ip_link, expect: fail, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <BROADCAST,MULTICAST>"]}
@@ -861,7 +874,7 @@
 - {check: underlay.name.resolves, host: c1, item: underlay.names, expect: warn, says: own name, replace: ["172.16.0.11     c1\n", ""]}
 - {check: underlay.name.resolves, host: c1, item: underlay.names, expect: unknown}
 
-- {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: fail, says: time sources is responding, regex: ['(?s)^\^\*.*41ms', "^? 10.0.0.1                      0   6     0     -     +0ns[   +0ns] +/-    0ns"]}
+- {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: warn, says: time sources is responding, regex: ['(?s)^\^\*.*41ms', "^? 10.0.0.1                      0   6     0     -     +0ns[   +0ns] +/-    0ns"]}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: warn, says: fewer than 4, replace: ["3   6   377", "3   6   301"]}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: pass, note: one is lost, replace: ["3   6   377", "3   6   367"]}
 - {check: underlay.time.sources, host: c1, item: underlay.time_daemon, expect: skipped, note: timesyncd, text: "### chronyc\n### ntpq\n### timedatectl\n      Local time: Sun 2026-11-22 12:14:07 JST\n  Universal time: Sun 2026-11-22 03:14:07 UTC\n        RTC time: Sun 2026-11-22 03:14:07\n       Time zone: Asia/Tokyo (JST, +0900)\n Network time on: yes\nNTP synchronized: yes\n RTC in local TZ: no\n"}
@@ -1266,7 +1279,7 @@
 - {check: underlay.packets.discarded, host: c1, item: underlay.queues, round: 2, expect: warn, note: the bandwidth limit of a VM,
    append: "qdisc ingress ffff: dev tap11f2c21f-6b parent ffff:fff1 ---\n Sent 9 bytes 1010 pkt (dropped 3005, overlimits 9 requeues 0)\n",
    and: [{host: c1, item: underlay.queues, round: 1, append: "qdisc ingress ffff: dev tap11f2c21f-6b parent ffff:fff1 ---\n Sent 9 bytes 10 pkt (dropped 5, overlimits 9 requeues 0)\n"}]}
-- {check: underlay.packets.discarded, host: c1, item: underlay.ip_link, round: 2, expect: fail, says: tap11f2c21f-6b dropped 9000, regex: ['(?s)( tap11f2c21f-6b: .*?TX: [^\n]*\n +\d+ +\d+ +\d+ +)0', '\g<1>9000']}
+- {check: underlay.packets.discarded, host: c1, item: underlay.ip_link, round: 2, expect: warn, says: tap11f2c21f-6b dropped 9000, regex: ['(?s)( tap11f2c21f-6b: .*?TX: [^\n]*\n +\d+ +\d+ +\d+ +)0', '\g<1>9000']}
 - {check: underlay.packets.discarded, host: c1, item: underlay.activity, expect: unknown}
 
 - {check: underlay.ping.duplicates, host: c1, item: underlay.ping, expect: warn, says: 12 duplicate replies, replace: ["20 received, 0%", "20 received, +12 duplicates, 0%"]}

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.underlay.links import Link
+from .....module_utils._host.underlay.links import Growth, Link
 from ..agent.guests import condition_behind
 from ..agent.processing import has_stopped
 from ..agent.transits import Transits
@@ -29,7 +29,7 @@ class DiscardCounter(HostEntry, kw_only=True):
     place: Annotated[Place | None, "Where or why packets are discarded."] = None
     victims: Annotated[
         Victims | None,
-        "Whose packets they are: vms; maybe_vms, or another program's, or dropped on purpose; strays, which usually nobody wants.",
+        "Whose packets they are: vms; maybe_vms, or another program's, a busy VM's, or dropped on purpose; strays, which nobody wants.",
     ] = None
     link: Annotated[str | None, "The interface, if the counter belongs to one."] = None
     sampled_twice: Annotated[bool | None, "The host's counters were sampled twice."] = None
@@ -56,6 +56,9 @@ _STRAYS = ("IpInAddrErrors", "IpInUnknownProtos", "IpOutNoRoutes", "UdpNoPorts")
 # Tunnels use no socket buffers, so these are the losses of some program. It may be our own ping.
 _OF_SOCKETS = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
 _PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
+_PLAIN_QUEUES = ("pfifo_fast", "fq_codel", "fq", "mq")  # they limit nothing, and overflow only if the interface is slow
+_SLOW_VM_RATIO = 0.05
+_SEVERAL_VMS = 3
 _METRICS_WINDOW_S = 60
 _FRESH_METRICS_S = 300
 
@@ -120,7 +123,9 @@ def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
         link = host.link(queue["link"])
         is_used = queue["link"] in link_uses or (link is not None and link["master"] in link_uses)
         # On a tap, a queue that drops is usually the VM's bandwidth limit. But a limit lets something pass.
-        victims: Victims = "vms" if is_used or queue["passed"] == 0 else "maybe_vms"
+        waits_for_vm = queue["link"] in host.taps and queue["kind"] in _PLAIN_QUEUES
+        is_blocked = queue["passed"] == 0 and not waits_for_vm
+        victims: Victims = "vms" if is_used or is_blocked else "maybe_vms"
         yield _Growth(f"{queue['kind']} on {queue['link']}", "queue", victims, queue["dropped"], queue["passed"], queue["link"])
 
 
@@ -128,6 +133,22 @@ def _leads_to_guest(host: Host, link: Link, link_uses: LinkUses) -> bool:
     name = link["name"]
     is_container = link["kind"] == "veth" and name in (host.port_names or ()) and name not in link_uses
     return is_container or name in host.taps
+
+
+def _starves_vms(host: Host) -> bool:
+    """Tell whether so many of a host's VMs fall behind with their packets that the host must be at fault."""
+    growths = [tap["delta"] for tap in host.taps.values() if tap["delta"]]
+    slow = sum((growth["drop_ratio"] or 0) >= _SLOW_VM_RATIO for growth in growths if growth["tx_packets"])
+    return slow >= max(_SEVERAL_VMS, len(growths) / 2)
+
+
+def _victims_at_vm(host: Host, link: Link, growth: Growth) -> Victims:
+    is_passing = growth["rx_packets"] or growth["tx_packets"]
+    # Its QEMU runs and takes nothing: the operating system has halted, or has its interface down.
+    if not is_passing and condition_behind(host, link["name"]) == "running":
+        return "strays"
+    is_vm_overloaded = is_passing and (growth["tx_dropped"] or 0) > (growth["rx_dropped"] or 0) and not _starves_vms(host)
+    return "maybe_vms" if is_vm_overloaded or link["carrier"] is False else "vms"
 
 
 def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
@@ -138,12 +159,7 @@ def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
             continue
         dropped = (growth["rx_dropped"] or 0) + (growth["tx_dropped"] or 0)
         passed = (growth["rx_packets"] or 0) + (growth["tx_packets"] or 0)
-        is_shut_off = link["carrier"] is False
-        victims: Victims = "maybe_vms" if is_shut_off else "vms"
-        # Its QEMU runs and takes nothing: the operating system has halted, or has its interface down.
-        if passed == 0 and condition_behind(host, name) == "running":
-            victims = "strays"
-        yield _Growth(name, "vm", victims, dropped, passed, name, growth["seconds"])
+        yield _Growth(name, "vm", _victims_at_vm(host, link, growth), dropped, passed, name, growth["seconds"])
 
 
 def _in_agent(host: Host) -> Iterator[_Growth]:
