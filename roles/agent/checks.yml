@@ -289,7 +289,7 @@ checks:
     subjects: fleet.revalidated_flows
     subject: {kind: flow, name: interface, key: ending}
     rests_on: [interface, ending, path]
-    keeps: [source, destination, vm_ports, may_linger, is_just_outdated, traffic]
+    keeps: [source, destination, vm_ports, may_linger, sampled_at, outdated_at, traffic]
     none_reason: the run has no agent host
     skip_when: confirmed == 0 and actual == ''
     skip_reason: no flow that forwards packets could be compared with the topology
@@ -310,7 +310,7 @@ checks:
       shows: {connections: flows that follow the topology}
       breaks: [connections, changes]
       merges_healthy: true
-      volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger, is_just_outdated, traffic]
+      volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger, sampled_at, outdated_at, traffic]
       proof:
         run: mm-dpctl datapath --dump midonet | grep -F -A 7 NetworkDst={destination},
         run_legacy: mm-dpctl --dump-dp midonet | grep -F -A 12 dst={destination},
@@ -920,10 +920,11 @@ checks:
         Read midolman.log and minions.log in /var/log/midolman on {host} from where the message first appears.
     unknown_reason: the log was not read
     report:
+      stops_service: true
       label: agent log errors
       breaks:
         connections: {signature: [address_group_missing, object_unreadable, zookeeper_reply_too_long]}
-        outside: {signature: [nat_ports_exhausted, bgp_routes_not_stored, bgpd_died]}
+        outside: {signature: [nat_ports_exhausted, bgp_routes_not_stored, bgp_too_many_routes, bgpd_died]}
         dhcp: {signature: [dhcp_beside_ipv6, interface_mtu_unknown]}
         metadata: {signature: [metadata_rejected, metadata_failed, metadata_unreachable]}
         changes: {signature: [zookeeper_refuses]}

@@ -252,6 +252,7 @@ checks:
         Read /var/log/midonet-cluster or /var/log/tomcat7 on {host} from where the message first appears.
     unknown_reason: the log was not read
     report:
+      stops_service: true
       label: API log errors
       breaks: {changes: {signature: [zookeeper_refuses, topology_lock_timeout, neutron_sync_failed]}}
       merges_healthy: true

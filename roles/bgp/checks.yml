@@ -231,6 +231,7 @@ checks:
         Read bgpd.log in /var/log/midolman/quagga.*, /var/log/quagga or /var/log/frr on {host} from where the message first appears.
     unknown_reason: the log was not read
     report:
+      stops_service: true
       label: BGP log errors
       merges_healthy: true
       proof: {output: bgp.log, line: '{message}'}

@@ -34,6 +34,7 @@ checks:
         text: Correct the name {server} in the configuration on {host}, or make it resolve.
       - Check the route and firewalls from {host} to {server if peer == '' else peer}.
     report:
+      stops_service: true
       label: ZooKeeper unreachable
       proof: {output: nsdb.zookeeper_connect, line: '{result}'}
     causes:
@@ -167,6 +168,7 @@ checks:
     message: "cannot connect to {server}: {result} ({open} of {servers} servers accept connections)"
     remedy: *unconnected
     report:
+      stops_service: true
       label: Cassandra unreachable
       proof: {output: nsdb.cassandra_connect, line: '{result}'}
     causes:

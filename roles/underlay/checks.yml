@@ -1533,6 +1533,7 @@ checks:
       info: Read `dmesg -T` on {host}.
     report:
       label: kernel errors
+      breaks: {tunnels: {signatures: [netdev_watchdog, card_failed, soft_lockup, neighbour_table_full]}}
       proof: {run: dmesg -T | tail -n 50, output: underlay.kernel_log, line: Killed process|table full|I/O error|Unit Hang|WATCHDOG|lockup|overflow}
     causes:
       circumstantial: true

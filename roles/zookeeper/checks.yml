@@ -415,6 +415,7 @@ checks:
         See with `ss -ltn` whether {host} listens on the election port in zoo.cfg. If it does, look for a firewall rule that rejects {closed_for}. If
         not, restart ZooKeeper there.
     report:
+      stops_service: true
       label: election ports unreachable
     causes:
       effect: true

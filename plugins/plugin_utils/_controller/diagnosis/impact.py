@@ -164,12 +164,18 @@ class Impact:
             elif _is_pair(failure.subject) and scope != "sender":
                 pairs.append(failure)
             else:
-                by_host[failure.subject.host].update(self.functions_of(failure))
+                by_host[failure.subject.host].update(self._with_dependents(failure))
         blamed = blamed_hosts((pair.subject for pair in pairs), {*at_fault, *by_host})
         for pair in pairs:
             for host in blamed.intersection((pair.subject.host, pair.subject.peer)):
-                by_host[host].update(self.functions_of(pair))
+                by_host[host].update(self._with_dependents(pair))
         return losses + [loss for host, functions in by_host.items() for loss in self._losses_on_host(host, functions)]
+
+    def _with_dependents(self, failure: Finding) -> list[Function]:
+        """Return the functions that a failure breaks. External connectivity needs the tunnels to the gateways."""
+        functions, subject = self.functions_of(failure), failure.subject
+        may_lead_to_gateway = not _is_pair(subject) or any(self.groups_of(end, "gateway") for end in (subject.host, subject.peer))
+        return [*functions, "outside"] if "tunnels" in functions and may_lead_to_gateway else functions
 
     def _breaks_anything(self, finding: Finding) -> bool:
         """Tell whether a finding breaks a function that no other subject of its check may still provide."""
@@ -183,26 +189,31 @@ class Impact:
     def _losses_of_named(self, failure: Finding, vms: Sequence[Vm]) -> list[Loss]:
         host, functions = failure.subject.host, self.functions_of(failure)
         if not vms:
-            is_no_vms_port = host and self._knows_vms_of(host)
+            is_no_vms_port = failure.subject.kind == "port" and host and self._knows_vms_of(host)
             return [] if is_no_vms_port else [Loss(function, host) for function in functions]
         if functions[1:]:  # it cuts the VMs off, and they lose whatever they had
             return [Loss(function, host, users) for function in functions if (users := self._users(function, vms))]
         return [Loss(functions[0], host, self._users(functions[0], vms) if vms is self._running else vms)]
 
     def _losses_on_host(self, host: str, functions: set[Function]) -> Iterator[Loss]:
-        gateway_groups = self.groups_of(host, "gateway")
-        carries_traffic = any(host not in group.down or not group.serving for group in gateway_groups)
-        if carries_traffic and functions & _FORWARDING:
-            yield Loss("outside", host, self._users("outside", self._running))
-        if gateway_groups and functions == {"outside"}:  # its own VMs use the uplinks like any others
-            return
+        if self.groups_of(host, "gateway") and functions & _FORWARDING:
+            yield from self._losses_through_gateway(host, functions)
+            if functions == {"outside"}:  # its own VMs use the uplinks like any others
+                return
         for function in functions:
             users = self._users(function, self.on_host(host))
             providers = self.providers.get(function) or ()
             is_lost_everywhere = not self.is_limited and self.failing_hosts[function].issuperset(providers)
-            is_needed = is_lost_everywhere or not self._knows_vms_of(host)
-            if users or (is_needed and host in providers):
+            may_have_users = is_lost_everywhere or not self._knows_vms_of(host)
+            if users or (may_have_users and host in providers):
                 yield Loss(function, host, users)
+
+    def _losses_through_gateway(self, host: str, functions: set[Function]) -> list[Loss]:
+        """Return what the VMs of all hosts lose. A gateway that has withdrawn costs them nothing while another serves."""
+        groups, users = self.groups_of(host, "gateway"), self._users("outside", self._running)
+        if any(host not in group.down for group in groups):
+            return [Loss(function, host, users) for function in _FORWARDING if function in {"outside", *functions}]
+        return [] if all(group.serving for group in groups) else [Loss("outside", host, users)]
 
     def _users(self, function: Function, vms: Sequence[Vm]) -> Sequence[Vm]:
         """Return those of the VMs that have the function while the cloud works."""

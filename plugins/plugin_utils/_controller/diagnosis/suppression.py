@@ -168,7 +168,7 @@ class Suppression:
         host, details = failure.subject.host, self.impact.details[failure.check]
         groups = self.impact.service_groups(failure)
         if details.stops_service or details.redundant:
-            is_accepted = bool(host) and host == accepted_host and all(group.works_without(host) for group in groups)
+            is_accepted = accepted_host in {host, failure.subject.peer} - {""} and all(group.works_without(host) for group in groups)
             if not is_accepted:
                 return "service"
         misleads_clients = self.impact.functions_of(failure) and any(host in group.serving for group in groups if group.kind != "gateway")

@@ -32,7 +32,7 @@ from .processing import FLOW_LIFETIME_S, has_stopped
 
 _PROTOCOLS = {"tcp": TCP, "udp": UDP, "icmp": ICMP, "arp": ARP_REQUEST}
 _AGENTS_TO_OUTVOTE_US = 3
-_JUST_NOW_S = FLOW_LIFETIME_S + 30  # changes are dated from the snapshot, which is taken after the slowest host has answered
+_RECENT_S = 300
 _MOST_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
 
 
@@ -50,7 +50,8 @@ class RevalidatedFlows(HostEntry, kw_only=True):
     vm_ports: Annotated[list[str], "UUIDs of the ports at which it enters and should end."] = field(default_factory=list)
     changed: Annotated[str | None, "The change until which it was right, as a clause."] = None
     may_linger: Annotated[bool, "It may be left from a change of the last minute."] = False
-    is_just_outdated: Annotated[bool, "It was right until a change in the minute before the sample."] = False
+    sampled_at: Annotated[float | None, "When the host was sampled, in seconds since 1970."] = None
+    outdated_at: Annotated[float | None, "When a change of the last minutes made it wrong, in seconds since 1970."] = None
     traffic: Annotated[str, "Its ingress port, destination, service and ending."] = ""
     agreeing: Annotated[list[str], "The same for each flow of the host that agrees; only in a confirmation."] = field(default_factory=list)
     outvotes_us: Annotated[bool, "Several agents do the same, and nothing supports the simulator."] = False
@@ -139,11 +140,11 @@ def build_revalidated_flows(fleet: Fleet, replays: list[Replay]) -> Built[Iterab
     by_host = group_by(replays, lambda replay: replay.host.name)
     outvoted = _outvoted_decisions(replays)
     past = _past(fleet.topology)
-    last_minute = _past(fleet.topology, _JUST_NOW_S)
+    recent = _past(fleet.topology, _RECENT_S)
     entries = []
     for host in fleet.agents:
         own = by_host.get(host.name, [])
-        entries += _disagreements(own, outvoted, past, last_minute) or [_without_disagreement(host, own)]
+        entries += _disagreements(own, outvoted, past, recent) or [_without_disagreement(host, own)]
         if host.is_asked_again:
             entries[-1].agreeing = sorted({replay.traffic for replay in own if replay.verdict == "agrees"})
     explained = {entry.ending for entry in entries if entry.changed}
@@ -177,7 +178,7 @@ def _past(topology: Topology, most_s: int = sys.maxsize) -> Past | None:
 
 
 def _disagreements(
-    replays: Sequence[Replay], outvoted: set[tuple[str, str]], past: Past | None, last_minute: Past | None
+    replays: Sequence[Replay], outvoted: set[tuple[str, str]], past: Past | None, recent: Past | None
 ) -> list[RevalidatedFlows]:
     """The entries of one host. One missed change shows that its agent is at fault, and an old one that waiting will not help."""
     disagreeing = [replay for replay in replays if replay.verdict == "disagrees"]
@@ -193,17 +194,18 @@ def _disagreements(
             ages_s.append(event.age_s)
     for entry, replay in zip(entries, examples, strict=True):
         entry.may_linger = max(ages_s, default=0) <= FLOW_LIFETIME_S
-        entry.is_just_outdated = _is_just_outdated(last_minute, replay, entry.path.split())
+        entry.outdated_at = _outdated_at(recent, replay, entry.path.split())
         entry.outvotes_us = replay.decision in outvoted and not ages_s
     return entries
 
 
-def _is_just_outdated(last_minute: Past | None, replay: Replay, path: Sequence[str]) -> bool:
-    """Tell whether the flow was right a moment ago. Without ZooKeeper's log, a recent write to an object on its path must do."""
-    if last_minute is None:
-        changes = filter(None, map(replay.revalidator.topology.last_changes.get, path))
-        return any(change.age_s <= _JUST_NOW_S for change in changes)
-    return _missed_change(last_minute, replay, path) is not None
+def _outdated_at(recent: Past | None, replay: Replay, path: Sequence[str]) -> float | None:
+    """Return when the flow became wrong. Where ZooKeeper's log does not reach, the last write to an object on its path must do."""
+    written_at = max(filter(None, map(replay.revalidator.topology.versions.get, path)), default=0)
+    if recent is None or written_at * 1000 > recent.history.until_ms:
+        return written_at or None
+    event = _missed_change(recent, replay, path)
+    return event.time_ms / 1000 if event and event.time_ms else None
 
 
 def _missed_change(past: Past, replay: Replay, path: Sequence[str]) -> Event | None:
@@ -219,6 +221,7 @@ def _entry(replay: Replay) -> RevalidatedFlows:
         host=replay.host.name,
         interface=str(topology.port(flow.port_id).interface),
         ending=replay.ending,
+        sampled_at=replay.host.asked_at,
         traffic=replay.traffic,
         source=flow.received.source,
         destination=flow.received.destination,

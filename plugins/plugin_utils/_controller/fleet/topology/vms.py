@@ -12,7 +12,7 @@ from ...topology.guest_state import has_ended, unasked_hosts
 from ...topology.links import distances_from, floating_ips
 from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
 from ..agent.bindings import tap_name
-from ..agent.guests import Guests
+from ..agent.guests import Guests, stopped_taps
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
 
@@ -28,6 +28,7 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
     running_on = {port.id: host for port in unlinked if (host := attached.get(tap_name(port.vif or port.id)))}
     in_use = _vms_in_use(fleet, running_on)
     live_guests = _live_guests(fleet)
+    of_stopped_guests = {tap for host in fleet.agents for tap in stopped_taps(host)}
 
     def located(vm: Vm) -> Vm:
         attachment = attachments.get(vm.port, "left_out")
@@ -37,6 +38,8 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
             return vm._replace(host=running_on[vm.port], attachment="unproven")
         if in_nova := fleet.topology.directory.states.get(vm.server or ""):
             is_stopped = in_nova.status in _STOPPED_IN_NOVA
+        elif attachment == "left_out" and vm.interface:  # it may be bound to the former ID of a host of the run
+            is_stopped = vm.interface in of_stopped_guests
         else:
             is_stopped = live_guests is not None and vm.server is not None and vm.server not in live_guests
         return vm._replace(attachment="stopped" if is_stopped else attachment)

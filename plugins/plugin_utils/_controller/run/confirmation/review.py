@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
+from ...fleet.agent.processing import FLOW_LIFETIME_S
 from ...fleet.agent.transits import PLUG_LIMIT_S
 from ...fleet.providers import redundancy_groups
 from ...fleet.topology.problems import coverage_of
@@ -85,10 +86,18 @@ class Look:
     def clears_flow(self, finding: Finding) -> bool:
         """Tell whether an outdated flow that is no longer seen was harmless. Its absence shows nothing: traffic may have paused."""
         has_lost_port = any(map(self.topology.ports.lacks, finding.values.get(AFFECTED_PORTS, ())))
-        if has_lost_port or finding.values.get("is_just_outdated"):
+        if has_lost_port or self._has_expired_in_time(finding):
             return True
         entries = self.facts.of_fleet["revalidated_flows"] or ()
         return any(entry.host == finding.subject.host and finding.values.get("traffic") in entry.agreeing for entry in entries)
+
+    def _has_expired_in_time(self, flow: Finding) -> bool:
+        """Tell whether a flow was still right when it was sampled, or this pass came within a minute of the change."""
+        outdated_at, sampled_at = flow.values.get("outdated_at"), flow.values.get("sampled_at")
+        now = next(host.asked_at for host in self.facts.hosts if host.name == flow.subject.host)
+        if not (outdated_at and sampled_at and now):
+            return False
+        return bool(sampled_at <= outdated_at or now <= outdated_at + FLOW_LIFETIME_S)
 
     def is_changing(self, suspicion: Suspicion) -> bool:
         """Tell whether the objects of a disagreement were written so recently that a change in progress explains it."""
