@@ -42,7 +42,7 @@ from simulator import generate
 
 FAULTS = ("C14", "C14", "C14", "S29")
 CHANGES = (changes.boot, changes.delete, changes.migrate, changes.toggle_floating_ip)
-SECOND_LOOK = "Second look"  # the play
+CONFIRMATION = "Second look"  # the play
 CAUSE_LINE = re.compile(r"^ *(found|cause|1\b)", re.IGNORECASE)
 
 # Appended to a build's actions/collect.py: the generated ensemble has three members, and the real server is alone.
@@ -121,7 +121,7 @@ class Scene:
         screen.write_text("".join([*(f"{seconds:6.1f}  {line}" for seconds, line in lines), *summary]))
         record = Path(str(options["record"])) if playbook == "analyse" else max(home.glob("records/2*"))
         first_cause_s = next((seconds for seconds, line in lines if CAUSE_LINE.match(line)), math.nan)
-        return Run(record, used_s - by_play[SECOND_LOOK], by_play[SECOND_LOOK], first_cause_s, largest_mb, causes_of(record))
+        return Run(record, used_s - by_play[CONFIRMATION], by_play[CONFIRMATION], first_cause_s, largest_mb, causes_of(record))
 
     def _timed_lines(self, build: Build, command: list[object], play_times: Path) -> Iterator[tuple[float, str]]:
         self.hosts.rewind()
@@ -147,7 +147,7 @@ def seconds_by_play(play_times: Path) -> Counter[str]:
         by_play[play] += after_s - before_s
     for log in play_times.parent.glob(f"{play_times.name}-after-look"):
         by_play["Promises"] = sum(map(float, log.read_text().split()))
-        by_play[SECOND_LOOK] -= by_play["Promises"]
+        by_play[CONFIRMATION] -= by_play["Promises"]
     return by_play
 
 

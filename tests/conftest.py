@@ -1,10 +1,12 @@
 """Settings of all tests."""
 
 import gc
+import json
 from collections import Counter
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.functions import Functions
 from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
@@ -38,6 +40,42 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
         if is_further_case or is_further_shell or is_further_start:
             item.add_marker("slow")
         cases_seen[item.function] += 1
+
+
+def _assert_agreement(causes: list, functions: list) -> None:
+    """Assert that each affected VM has lost a function, and that exactly the lost functions are broken."""
+    for cause in causes if functions else ():
+        impact = cause["impact"]
+        broken = {function["name"] for function in functions if function["state"] == "broken" and cause["number"] in function["causes"]}
+        lost = {port: set(loss["functions"]) for loss in impact["losses"] for port in loss["ports"]}
+        assert lost.keys() == {vm["port"] for vm in impact["vms"]}.union(impact["more_ports"]), cause["title"]
+        assert all(of_port and of_port <= broken for of_port in lost.values()), cause["title"]
+        assert broken == impact["functions"].keys(), cause["title"]
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _check_every_diagnosis():
+    statuses = Functions.statuses
+
+    def checked(self: Functions) -> list:
+        functions = statuses(self)
+        _assert_agreement(self._causes, functions)
+        return functions
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Functions, "statuses", checked)
+        yield
+
+
+@pytest.fixture(autouse=True)
+def _check_diagnoses_of_playbooks(request: pytest.FixtureRequest):
+    """Check the diagnoses that Ansible has written in other processes. Unpacked records may bring older or damaged ones."""
+    directory = request.getfixturevalue("shop").path if "shop" in request.fixturenames else None
+    yield
+    for file in directory.rglob("diagnosis.json") if directory else ():
+        if file.is_file() and b'"losses"' in file.read_bytes():
+            diagnosis = json.loads(file.read_bytes())
+            _assert_agreement(diagnosis["causes"], diagnosis["functions"])
 
 
 def pytest_sessionfinish() -> None:

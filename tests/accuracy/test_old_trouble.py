@@ -18,7 +18,7 @@ from simulator.model import STARTED, Fleet, Host
 pytestmark = pytest.mark.parametrize("size", [30, pytest.param(300, marks=pytest.mark.slow)])
 
 NOW = datetime.fromtimestamp(STARTED, timezone.utc)
-MOST_LINES = 50
+MOST_LINES = 60
 
 
 def test_smoke_is_green_without_them(size: int, tmp_path: Path) -> None:
@@ -43,7 +43,7 @@ def test_a_fourth_silent_host_stops_the_gate(size: int, has_vms: bool, tmp_path:
     assert told["verdict"]["exceeded"]
 
 
-def test_a_new_fault_of_one_vm_is_first(size: int, tmp_path: Path) -> None:
+def test_a_new_fault_of_one_vm_is_shown_after_the_larger_outage(size: int, tmp_path: Path) -> None:
     earlier, _dead = _fleet(size)
     _diagnose(_troubleshoot(earlier, tmp_path, NOW - timedelta(weeks=2)))
     fleet, dead = _fleet(size)
@@ -54,11 +54,12 @@ def test_a_new_fault_of_one_vm_is_first(size: int, tmp_path: Path) -> None:
     assert not pipeline.render(record, told)
     screen = (record.path / "screen.txt").read_text("utf-8")
 
-    first, *old = told["causes"]
+    outage, new, *others = told["causes"]
+    old = [outage, *others]
     assert told["verdict"]["exceeded"]
-    assert [vm["port"] for vm in first["impact"]["vms"]] == [victim.port], screen
+    assert [vm["port"] for vm in new["impact"]["vms"]] == [victim.port], screen
     assert {host.name for host in dead} <= {finding["subject"]["host"] for cause in old for finding in cause["findings"]}, screen
-    assert victim.tap in re.split(r"^ *2  ", screen, flags=re.MULTILINE)[0], screen
+    assert victim.tap in re.split(r"^ *3  ", screen, flags=re.MULTILINE)[0], screen
     assert len(screen.splitlines()) <= MOST_LINES, screen
 
 

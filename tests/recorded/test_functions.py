@@ -71,7 +71,13 @@ def test_layers_that_were_not_chosen_leave_functions_out(tmp_path):
 
 
 def test_a_waived_failure_is_named_beside_its_function(tmp_path):
-    waiver = {"check": "topology.promises", "reason": "static routes upstream", "until": "2999-01-01"}
+    waiver = {
+        "check": "topology.promises",
+        "subject": "router edge",
+        "accept_impact": True,
+        "reason": "static routes",
+        "until": "2999-01-01",
+    }
     diagnosis = pipeline.diagnose(opened("nothing-announced", tmp_path, waivers=[waiver]))
     assert [function["name"] for function in diagnosis["functions"] if "1 failure waived" in function["detail"]] == ["outside"]
 

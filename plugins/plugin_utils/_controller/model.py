@@ -41,7 +41,7 @@ OBSTACLE = "obstacle"
 TRANSIT = "transit"
 
 # Among the values of an unconfirmed finding (run/confirmation): "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
-SECOND_LOOK = "second_look"
+CONFIRMATION = "second_look"
 
 # Names a value of a finding in the command or the patterns of its proof. Other braces belong to those, as in awk.
 PLACEHOLDER = re.compile(r"{([a-z_][\w.]*)}")
@@ -144,12 +144,12 @@ class Finding:
     @property
     def is_in_flux(self) -> bool:
         """Whether it is about a VM in transit (migrating, say), or is a suspected fault that a second look did not confirm."""
-        return TRANSIT in self.values or SECOND_LOOK in self.values
+        return TRANSIT in self.values or CONFIRMATION in self.values
 
     @property
     def is_unsettled(self) -> bool:
         """Whether it may be a fault that no second look could confirm or rule out. That makes a run incomplete."""
-        return self.values.get(SECOND_LOOK) == "unsettled" or (self.subject.kind == "flow" and self.is_doubt)
+        return self.values.get(CONFIRMATION) == "unsettled" or (self.subject.kind == "flow" and self.is_doubt)
 
 
 class QuietCount(NamedTuple):

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.recheck import Changes, changes
+from ..diagnosis.types import Diagnosis
 from ..diagnosis.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent, unmet_requirements
 from ..record.manifest import Criteria
 from ..record.record import Record, RecordError
@@ -85,7 +86,7 @@ class ActionModule(FleetAction):
             "ansible_stats": {"data": _artifacts(record, diagnosis, verdict, stored_report), "per_host": False, "aggregate": False},
         }
 
-    def _diagnose(self, record: Record, options: Options, is_replay: bool) -> dict[str, Any]:
+    def _diagnose(self, record: Record, options: Options, is_replay: bool) -> Diagnosis:
         """A run that has just asked the hosts also asks Nova for the names that it is about to show."""
         diagnosis = pipeline.diagnose(record)
         is_new_record = not (options.record or options.records)
@@ -113,13 +114,13 @@ def after_recheck(verdict: RunResult, changed: Changes, criteria: Criteria) -> R
     return verdict._replace(line=f"{changed.summary} ({verdict.line})")
 
 
-def _host_to_blame(diagnosis: Mapping[str, Any], play_hosts: Collection[str]) -> str:
+def _host_to_blame(diagnosis: Diagnosis, play_hosts: Collection[str]) -> str:
     """The host that Ansible will mark as failed: localhost if it is in the play, else the play's first affected host."""
     candidates = ("localhost", *_affected_hosts(diagnosis))
     return next((host for host in candidates if host in play_hosts), "localhost")
 
 
-def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
+def _affected_hosts(diagnosis: Diagnosis) -> Iterator[str]:
     """The hosts that a verdict is about, those at fault first."""
     for cause in diagnosis["causes"]:
         yield from sorted(hosts_at_fault(cause))
@@ -129,7 +130,7 @@ def _affected_hosts(diagnosis: Mapping[str, Any]) -> Iterator[str]:
         yield from cause["explains"]["hosts"]
 
 
-def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult, stored_report: str) -> dict[str, Any]:
+def _artifacts(record: Record, diagnosis: Diagnosis, verdict: RunResult, stored_report: str) -> dict[str, Any]:
     causes = [{name: cause[name] for name in ("title", "details", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
     own_report = "" if is_in_worker() else str(record.path / "report.html")
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
@@ -143,7 +144,7 @@ def _artifacts(record: Record, diagnosis: Mapping[str, Any], verdict: RunResult,
     }
 
 
-def summary(diagnosis: Mapping[str, Any]) -> str:
+def summary(diagnosis: Diagnosis) -> str:
     """The verdict of a run in one line."""
     verdict = diagnosis["verdict"]
     scope = f" ({extent(diagnosis)})" if extent(diagnosis) else ""

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..checks import Check
+from ..diagnosis.types import Diagnosis
 from ..model import STATUSES, Finding
 from ..record.numbers import number_secrets
 from ..record.record import Record
@@ -87,13 +88,13 @@ class ActionModule(FleetAction):
             if check.id not in ours and check.role != role:
                 self.note(t("guard.other_check", check=check.id, role=check.role))
 
-    def _print_causes(self, diagnosis: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
+    def _print_causes(self, diagnosis: Diagnosis, task_vars: Mapping[str, Any]) -> None:
         if diagnosis["causes"]:
             color = public.read_one("midonet_color", task_vars, self.template) or "auto"
             self.say("\n" + screen(diagnosis, display.width(), display.coloured(color)))
 
 
-def _causes_first(findings: Iterable[Finding], diagnosis: Mapping[str, Any]) -> list[Finding]:
+def _causes_first(findings: Iterable[Finding], diagnosis: Diagnosis) -> list[Finding]:
     """Sort the findings by check, root causes first, because a failed host's message names only its first finding."""
     causes = {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]}
     return sorted(findings, key=lambda finding: (finding.check not in causes, finding.check))

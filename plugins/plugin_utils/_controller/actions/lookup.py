@@ -15,6 +15,7 @@ from msgspec import structs
 
 from ....module_utils._host.collector.command import Output
 from ....module_utils._host.redaction.outputs import Pseudonymiser
+from ..diagnosis.types import Diagnosis
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
@@ -118,7 +119,7 @@ def ask_for_states(record: Record, servers: Iterable[str | None], note: Note) ->
     record.update_manifest({"lookup": lookup})
 
 
-def ask_for_names(record: Record, diagnosis: Mapping[str, Any], note: Note) -> bool:
+def ask_for_names(record: Record, diagnosis: Diagnosis, note: Note) -> bool:
     """Save the names of the first affected servers that no host has named, if there are credentials. Returns whether there are any."""
     cloud = chosen_cloud()
     affected = (vm for cause in diagnosis["causes"] for vm in cause["impact"]["vms"])

@@ -15,6 +15,7 @@ from msgspec import structs
 
 from ....module_utils._host.collector.command import is_word
 from ..diagnosis.commands import with_login
+from ..diagnosis.types import Diagnosis
 from ..diagnosis.verdict import exceeded
 from ..fleet.agent.guests import Guests
 from ..fleet.underlay.packet_filter import host_rule, link_rule
@@ -302,7 +303,7 @@ def _pass_on(record: Record, **facts: Any) -> dict[str, Any]:
     return {"record": str(record.path), "ansible_facts": {"midonet_run": {"record": str(record.path), "searched": [], **facts}}}
 
 
-def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Mapping[str, Any]) -> list[tuple[str, str]]:
+def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Diagnosis) -> list[tuple[str, str]]:
     """What the opt-in tools saw, how many flows were replayed, and why Neutron was not compared with MidoNet if it was not."""
     notes = [(f"{host} {tool}", text) for host, results in tool_results.items() for tool, text in results.lines]
     notes += [("flows", note["message"]) for note in diagnosis["notes"] if note["check"] == _REPLAY_CHECK]
@@ -386,7 +387,7 @@ def _search_terms(ports: _Ports) -> list[str]:
     return [address for address in addresses if address and is_word(address)]
 
 
-def _result(record: Record, diagnosis: Mapping[str, Any], outcome: str, summary: str, options: Options, **more: Any) -> dict[str, Any]:
+def _result(record: Record, diagnosis: Diagnosis, outcome: str, summary: str, options: Options, **more: Any) -> dict[str, Any]:
     """The task result, with the keys of the diagnose action's result that decide the exit code."""
     return {
         "record": str(record.path),

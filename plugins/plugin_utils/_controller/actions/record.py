@@ -29,6 +29,7 @@ from ....module_utils._host.collector.script import compile_script
 from ....module_utils._host.collector.stream import NOT_RUN, decode
 from .. import COLLECTION
 from ..diagnosis import recheck
+from ..diagnosis.types import Diagnosis
 from ..record import merge
 from ..record.commands import select
 from ..record.files import Directory
@@ -446,7 +447,7 @@ def _hosts_to_ask(playbook: Playbook, settings: Settings, task_vars: Mapping[str
     return inventory.hosts_of_batch(hosts) if playbook.is_role else hosts
 
 
-def _hosts_to_recheck(before: Record, diagnosis: Mapping[str, Any], available: set[str], is_tested: bool) -> tuple[list[str], set[str]]:
+def _hosts_to_recheck(before: Record, diagnosis: Diagnosis, available: set[str], is_tested: bool) -> tuple[list[str], set[str]]:
     """The affected hosts that are in this run, and those that are not. Raises UserError if too few are."""
     affected = recheck.hosts_to_ask(diagnosis).union(*(message["hosts"] for message in diagnosis["unexplained"]))
     if is_tested:  # the results of two tests do not fit together
@@ -477,7 +478,7 @@ def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criter
     return True
 
 
-def _diagnosis_so_far(record: Record) -> dict[str, Any]:
+def _diagnosis_so_far(record: Record) -> Diagnosis:
     """The diagnosis that the run would have if it finished now. The manifest on disk still shows it as unfinished."""
     finished = common.open_record(record.path)
     # The connectivity test comes after the wait, so nothing that only it can show is waited for.

@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
 from ..diagnosis import recheck
+from ..diagnosis.types import Diagnosis
 from ..diagnosis.verdict import HEALTHY, UNEXPLAINED
 from ..record.record import Record
 from ..texts import plain, t
@@ -21,7 +21,7 @@ _SHORTEST_PAUSE_S = 2
 _PAUSE_PER_READING = 9
 
 
-def hosts_to_ask(record: Record, diagnosis: Mapping[str, Any]) -> list[str]:
+def hosts_to_ask(record: Record, diagnosis: Diagnosis) -> list[str]:
     """The hosts with faults or gaps; all of them if the diagnosis names none. Unexplained messages are not waited for."""
     verdict = diagnosis["verdict"]
     if verdict["outcome"] in (HEALTHY, UNEXPLAINED):
@@ -33,7 +33,7 @@ def hosts_to_ask(record: Record, diagnosis: Mapping[str, Any]) -> list[str]:
     return sorted(hosts.intersection(record.hosts())) or record.hosts()
 
 
-def waits_for_topology(record: Record, diagnosis: Mapping[str, Any]) -> bool:
+def waits_for_topology(record: Record, diagnosis: Diagnosis) -> bool:
     """Whether something that the run is waiting for rests on its reading of NSDB and Neutron."""
     findings = recheck.failures(diagnosis)
     if record.run.threshold == "warn":
@@ -42,7 +42,7 @@ def waits_for_topology(record: Record, diagnosis: Mapping[str, Any]) -> bool:
     return has_gap_of_fleet or any(source["item"] in READING for finding in findings for source in finding["evidence"])
 
 
-def times_up(record: Record, diagnosis: Mapping[str, Any], earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
+def times_up(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
     """By group of hosts, the seconds after which nothing failed there any more; None while something does."""
     failing = {finding["subject"]["host"] for finding in recheck.failures(diagnosis)}
     failing.update(host for gap in diagnosis["verdict"]["not_checked"] for host in gap["hosts"])
@@ -66,7 +66,7 @@ def pause_s(left_s: float, attempt: int, reading_s: float) -> float:
     return min(left_s, max(_SHORTEST_PAUSE_S, left_s / attempts_left, reading_s * _PAUSE_PER_READING))
 
 
-def reason(diagnosis: Mapping[str, Any]) -> str:
+def reason(diagnosis: Diagnosis) -> str:
     """What the run is waiting for: the first cause, gap or warning."""
     texts = [cause["title"] for cause in diagnosis["causes"]]
     texts += [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]

@@ -222,11 +222,13 @@ class _Analysis:
         for check in self.traits.having("circumstantial"):
             clues += self._clues_of(check, troubled_hosts)
         clues.sort(key=order)
+        self.node_of.update((id(clue), node) for node, clue in enumerate(clues, start=len(self.nodes)))
+        clues = [replace(clue, status="warn") for clue in clues]
         self.graph.add_clues(clues, unexplained, self.edges)
         return clues
 
     def _clues_of(self, check: str, troubled_hosts: set[str]) -> list[Finding]:
-        """Unusual values, as warnings. A value is no clue if half of the fleet has it, or if it does no harm on another host."""
+        """Return the unusual values. A value is no clue if half of the fleet has it, or if it does no harm on another host."""
         findings = self.fleet.of_check(check, quiet=False)
         unusual = [finding for finding in findings if finding.status == "info"]
         if is_widespread({finding.subject.host for finding in unusual}, self.fleet):
@@ -236,7 +238,7 @@ class _Analysis:
         for finding in unusual:
             is_harmless_elsewhere = finding.subject.host in troubled_hosts and finding.message in harmless
             if not is_harmless_elsewhere:
-                clues.append(replace(finding, status="warn"))
+                clues.append(finding)
         return clues
 
     # ---- groups of roots

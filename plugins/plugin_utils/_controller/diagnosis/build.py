@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import cast
 
-from ..model import EVALUATED, LAYERS, SECOND_LOOK, STATUSES, TRANSIT, Cause, Finding, Message, Status, Subject, Symptom, Vm
+from ..model import CONFIRMATION, EVALUATED, LAYERS, STATUSES, TRANSIT, Cause, Finding, Message, Status, Subject, Symptom, Vm
 from ..texts import t
 from ..texts.plain import hosts as host_list
 from ..texts.plain import natural, natural_order
@@ -21,7 +21,7 @@ from ..topology.model import group_by
 from . import verdict
 from .check_details import CheckDetails
 from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
-from .entries import excused_hosts, finding_key, fix_with_former_value
+from .entries import absent_hosts, finding_key, fix_with_former_value
 from .functions import Functions
 from .impact import affected_ports
 from .inputs import DiagnosisInput, HostSummary
@@ -69,7 +69,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
     tool_errors = sorted({*inputs.tool_errors, *crashes})
     rechecked = set(inputs.run.recheck.hosts)
     hosts = _host_coverage([host for host in inputs.hosts if not rechecked or host.name in rechecked], index)
-    silent = inputs.silent - excused_hosts(inputs.out_of_service)
+    silent = inputs.silent - absent_hosts(inputs.out_of_service)
     vms = _vms_by_state(inputs, index, failed_causes)
     functions = Functions(inputs, index.kept, failed_causes, vms.get("unknown", [])).statuses()
     result: Diagnosis = {
@@ -157,13 +157,13 @@ def _in_flux(index: _FindingIndex) -> list[FindingEntry]:
 
 
 def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
-    """At most one note: on the VMs in transit (migrating ones first), or else on the findings that a second look did not confirm."""
+    """Return at most one note: on the VMs in transition (migrating ones first), or else on the findings that did not last."""
     transits = sorted((info for info in infos if TRANSIT in info.values), key=lambda info: info.values[TRANSIT] != "migrating")
     servers = list({info.values.get("server_id") or info.subject.key: info.message for info in transits}.values())
     if servers:
         message = t("look.on_their_way", servers="; ".join(servers[:_NOTES_PER_CHECK]), more=len(servers[_NOTES_PER_CHECK:]))
         return [{"check": transits[0].check, "message": message, "remedy": ""}]
-    gone = [info for info in infos if SECOND_LOOK in info.values]
+    gone = [info for info in infos if CONFIRMATION in info.values]
     return [{"check": gone[0].check, "message": t("look.changed", n=len(gone)), "remedy": ""}] if gone else []
 
 
@@ -366,7 +366,9 @@ def _urgency(cause: Cause, entry: NumberedCause) -> tuple[object, ...]:
 def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
     """Group the VMs by their VmState. A limited run leaves out those on other hosts, unless they are affected."""
     affected = {port for cause in causes for port in affected_ports(cause)}
-    in_transition = {info.subject.key for info in index.of("info") if TRANSIT in info.values or info.values.get(SECOND_LOOK) == "overtaken"}
+    in_transition = {
+        info.subject.key for info in index.of("info") if TRANSIT in info.values or info.values.get(CONFIRMATION) == "overtaken"
+    }
     unchecked = _unchecked_ports(inputs, index.of("unknown"))
 
     def state(vm: Vm) -> VmState:

@@ -23,6 +23,7 @@ from .check_details import CheckDetails
 from .containers import command_for
 from .entries import proof_values
 from .inputs import HostSummary
+from .types import CauseEntry, FindingEntry
 
 _MOST = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.
@@ -134,7 +135,7 @@ def _ad_hoc(module: str, hosts: Sequence[str], login: str) -> str:
 
 
 def prove(
-    cause: Mapping[str, Any], login: str, members: Mapping[str, str], summaries: Mapping[str, HostSummary], details: CheckDetails
+    cause: CauseEntry, login: str, members: Mapping[str, str], summaries: Mapping[str, HostSummary], details: CheckDetails
 ) -> list[str]:
     """Read-only commands that show the fault, one for each of its first checks.
 
@@ -147,7 +148,7 @@ def prove(
 
 
 def _proof(
-    proof: Proof, findings: Sequence[Mapping[str, Any]], login: str, members: Mapping[str, str], summaries: Mapping[str, HostSummary]
+    proof: Proof, findings: Sequence[FindingEntry], login: str, members: Mapping[str, str], summaries: Mapping[str, HostSummary]
 ) -> str:
     """The ad-hoc command that shows the first finding: the check's shell command if it can be filled in, else a call of its module."""
     first = findings[0]
@@ -163,7 +164,7 @@ def _proof(
     return _ad_hoc(f"midonet.diagnostics.{shlex.join(module.split(maxsplit=2))}{verbose}", hosts, login)
 
 
-def _hosts_to_ask(proof: Proof, findings: Sequence[Mapping[str, Any]], members: Mapping[str, str]) -> list[str]:
+def _hosts_to_ask(proof: Proof, findings: Sequence[FindingEntry], members: Mapping[str, str]) -> list[str]:
     """The first finding's host, and others that the same command applies to: a duplicate only shows on both of its hosts."""
     subject = findings[0]["subject"]
     if proof.group == "api" or not subject["host"]:
@@ -184,13 +185,13 @@ def _for_generation(proof: Proof, generation: str | None) -> str:
     return f"{proof.run}{';' if hides_its_failure else ' ||'} {proof.run_legacy}"
 
 
-def look_for(cause: Mapping[str, Any], details: CheckDetails) -> str:
+def look_for(cause: CauseEntry, details: CheckDetails) -> str:
     """What the first proof shows while the fault lasts; may be empty."""
     finding = cause["findings"][0]
     return _filled_in(details[finding["check"]].proof.look_for, finding)
 
 
-def _filled_in(command: str, finding: Mapping[str, Any]) -> str:
+def _filled_in(command: str, finding: FindingEntry) -> str:
     """Fill in the {fields} from the finding. Empty if a value is missing, or is not a shell-safe word."""
     values = proof_values(finding)
     if isinstance(values.get("full_size_bytes"), int):

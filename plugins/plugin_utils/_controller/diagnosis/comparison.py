@@ -13,7 +13,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any
+from typing import Any, cast
 
 from ..model import EVALUATED, Finding, Subject, Threshold
 from ..texts import t
@@ -21,7 +21,7 @@ from ..texts.plain import natural
 from .build import finding_dict
 from .check_details import CheckDetails
 from .entries import FindingKey, cause_titles, entry_key, finding_key
-from .types import ConnectionChanges
+from .types import ConnectionChanges, Diagnosis
 from .verdict import unmet_requirements
 
 FORMAT = 2
@@ -45,7 +45,7 @@ class Side:
     """
 
     path: str
-    diagnosis: Mapping[str, Any]
+    diagnosis: Diagnosis
     findings: Callable[[], Iterable[Finding]]
     hosts: Sequence[str]
     limits: Mapping[str, Any] = field(default_factory=dict)
@@ -54,7 +54,7 @@ class Side:
     def without_hosts(cls, path: str, time: datetime, version: str) -> Side:
         """A moment of which only the topology is known."""
         nothing = {"asserts": {}, "causes": [], "functions": [], "coverage": {"hosts": {"total": 0, "complete": 0, "incomplete": []}}}
-        return cls(path, {**nothing, "times": {"started": time.isoformat()}, "tool": {"version": version}}, tuple, ())
+        return cls(path, cast("Diagnosis", {**nothing, "times": {"started": time.isoformat()}, "tool": {"version": version}}), tuple, ())
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from ..model import Finding, Subject
@@ -14,7 +14,16 @@ from ..topology.explain import names
 from ..topology.explain.events import Event
 from ..topology.model import Owner
 from ..topology.model.history import as_datetime
-from .types import RecentChange
+from .types import (
+    CauseEntry,
+    Diagnosis,
+    FindingEntry,
+    ImpactEntry,
+    IncompleteHost,
+    NumberedCause,
+    OutOfServiceEntry,
+    RecentChange,
+)
 
 _MOST_PROJECTS = 3
 
@@ -26,48 +35,49 @@ def finding_key(finding: Finding) -> FindingKey:
     return finding.check, finding.subject
 
 
-def entry_key(entry: Mapping[str, Any]) -> FindingKey:
+def entry_key(entry: FindingEntry) -> FindingKey:
     """The same key for a finding's entry in the diagnosis."""
     return entry["check"], subject_of(entry)
 
 
-def subject_of(entry: Mapping[str, Any]) -> Subject:
-    return Subject(*map(entry["subject"].get, Subject._fields))
+def subject_of(entry: FindingEntry) -> Subject:
+    subject = entry["subject"]
+    return Subject(subject["kind"], subject["host"], subject["name"], subject["peer"], subject["key"])
 
 
-def proof_values(entry: Mapping[str, Any]) -> dict[str, Any]:
+def proof_values(entry: FindingEntry) -> dict[str, Any]:
     """The values for the {fields} in the proof of a finding's check."""
     return {**entry["values"], "name": entry["subject"]["name"], "key": entry["subject"]["key"]}
 
 
-def symptoms_of(cause: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
+def symptoms_of(cause: CauseEntry) -> Iterator[FindingEntry]:
     """The findings that a cause explains."""
     for group in cause["symptoms"]:
         yield from group["findings"]
 
 
-def silent_hosts(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+def silent_hosts(diagnosis: Diagnosis) -> list[IncompleteHost]:
     """The hosts that gave no usable answer, and should have."""
-    excused = excused_hosts(diagnosis["out_of_service"])
-    return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial" and host["host"] not in excused]
+    absent = absent_hosts(diagnosis["out_of_service"])
+    return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial" and host["host"] not in absent]
 
 
-def excused_hosts(out_of_service: Iterable[Mapping[str, Any]]) -> set[str]:
+def absent_hosts(out_of_service: Iterable[OutOfServiceEntry]) -> set[str]:
     return {host for entry in out_of_service for host in entry["excused"]}
 
 
-def context_lines(diagnosis: Mapping[str, Any]) -> list[str]:
+def context_lines(diagnosis: Diagnosis) -> list[str]:
     """Return the lines about hosts that are out of service, waivers that do not apply, and earlier runs."""
     waivers = [f"{note['message']}. {note['remedy']}" for note in diagnosis["ignored_waivers"]]
     return [*(entry["text"] for entry in diagnosis["out_of_service"]), *waivers, *diagnosis["history"]]
 
 
-def findings_of(cause: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+def findings_of(cause: CauseEntry) -> list[FindingEntry]:
     """A cause's own findings, and those that it explains."""
     return [*cause["findings"], *symptoms_of(cause)]
 
 
-def cause_titles(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
+def cause_titles(diagnosis: Diagnosis) -> dict[FindingKey, str]:
     """For each finding of a cause, and each symptom, the title of the first cause that has it."""
     return {entry_key(finding): cause["title"] for cause in reversed(diagnosis["causes"]) for finding in findings_of(cause)}
 
@@ -80,7 +90,7 @@ def change_entry(event: Event) -> RecentChange:
     )
 
 
-def fix_with_former_value(cause: Mapping[str, Any], changes: Sequence[RecentChange]) -> str:
+def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) -> str:
     """The cause's fix, with what was taken away by the change that it names. If it names none, by the last one that touches it."""
     if all(finding["subject"]["kind"] == "flow" for finding in cause["findings"]):  # the change was right, and the agent is wrong
         return str(cause["remedy"])
@@ -90,7 +100,7 @@ def fix_with_former_value(cause: Mapping[str, Any], changes: Sequence[RecentChan
     return " ".join([cause["remedy"], *(t("past.fix", time=moment(loss["time"]), former=loss["former"]) for loss in losses[:1])])
 
 
-def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Sequence[RecentChange]) -> list[RecentChange]:
+def changes_touching(causes: Iterable[CauseEntry], changes: Sequence[RecentChange]) -> list[RecentChange]:
     """The recent changes to objects that a cause is about, or that its fix would change, and then those of its hosts.
 
     The VMs that it affects do not count. In a cloud that is in use, something has always just changed.
@@ -103,7 +113,7 @@ def changes_touching(causes: Iterable[Mapping[str, Any]], changes: Sequence[Rece
     return named + [change for change in changes if (change["kind"], change["name"]) in hosts and change not in named]
 
 
-def _text_about_own_objects(finding: Mapping[str, Any]) -> str:
+def _text_about_own_objects(finding: FindingEntry) -> str:
     """Return the text that names a finding's objects. The fix for a virtual object also names bystanders, such as an example's sender."""
     subject, values = finding["subject"], finding["values"]
     if subject["kind"] == "object":
@@ -111,14 +121,14 @@ def _text_about_own_objects(finding: Mapping[str, Any]) -> str:
     return f"{subject['key']} {finding['message']} {finding['remedy']}"
 
 
-def age_of(cause: Mapping[str, Any]) -> str:
+def age_of(cause: NumberedCause) -> str:
     """Whether a cause is new, or since when it has been seen; empty if no earlier run tells."""
     if cause["since"]:
         return t("history.since", time=moment(cause["since"]))
     return t("history.new") if cause["is_new"] else ""
 
 
-def impact_of(cause: Mapping[str, Any]) -> str:
+def impact_of(cause: NumberedCause) -> str:
     """One line about the VMs that a cause affects, or that it only costs capacity, or that neither is known."""
     impact = cause["impact"]
     if impact["only_capacity"]:
@@ -129,8 +139,8 @@ def impact_of(cause: Mapping[str, Any]) -> str:
     return t("cause.impact_whose", impact=counts, whose=plain(_whose(impact)))
 
 
-def _whose(impact: Mapping[str, Any]) -> str:
-    """The one server that is hurt, or the projects with most VMs; empty if none is known."""
+def _whose(impact: ImpactEntry) -> str:
+    """Name the one VM that is affected, or the projects with most VMs; empty if none is known."""
     projects = impact["projects"]
     if impact["vm_count"] == 1:
         vm = impact["vms"][0]

@@ -15,7 +15,7 @@ from ..model import FUNCTIONS, Finding, Function, Vm
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
 from . import verdict
-from .impact import affected_ports, count_servers
+from .impact import affected_ports, count_vms
 from .inputs import DiagnosisInput
 from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
 
@@ -86,7 +86,7 @@ class Functions:
         named = t("title.more", title=listed(list(map(str, numbers[:_MOST_CAUSES]))), n=len(numbers[_MOST_CAUSES:]))
         failing = {host for cause in causes for host in cause["impact"]["functions"][function]}
         vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
-        where = t("function_detail.vms", n=count_servers(vms)) or self._share(function, failing & self._hosts[function])
+        where = t("function_detail.vms", n=count_vms(vms)) or self._share(function, failing & self._hosts[function])
         detail = t("function_detail.causes" if numbers[1:] else "function_detail.cause", where=where, numbers=named)
         return _Assessment("broken", detail, failing, causes=numbers)
 
@@ -118,19 +118,19 @@ class Functions:
             return _unknown_from(verdict.gap("interrupted"))
         if function == "tunnels" and inputs.run.connectivity and not inputs.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
-        return self._unaccounted() if function == "connections" else None
+        return self._unproven_vms() if function == "connections" else None
 
     def _unchecked(self, function: Function) -> list[Finding]:
         undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
         relevant = (finding for finding in undecided if self._leaves_open(function, finding) and self._concerns(function, finding))
         return [finding for finding in relevant if self._lost_spares.isdisjoint((finding.subject.host, finding.subject.peer))]
 
-    def _unaccounted(self) -> _Assessment | None:
+    def _unproven_vms(self) -> _Assessment | None:
         """The state "unknown" if a VM may be running and no check shows that it is plugged in or broken; otherwise None."""
         vms = [vm for vm in self._unknown_vms if vm.attachment != "plugged" and (vm.interface or vm.host)]
         if not vms or self._absent("connections"):
             return None
-        detail = t("gap.unaccounted", vm=vms[0].name, host=vms[0].host or t("gap.other_host"), more=count_servers(vms) - 1)
+        detail = t("gap.unaccounted", vm=vms[0].name, host=vms[0].host or t("gap.other_host"), more=count_vms(vms) - 1)
         return _Assessment("unknown", detail, {vm.host for vm in vms} - {""}, t("gap.unaccounted_fix", port=vms[0].port))
 
     def _leaves_open(self, function: Function, undecided: Finding) -> bool:

@@ -240,7 +240,7 @@ class Impact:
         return {
             "functions": _failing_hosts_by_function(losses),
             "losses": [{"functions": sorted(functions, key=FUNCTIONS.index), "ports": ports} for functions, ports in by_functions.items()],
-            "vm_count": count_servers(vms),
+            "vm_count": count_vms(vms),
             "network_count": len({vm.network_id for vm in vms}),
             "floating_ip_count": sum(len(vm.floating_ips) for vm in vms),
             "hosts": sorted({vm.host for vm in vms} - {""}, key=natural),
@@ -317,13 +317,13 @@ def affected_ports(cause: NumberedCause, function: Function | None = None) -> li
     return [port for loss in losses for port in loss["ports"]]
 
 
-def count_servers(vms: Iterable[Vm]) -> int:
+def count_vms(vms: Iterable[Vm]) -> int:
     return len({vm.server or vm.port for vm in vms})
 
 
 def _projects(vms: Iterable[Vm]) -> list[AffectedProject]:
     by_project = group_by((vm for vm in vms if vm.project), lambda vm: vm.project)
-    projects = [AffectedProject(id=project, name=own[0].project_name, vm_count=count_servers(own)) for project, own in by_project.items()]
+    projects = [AffectedProject(id=project, name=own[0].project_name, vm_count=count_vms(own)) for project, own in by_project.items()]
     return sorted(projects, key=lambda project: (-project["vm_count"], project["name"] or project["id"]))
 
 

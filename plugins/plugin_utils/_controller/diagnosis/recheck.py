@@ -11,6 +11,7 @@ from ..texts import t
 from ..texts.plain import plain
 from .check_details import CheckDetails
 from .entries import findings_of
+from .types import Diagnosis, FindingEntry
 
 # How long to watch a rate or loss of which a single sample is known, and at least any other.
 _UNKNOWN_RHYTHM_S = 120
@@ -26,7 +27,7 @@ class Changes(NamedTuple):
     has_unchecked: bool  # a cause is no longer named, but only because its check could not run
 
 
-def failures(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+def failures(diagnosis: Diagnosis) -> list[FindingEntry]:
     """The findings of the causes and their symptoms, and the failures that nothing confirms."""
     findings = list(diagnosis["unconfirmed"])
     for cause in diagnosis["causes"]:
@@ -34,7 +35,7 @@ def failures(diagnosis: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     return findings
 
 
-def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
+def hosts_to_ask(diagnosis: Diagnosis) -> set[str]:
     """Hosts with causes, symptoms or their evidence, plus hosts that make the run incomplete."""
     details = CheckDetails.of(diagnosis)
     hosts = set()
@@ -48,7 +49,7 @@ def hosts_to_ask(diagnosis: Mapping[str, Any]) -> set[str]:
     return hosts - {""}
 
 
-def seconds_to_watch(diagnosis: Mapping[str, Any]) -> int:
+def seconds_to_watch(diagnosis: Diagnosis) -> int:
     """How long a recheck must watch to show that the causes are gone; 0 unless one of them is a rate or a loss."""
     details = CheckDetails.of(diagnosis)
     return max((_seconds_for(cause, diagnosis["timeline"]) for cause in diagnosis["causes"] if _is_rate(cause, details)), default=0)

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from ..model import OTHER_HOST, Finding, Subject
 from ..texts import plain, t
-from .impact import Impact, blamed_hosts, count_servers
+from .impact import Impact, Loss, blamed_hosts, count_vms
 from .types import OutOfServiceEntry
 from .waivers import WaiverRule
 
@@ -142,20 +142,22 @@ class Suppression:
 
     def _objection(self, acceptance: _Acceptance, findings: Sequence[Finding]) -> str:
         """Return why a finding and its symptoms cannot be suppressed, as a key of "objection" in en.yml; empty if they can."""
-        rule, host, ports = acceptance
+        rule, host, _ports = acceptance
         at_fault = [host] if host else blamed_hosts([findings[0].subject])
         failures = [finding for finding in findings if finding.status == "fail"]
         if self._is_vital(failures, at_fault):
             return "vital"
         if rule and rule.accept_impact and rule.names_one_finding:
             return ""
-        for loss in self.impact.losses(failures, at_fault):
-            if any(vm.port not in ports for vm in loss.vms):
-                return "vms"
-            is_on_waived_host = rule and host == loss.host and host in self._absent
-            if not loss.vms and not is_on_waived_host:
-                return "function"
-        return next(filter(None, (self._objection_to_service(failure, host) for failure in failures)), "")
+        to_losses = [self._objection_to_loss(loss, acceptance) for loss in self.impact.losses(failures, at_fault)]
+        to_services = [self._objection_to_service(failure, host) for failure in failures]
+        return next(filter(None, to_losses + to_services), "")
+
+    def _objection_to_loss(self, loss: Loss, acceptance: _Acceptance) -> str:
+        if loss.vms:
+            return "" if all(vm.port in acceptance.ports for vm in loss.vms) else "vms"
+        is_on_waived_host = acceptance.rule and loss.host == acceptance.host and loss.host in self._absent
+        return "" if is_on_waived_host else "function"
 
     def _is_vital(self, failures: Sequence[Finding], at_fault: Collection[str]) -> bool:
         """Tell whether these failures take away the quorum or the last gateway."""
@@ -201,7 +203,7 @@ class Suppression:
             if not hosts:
                 continue
             absent = hosts & self._absent
-            hidden = count_servers(vm for host in absent for vm in self.impact.on_host(host))
+            hidden = count_vms(vm for host in absent for vm in self.impact.on_host(host))
             parts = [t(f"service.{how}", hosts=plain.hosts(hosts), vms=hidden), *self.impact.what_is_left(absent)]
             text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - (absent - last_members)))
             yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(absent))

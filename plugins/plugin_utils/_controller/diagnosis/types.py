@@ -391,7 +391,7 @@ class Diagnosis(_WithOwnChecks):
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
     history: Annotated[list[str], "Lines about the earlier runs: causes that are gone, and records that were passed over."]
     zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run knows the cloud."]
-    in_flux: Annotated[list[FindingEntry], "Servers that are on their way, and suspicions that a second look did not confirm."]
+    in_flux: Annotated[list[FindingEntry], "VMs in a transitional state, and unconfirmed findings."]
     broken: Annotated[list[FindingEntry], "Checks that crashed."]
     tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]
     functions: Annotated[list[FunctionStatus], "What works, what is broken, and what is unknown."]

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Any, Final
+from typing import Final
 
 from ..model import Finding, duration
 from ..record.manifest import Run
 from ..texts import count, t
 from ..texts.plain import hosts, listed, natural, plain
-from .types import FunctionStatus, NotChecked, Outcome, Times
+from .types import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Times
 from .wording import not_checked
 
 FAULTS: Final = "faults"
@@ -137,7 +137,7 @@ def times(started: str | None, finished: str | None) -> Times:
     return {"started": started or None, "finished": finished or None, "seconds": seconds}
 
 
-def extent(diagnosis: Mapping[str, Any]) -> str:
+def extent(diagnosis: Diagnosis) -> str:
     """One line with the functions by state and what the run left out. With faults or gaps, only broken and unknown ones are listed."""
     is_green = diagnosis["verdict"]["outcome"] in (HEALTHY, UNEXPLAINED)
     parts = []
@@ -148,7 +148,7 @@ def extent(diagnosis: Mapping[str, Any]) -> str:
     return "; ".join(filter(None, (*parts, diagnosis["verdict"]["scope"])))
 
 
-def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
+def headline(diagnosis: Diagnosis) -> tuple[str, str]:
     """(status, sentence) of a run that found no cause."""
     result = diagnosis["verdict"]["outcome"]
     passed = sum(counts["pass"] for counts in diagnosis["counts"]["by_layer"].values())
@@ -165,7 +165,7 @@ def headline(diagnosis: Mapping[str, Any]) -> tuple[str, str]:
     return "pass", t("verdict.healthy")
 
 
-def coverage(diagnosis: Mapping[str, Any]) -> list[str]:
+def coverage(diagnosis: Diagnosis) -> list[str]:
     """How many hosts answered, how many checks were done, and how long the run took."""
     host_counts = diagnosis["coverage"]["hosts"]
     check_counts = diagnosis["coverage"]["checks"]
@@ -190,7 +190,7 @@ def _states_text(counts: Mapping[str, int]) -> str:
     return ", ".join(t(f"coverage.{state}", n=number) for state, number in counts.items() if number)
 
 
-def witnesses(silent: Mapping[str, Any]) -> str:
+def witnesses(silent: IncompleteHost) -> str:
     """Whether other hosts can reach a host that did not answer (an IncompleteHost)."""
     if silent["reached_by"]:
         return t("coverage.up", hosts=hosts(silent["reached_by"], 2))

@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from typing import Any
+from collections.abc import Collection
 
 from ..record.commands import with_labels
 from ..texts import count, t
 from ..texts.plain import hosts, plain
 from .check_details import CheckDetails, assertion_of
+from .types import PossibleCause
 
 _PLAIN_NAMES = ("Cassandra", "Neutron", "Nova")  # the names whose only capital is the first letter
 
@@ -41,7 +41,7 @@ def _question(check: str) -> str:
     return t("gap.whether", assertion=f"{first_word if is_name else first_word.lower()}{space}{rest}")
 
 
-def perhaps_from(suspect: Mapping[str, Any], details: CheckDetails) -> str:
+def perhaps_from(suspect: PossibleCause, details: CheckDetails) -> str:
     """A sentence about a check that may explain a possible cause (one entry of may_follow_from)."""
     if not suspect["judged"]:
         return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))

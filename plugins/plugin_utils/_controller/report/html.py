@@ -26,13 +26,14 @@ from ..diagnosis import verdict
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, symptoms_of
 from ..diagnosis.impact import hosts_at_fault
+from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..diagnosis.wording import label, perhaps_from, why
 from ..model import STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, moment, plain, value_text, with_commands
 from . import pictures, timeline
-from .hurt_projects import HurtProjects
+from .affected_projects import AffectedProjects
 from .path_screen import Notes, described, step_state
 from .quotes import Quote, key_lines, quotes_of
 
@@ -48,12 +49,12 @@ _FINDINGS_PER_HOST = 20
 
 
 def html(
-    diagnosis: Mapping[str, Any],
+    diagnosis: Diagnosis,
     quote: Quote | None = None,
     labels: Mapping[str, Mapping[str, str]] | None = None,
     probes: Iterable[Finding] = (),
     meanings: Mapping[str, Mapping[str, str]] | None = None,
-    projects: HurtProjects | None = None,
+    projects: AffectedProjects | None = None,
 ) -> str:
     """The report of `diagnosis` as a complete HTML document.
 
@@ -97,7 +98,7 @@ def comparison_html(compared: Mapping[str, Any]) -> str:
     return render("comparison", CheckDetails.of(compared), d=compared)
 
 
-def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[Mapping[str, Any]], notes: Notes) -> str:
+def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[NumberedCause], notes: Notes) -> str:
     """A trace as a complete HTML document: the answer, and a drawing of each direction with its virtual devices above its hosts."""
     simulation = path["simulation"]
     steps = [{**step, "state": step_state(simulation, step)} for step in simulation["steps"]] if simulation else []
@@ -159,7 +160,7 @@ def _hash(text: str) -> str:
     return base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()
 
 
-def _checks(diagnosis: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _checks(diagnosis: Diagnosis) -> list[dict[str, Any]]:
     """The checks with their counts, worst first."""
     rows = [
         {"id": check, "asserts": diagnosis["asserts"].get(check, ""), "counts": counts, "worst": _worst(counts)}
@@ -168,7 +169,7 @@ def _checks(diagnosis: Mapping[str, Any]) -> list[dict[str, Any]]:
     return sorted(rows, key=lambda row: (STATUSES.index(row["worst"]), row["id"]))
 
 
-def _layers(diagnosis: Mapping[str, Any]) -> dict[str, Counter[str]]:
+def _layers(diagnosis: Diagnosis) -> dict[str, Counter[str]]:
     """The status counts by the first word of the check's ID, which the screen and midonet_layers call its layer."""
     layers: dict[str, Counter[str]] = {}
     for check, counts in diagnosis["counts"]["by_check"].items():
@@ -180,7 +181,7 @@ def _worst(counts: Mapping[str, int]) -> str:
     return next((status for status in STATUSES if counts[status]), "pass")
 
 
-def _host_sections(diagnosis: Mapping[str, Any], states: Mapping[str, str], quote: Quote | None) -> dict[str, dict[str, Any]]:
+def _host_sections(diagnosis: Diagnosis, states: Mapping[str, str], quote: Quote | None) -> dict[str, dict[str, Any]]:
     """Each host's findings and evidence, worst host first. Fleet-wide findings use the empty name."""
     sections: dict[str, dict[str, Any]] = {host: {"findings": [], "more": 0} for host in ["", *states][: _HOSTS + 1]}
     per_host = min(_FINDINGS_PER_HOST, _LINES // len(sections))
@@ -206,7 +207,7 @@ def _host_sections(diagnosis: Mapping[str, Any], states: Mapping[str, str], quot
     return {host: section for host, section in sections.items() if section["findings"]}
 
 
-def _findings(diagnosis: Mapping[str, Any]) -> Iterator[tuple[Mapping[str, Any], int, bool]]:
+def _findings(diagnosis: Diagnosis) -> Iterator[tuple[FindingEntry, int, bool]]:
     """Yield (finding, cause number or 0, is a symptom), most important first."""
     for cause in diagnosis["causes"]:
         for finding in cause["findings"]:

@@ -12,13 +12,12 @@ import io
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any
 
 from junitparser import Error, Failure, JUnitXml, Skipped, SystemOut, TestCase, TestSuite
 
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
-from ..diagnosis.types import FunctionStatus
+from ..diagnosis.types import Diagnosis, FunctionStatus
 from ..diagnosis.verdict import described
 from ..diagnosis.wording import perhaps_from
 from ..model import LAYERS, Finding, QuietCount, Subject
@@ -64,7 +63,7 @@ class _Case:
         return next(kind for kind in _ELEMENTS if self.counts[kind])
 
 
-def junit(diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount] = ()) -> str:
+def junit(diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount] = ()) -> str:
     """Render `findings` and `quiet` as JUnit XML, with causes from the diagnosis. `roles` maps hosts to their roles."""
     report = JUnitXml("Diagnosis")
     for layer, cases in _suites(diagnosis, findings, roles, quiet).items():
@@ -82,7 +81,7 @@ def junit(diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapp
 
 
 def _suites(
-    diagnosis: Mapping[str, Any], findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount]
+    diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount]
 ) -> dict[str, dict[tuple[str, str], _Case]]:
     """The cases by layer, and by check and role."""
     roots, causes = _titles(diagnosis)
@@ -119,13 +118,13 @@ def _function_outcome(function: FunctionStatus) -> str:
     return {"configured": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
 
 
-def _titles(diagnosis: Mapping[str, Any]) -> tuple[dict[FindingKey, str], dict[FindingKey, str]]:
+def _titles(diagnosis: Diagnosis) -> tuple[dict[FindingKey, str], dict[FindingKey, str]]:
     """The title of the cause of each root, and of each symptom."""
     roots = {entry_key(root): cause["title"] for cause in diagnosis["causes"] for root in cause["findings"]}
     return roots, {key: title for key, title in cause_titles(diagnosis).items() if key not in roots}
 
 
-def _doubts(diagnosis: Mapping[str, Any]) -> dict[FindingKey, str]:
+def _doubts(diagnosis: Diagnosis) -> dict[FindingKey, str]:
     """Map the findings of possible causes to the check that might explain them."""
     doubts: dict[FindingKey, str] = {}
     for cause in diagnosis["causes"]:

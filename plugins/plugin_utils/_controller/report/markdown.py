@@ -8,12 +8,12 @@ Text from hosts is escaped so that it cannot create markup, links or mentions.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Sequence
 
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, impact_of
 from ..diagnosis.impact import hosts_at_fault
+from ..diagnosis.types import Diagnosis, NumberedCause
 from ..diagnosis.verdict import described
 from ..texts import count, t
 from ..texts.plain import hosts, moment, plain, with_commands
@@ -27,12 +27,12 @@ _MARKUP = re.compile(r"([\\`*_\[\]<>|~&$!])")
 _LINKS = re.compile(r"(@|#|://|www\.)")
 
 
-def markdown(diagnosis: Mapping[str, Any], quote: Quote | None = None) -> str:
+def markdown(diagnosis: Diagnosis, quote: Quote | None = None) -> str:
     """The verdict, and each cause with its commands, fix, evidence and hosts."""
     return "\n".join(_lines(diagnosis, quote)) + "\n"
 
 
-def _lines(diagnosis: Mapping[str, Any], quote: Quote | None) -> Iterator[str]:
+def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
     causes = diagnosis["causes"]
     verdict = diagnosis["verdict"]
     result = count(len(causes), "cause") if causes else t(f"outcome.{verdict['outcome']}")
@@ -66,7 +66,7 @@ def _section(title: str, items: Sequence[str]) -> Iterator[str]:
         yield f"- {t('word.more', n=len(items) - _MESSAGES)}"
 
 
-def _subtitle(diagnosis: Mapping[str, Any]) -> str:
+def _subtitle(diagnosis: Diagnosis) -> str:
     """When the run began, and what it covered."""
     started = diagnosis["times"].get("started")
     coverage = diagnosis["coverage"]["hosts"]
@@ -78,7 +78,7 @@ def _subtitle(diagnosis: Mapping[str, Any]) -> str:
     return " · ".join(map(_text, filter(None, parts)))
 
 
-def _cause(cause: Mapping[str, Any], quote: Quote | None, details: CheckDetails) -> Iterator[str]:
+def _cause(cause: NumberedCause, quote: Quote | None, details: CheckDetails) -> Iterator[str]:
     yield from map(_text, cause["details"])
     yield from (t("ticket.prove", command=_code(command)) for command in cause["prove"])
     if cause["prove"] and cause["look_for"]:

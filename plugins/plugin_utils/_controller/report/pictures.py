@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import silent_hosts, symptoms_of
 from ..diagnosis.impact import hosts_at_fault
+from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..model import STATUSES, Finding, Status
 from ..texts import t, term
 from ..texts.plain import natural
@@ -92,7 +93,7 @@ def checks_drawn(details: CheckDetails) -> dict[str, tuple[str, ...]]:
     return {**dict.fromkeys(details.having("tunnel_map"), ()), **in_pictures}
 
 
-def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labels) -> dict[str, Any]:
+def draw(diagnosis: Diagnosis, findings: Iterable[Finding], labels: Labels) -> dict[str, Any]:
     """All pictures of the fleet by name. `findings` are those of checks_drawn(), including passes; they are read once."""
     details = CheckDetails.of(diagnosis)
     tunnel_checks = details.having("tunnel_map")
@@ -115,7 +116,7 @@ def draw(diagnosis: Mapping[str, Any], findings: Iterable[Finding], labels: Labe
     }
 
 
-def host_states(diagnosis: Mapping[str, Any]) -> dict[str, str]:
+def host_states(diagnosis: Diagnosis) -> dict[str, str]:
     """The worst state of each host, worst first. Hosts without findings are left out."""
     states: dict[str, str] = {}
 
@@ -138,11 +139,11 @@ def host_states(diagnosis: Mapping[str, Any]) -> dict[str, str]:
     return states
 
 
-def _hosts(findings: Iterable[Mapping[str, Any]]) -> set[str]:
+def _hosts(findings: Iterable[FindingEntry]) -> set[str]:
     return {finding["subject"]["host"] for finding in findings} - {""}
 
 
-def _suffering_hosts(cause: Mapping[str, Any]) -> set[str]:
+def _suffering_hosts(cause: NumberedCause) -> set[str]:
     """The hosts with a symptom of their own or an affected VM, but not those that only probed a faulty host."""
     own_symptoms = [finding for finding in symptoms_of(cause) if not finding["subject"]["peer"]]
     return _hosts(own_symptoms).union(cause["impact"]["hosts"])
@@ -222,7 +223,7 @@ def _cells(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> 
     return cells
 
 
-def tree(cause: Mapping[str, Any]) -> list[Branch]:
+def tree(cause: NumberedCause) -> list[Branch]:
     """The symptom groups of a cause, each once, below the nearest check that explains it."""
     top: list[Branch] = []
     unplaced = [Branch(place, group, []) for place, group in enumerate(cause["symptoms"], start=1)]

@@ -16,6 +16,7 @@ import msgspec
 from ..check_files.definition import Proof
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import proof_values
+from ..diagnosis.types import CauseEntry, FindingEntry
 from ..model import PLACEHOLDER, UUID
 from ..texts.plain import plain, shorten, with_short_ids
 
@@ -34,7 +35,7 @@ _LONGEST_LINE = 240
 _SEARCHED = 1000  # characters of each line
 
 
-def quotes_of(finding: Mapping[str, Any], quote: Quote, details: CheckDetails) -> list[dict[str, Any]]:
+def quotes_of(finding: FindingEntry, quote: Quote, details: CheckDetails) -> list[dict[str, Any]]:
     """The output that shows a finding, as its check's proof describes it: at most one {"host", "item", "file", "lines"}.
 
     Each line is {"text", "marked"}. No line is marked on a guess: without a pattern, the start of the output is quoted.
@@ -89,7 +90,7 @@ def _objects(output: str, wanted: re.Pattern[str] | None, host_names: Mapping[st
                     yield shorten(with_short_ids(plain(f"{section}: {text}")), _LONGEST_LINE)
 
 
-def _where_to_look(finding: Mapping[str, Any], details: CheckDetails) -> tuple[Proof, list[tuple[str, str]]]:
+def _where_to_look(finding: FindingEntry, details: CheckDetails) -> tuple[Proof, list[tuple[str, str]]]:
     """A finding's proof, and the outputs (host, command ID) that may show it, the most likely first."""
     sources = [(evidence["host"], evidence["item"]) for evidence in finding["evidence"]]
     if finding["values"].get("log"):  # the service's own log gave the reason
@@ -102,7 +103,7 @@ def _where_to_look(finding: Mapping[str, Any], details: CheckDetails) -> tuple[P
     return proof, [own, *(source for source in elsewhere if source != own)]
 
 
-def key_lines(cause: Mapping[str, Any], quote: Quote, details: CheckDetails) -> tuple[str, list[str]] | None:
+def key_lines(cause: CauseEntry, quote: Quote, details: CheckDetails) -> tuple[str, list[str]] | None:
     """(host, lines) that prove a cause; None if the fault is not visible in any line."""
     for finding in cause["findings"][:3]:
         for quotation in quotes_of(finding, quote, details):

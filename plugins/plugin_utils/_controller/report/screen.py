@@ -8,14 +8,26 @@ It shows coverage, causes and fixes, gaps, and next steps, and its length does n
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from operator import attrgetter, itemgetter
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from rich.cells import cell_len
 
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, silent_hosts
+from ..diagnosis.types import (
+    Diagnosis,
+    FindingEntry,
+    FunctionStatus,
+    IncompleteHost,
+    MessageEntry,
+    NumberedCause,
+    RecentChange,
+    SubjectEntry,
+    UnexplainedMessage,
+    WarningGroup,
+)
 from ..diagnosis.verdict import coverage, headline, witnesses
 from ..diagnosis.wording import label, not_checked, perhaps_from
 from ..record.playbooks import playbook_named
@@ -50,7 +62,7 @@ _FUNCTION_STYLES = {"seen_working": "green", "configured": "", "broken": "red", 
 _HEADLINES = {"fail": (" !! ", "red"), "unknown": (" ?  ", "yellow"), "warn": (" ~  ", "yellow"), "pass": (" ok ", "green")}
 
 
-def screen(diagnosis: Mapping[str, Any], width: int = 100, colour: bool = False, report: str = "") -> str:
+def screen(diagnosis: Diagnosis, width: int = 100, colour: bool = False, report: str = "") -> str:
     """The diagnosis as text for a terminal of `width` columns, with a newline at its end.
 
     report  the path of the full report as the reader can open it; left out when empty
@@ -71,7 +83,7 @@ class _Screen(Page):
         super().__init__(width, colour)
         self._details = details
 
-    def draw(self, diagnosis: Mapping[str, Any], report: str) -> str:
+    def draw(self, diagnosis: Diagnosis, report: str) -> str:
         self.columns([t("word.diagnosis"), *coverage(diagnosis)], "bold")
         causes = diagnosis["causes"]
         if not causes:
@@ -87,7 +99,7 @@ class _Screen(Page):
 
     # ---- the parts, top to bottom
 
-    def _causes(self, causes: Sequence[Mapping[str, Any]]) -> None:
+    def _causes(self, causes: Sequence[NumberedCause]) -> None:
         """Add the first causes, and the first new ones wherever they rank. Beside a new one, old ones that break nothing are folded."""
         new = [cause["number"] for cause in causes if cause["is_new"]][:_FULL_CAUSES]
         folded = {cause["number"] for cause in causes if new and cause["since"] and not cause["impact"]["functions"]}
@@ -106,7 +118,7 @@ class _Screen(Page):
             self.blank()
             self.put(" … ", t("screen.more_causes", n=len(rest), failures=sum(rest)), "red")
 
-    def _no_cause(self, diagnosis: Mapping[str, Any]) -> None:
+    def _no_cause(self, diagnosis: Diagnosis) -> None:
         verdict = diagnosis["verdict"]
         status, sentence = headline(diagnosis)
         lead, style = _HEADLINES[status]
@@ -119,7 +131,7 @@ class _Screen(Page):
             self.fix(gap["fix"])
         self._unexplained(diagnosis["unexplained"])
 
-    def _full_cause(self, cause: Mapping[str, Any], most_facts: int) -> None:
+    def _full_cause(self, cause: NumberedCause, most_facts: int) -> None:
         self._title(cause, keep_certainty=True)
         facts = self._facts(cause)
         for first, *others in group_by(facts[:most_facts], attrgetter("check")).values():
@@ -140,7 +152,7 @@ class _Screen(Page):
             self.put("      ", t("cause.remark", host=plain(difference["host"]), difference=plain(difference["text"])), "dim", most=2)
         self._advice(cause)
 
-    def _short_cause(self, cause: Mapping[str, Any]) -> None:
+    def _short_cause(self, cause: NumberedCause) -> None:
         self._title(cause, keep_certainty=False)
         if cause["may_follow_from"]:
             self.put("    ?   ", perhaps_from(cause["may_follow_from"][0], self._details), "yellow", most=1)
@@ -148,12 +160,12 @@ class _Screen(Page):
             self._impact(cause)
         self._advice(cause)
 
-    def _old_cause(self, cause: Mapping[str, Any]) -> None:
+    def _old_cause(self, cause: NumberedCause) -> None:
         self.blank()
         self.put(f" {cause['number']:<2} ", plain(cause["title"]), "red", most=1)
         self._impact(cause, most_lines=1)
 
-    def _changes(self, changes: Sequence[Mapping[str, Any]]) -> None:
+    def _changes(self, changes: Sequence[RecentChange]) -> None:
         if not changes:
             return
         self.blank()
@@ -162,7 +174,7 @@ class _Screen(Page):
             self.put("      ", plain(change["text"]), most=2)
         self.more("      ", changes[_CHANGES:], text_key="screen.more_facts")
 
-    def _functions(self, functions: Sequence[Mapping[str, Any]], most_lines: int) -> None:
+    def _functions(self, functions: Sequence[FunctionStatus], most_lines: int) -> None:
         self.blank()
         for function in functions:
             name = t(f"function.{function['name']}")
@@ -174,12 +186,12 @@ class _Screen(Page):
             else:
                 self.put(f"    {name:<23}{state:<14}", detail, style, most_lines)
 
-    def _quotes(self, quotes: Sequence[Mapping[str, Any]]) -> None:
+    def _quotes(self, quotes: Sequence[MessageEntry]) -> None:
         """Add log messages. They are never shortened, because the exception comes last."""
         for quote in quotes:
             self.put(f"    {t('word.log')} ", plain(quote["title"]))
 
-    def _unexplained(self, messages: Sequence[Mapping[str, Any]]) -> None:
+    def _unexplained(self, messages: Sequence[UnexplainedMessage]) -> None:
         if not messages:
             return
         shown = messages[:_UNEXPLAINED]
@@ -192,10 +204,10 @@ class _Screen(Page):
         for message in shown:
             self.line("", plain(message["waiver"]))  # not indented, so that it fits into an existing list
 
-    def _impact(self, cause: Mapping[str, Any], most_lines: int = 3) -> None:
+    def _impact(self, cause: NumberedCause, most_lines: int = 3) -> None:
         self.put("    ", "; ".join(filter(None, (age_of(cause), impact_of(cause)))), most=most_lines)
 
-    def _advice(self, cause: Mapping[str, Any]) -> None:
+    def _advice(self, cause: NumberedCause) -> None:
         """Add the command that proves the cause, and the fix. They are never shortened, however many causes there are."""
         if cause["prove"]:
             self.line(f"    {t('word.prove')} ", plain(cause["prove"][0]))
@@ -203,7 +215,7 @@ class _Screen(Page):
                 self.put("          ", t("cause.look_for", what=plain(cause["look_for"])), "dim")
         self.fix(cause["remedy"])
 
-    def _title(self, cause: Mapping[str, Any], keep_certainty: bool) -> None:
+    def _title(self, cause: NumberedCause, keep_certainty: bool) -> None:
         """Add a cause's number, title, certainty and details. Without keep_certainty, the certainty is dropped if it does not fit."""
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
@@ -220,7 +232,7 @@ class _Screen(Page):
         for detail in cause["details"]:
             self.put("      ", plain(detail), most=_DETAIL_LINES)
 
-    def _facts(self, cause: Mapping[str, Any]) -> list[_Fact]:
+    def _facts(self, cause: NumberedCause) -> list[_Fact]:
         """The cause's findings. Identical messages share a line, and one that repeats the title with other names is left out."""
         quoted = (root for root in cause["findings"] if all(clause in cause["description"] for clause in split_details(root["message"])))
         patterns_in_title = set(map(_message_pattern, quoted))
@@ -232,7 +244,7 @@ class _Screen(Page):
                 facts.append(_Fact(where, "" if is_in_title else plain(message), check))
         return facts
 
-    def _subjects_text(self, subjects: Sequence[Mapping[str, Any]], is_in_title: bool) -> str:
+    def _subjects_text(self, subjects: Sequence[SubjectEntry], is_in_title: bool) -> str:
         names = {subject["host"] or subject["name"] for subject in subjects}
         if len(names) > 1:
             for most in (4, 3, 2):
@@ -248,7 +260,7 @@ class _Screen(Page):
         return where
 
     @staticmethod
-    def _where(subject: Mapping[str, Any]) -> str:
+    def _where(subject: SubjectEntry) -> str:
         host = plain(subject["host"])
         peer = plain(subject["peer"])
         if host and peer:
@@ -269,7 +281,7 @@ class _Screen(Page):
         for line in lines[1:]:
             self.line(" " * cell_len(lead), line)
 
-    def _explains(self, cause: Mapping[str, Any]) -> None:
+    def _explains(self, cause: NumberedCause) -> None:
         text = _symptom_count(cause)
         names = hosts(cause["explains"]["hosts"])
         groups = cause["symptoms"]
@@ -285,7 +297,7 @@ class _Screen(Page):
         kinds = [(label(group["check"], self._details), group["count"]) for group in groups]
         self.put("      ", _enumerated(kinds, self.width - 6), "dim", most=1)
 
-    def _errors_gaps_and_notes(self, diagnosis: Mapping[str, Any]) -> None:
+    def _errors_gaps_and_notes(self, diagnosis: Diagnosis) -> None:
         for error in diagnosis["tool_errors"][:_BROKEN]:
             self.put(" !! ", t("screen.error", error=plain(error)), "magenta", most=2)
         self.more(" !! ", diagnosis["tool_errors"][_BROKEN:], "magenta")
@@ -304,11 +316,11 @@ class _Screen(Page):
             self.put(" -  ", f"{plain(note['message'])}. {plain(note['remedy'])}", "dim", most=3)
         waived = diagnosis["waived"]
         if waived:
-            until = min(finding["waiver"]["until"] for finding in waived)
+            until = min(finding["waiver"]["until"] for finding in waived if finding["waiver"])
             self.put(" -  ", t("screen.waived", n=len(waived), until=plain(until)), "dim", most=1)
 
-    def _silent(self, silent: Sequence[Mapping[str, Any]]) -> None:
-        by_reason: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
+    def _silent(self, silent: Sequence[IncompleteHost]) -> None:
+        by_reason: dict[tuple[str, str], list[IncompleteHost]] = {}
         for entry in silent:
             masked_reason = _ADDRESS.sub("…", entry["reason"].replace(entry["host"], "…"))
             by_reason.setdefault((entry["state"], masked_reason), []).append(entry)
@@ -321,7 +333,7 @@ class _Screen(Page):
         if omitted:
             self.put(" !  ", t("screen.more_silent", n=len(omitted), hosts=hosts(omitted, 3)), "yellow", most=1)
 
-    def _unknown(self, diagnosis: Mapping[str, Any]) -> None:
+    def _unknown(self, diagnosis: Diagnosis) -> None:
         groups = [group for group in diagnosis["unknown"] if not group["no_answer"]]
         most = _UNKNOWN
         if len(groups) == most + 1:  # one more reason takes no more room than its summary
@@ -336,7 +348,7 @@ class _Screen(Page):
             checks = set().union(*(group["checks"] for group in omitted))
             self.put(" ?  ", t("screen.more_unknown", checks=len(checks), hosts=len(names), n=len(omitted)), "yellow", most=1)
 
-    def _warnings(self, warnings: Sequence[Mapping[str, Any]], with_details: bool) -> None:
+    def _warnings(self, warnings: Sequence[WarningGroup], with_details: bool) -> None:
         for warning in warnings[:_WARNINGS]:
             text = plain(warning["title"])
             right = warning["check"] if cell_len(text) + len(warning["check"]) + 6 <= self.width else ""
@@ -345,7 +357,7 @@ class _Screen(Page):
                 self.put("      ", plain("; ".join(warning["details"])), most=_WARNING_LINES)
         self.more(" ~  ", warnings[_WARNINGS:], text_key="screen.more_warnings")
 
-    def _foot(self, diagnosis: Mapping[str, Any], report: str) -> None:
+    def _foot(self, diagnosis: Diagnosis, report: str) -> None:
         self.blank()
         if report:
             self.line(f"{t('word.report'):<7} ", plain(report))
@@ -353,27 +365,27 @@ class _Screen(Page):
             self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
 
 
-def _message_pattern(finding: Mapping[str, Any]) -> str:
+def _message_pattern(finding: FindingEntry) -> str:
     return without_names(finding["message"], (finding["subject"][part] for part in ("host", "peer", "name")))
 
 
-def _names_its_change(cause_or_warning: Mapping[str, Any]) -> bool:
+def _names_its_change(cause_or_warning: NumberedCause | WarningGroup) -> bool:
     return bool(cause_or_warning["findings"][0]["values"].get("changed"))
 
 
-def _untold_changes(causes: Sequence[Mapping[str, Any]], changes: Sequence[Any]) -> list[Mapping[str, Any]]:
+def _untold_changes(causes: Sequence[NumberedCause], changes: Sequence[RecentChange]) -> list[RecentChange]:
     """The changes around the causes that do not name their own. Of the log's many events, only losses and those about agents count."""
     without_change = (cause for cause in causes if not _names_its_change(cause))
     touching = changes_touching(without_change, changes)
     return [change for change in touching if not change.get("time") or change["former"] or change["kind"] == "host"]
 
 
-def _symptom_count(cause: Mapping[str, Any]) -> str:
+def _symptom_count(cause: NumberedCause) -> str:
     explains = cause["explains"]
     return t("cause.explains", n=explains["findings"], hosts=len(explains["hosts"]))
 
 
-def _silent_text(state: str, masked_reason: str, entries: Sequence[Mapping[str, Any]]) -> str:
+def _silent_text(state: str, masked_reason: str, entries: Sequence[IncompleteHost]) -> str:
     """Hosts that did not answer for one reason. A single host is shown with its exact reason, and whether others reach it."""
     is_single = len(entries) == 1
     text = f"{t(f'answer.{state}')}: {hosts(entry['host'] for entry in entries)}"

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import csv
 import io
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Iterable
 
+from ..diagnosis.types import NumberedCause
 from ..model import Vm
 from ..texts.plain import plain
 
@@ -29,7 +29,7 @@ _AFFECTED_COLUMNS = (
 _FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 
-def affected_csv(causes: Iterable[Mapping[str, Any]], vms: Iterable[Vm]) -> str:
+def affected_csv(causes: Iterable[NumberedCause], vms: Iterable[Vm]) -> str:
     """Render a row for each cause and each port that it affects, in the order of projects."""
     by_port = {vm.port: vm for vm in vms}
     rows = []

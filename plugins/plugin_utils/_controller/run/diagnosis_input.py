@@ -86,7 +86,7 @@ def _suppression(record: Record, rules: Rules, overview: HostOverview, results: 
         groups=results.latest.groups or overview.groups,
         unknown_hosts=None if overview.unknown_hosts is None else set(overview.unknown_hosts),
         details=rules.details,
-        providers={function: hosts and set(hosts) for function, hosts in overview.providers.items()},
+        providers={function: None if hosts is None else set(hosts) for function, hosts in overview.providers.items()},
         failures=[finding for finding in results.findings if finding.status == "fail" and not finding.waiver],
         counts=results.counts,
         is_limited=record.run.is_limited,
@@ -123,8 +123,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     errors += _not_yet_reported(overview.crashes, errors)
     effects = rules.edges.traits.having("effect")
     try:
-        counting = [replace(finding, status="skipped") if finding.waiver else finding for finding in results.findings]
-        roots = causes.find(counting, rules.edges, overview.labels, results.quiet_of, effects)
+        roots = causes.find(map(_skipped_if_waived, results.findings), rules.edges, overview.labels, results.quiet_of, effects)
         waived = causes.find([finding for finding in results.findings if finding.waiver], rules.edges)
     except Exception as error:  # then each failure stands for itself
         roots = waived = causes.RootCauses(())
@@ -170,6 +169,10 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         record=record.path.name if can_be_rechecked else "",
         times=times(run.started, run.finished),
     )
+
+
+def _skipped_if_waived(finding: Finding) -> Finding:
+    return replace(finding, status="skipped") if finding.waiver else finding
 
 
 def command_line(record: Record) -> dict[str, Any]:

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
 
 import msgspec
 
 from .. import causes
 from ..diagnosis.entries import FindingKey, entry_key, finding_key, symptoms_of
 from ..diagnosis.title import title_and_details
+from ..diagnosis.types import Diagnosis
 from ..model import Cause, Finding, Vm
 from ..record.derived import Derived
 from ..record.record import Record
@@ -70,7 +70,7 @@ class EarlyCauses:
             certain = (cause for cause in inputs.causes if cause.certainty != "possible")
             self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.impact.by_port)
 
-    def account_for(self, diagnosis: Mapping[str, Any]) -> None:
+    def account_for(self, diagnosis: Diagnosis) -> None:
         """Say of each early cause that the diagnosis does not name, or names only in part, what became of it."""
         shown = self._shown.read()
         if not shown:

@@ -7,13 +7,12 @@ Each diagnosis passes the ages of its causes on, so only one earlier record is n
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from datetime import datetime
 from pathlib import Path
-from typing import Any
 
 from ..diagnosis.build import diagnosis as build_diagnosis
-from ..diagnosis.entries import FindingKey, entry_key, excused_hosts, findings_of
+from ..diagnosis.entries import FindingKey, absent_hosts, entry_key, findings_of
 from ..diagnosis.inputs import DiagnosisInput
 from ..diagnosis.types import Diagnosis, NumberedCause
 from ..model import EVALUATED
@@ -29,7 +28,7 @@ _RECORDS_SEARCHED = 20
 class DiagnosedRun:
     """What a run has seen. Raises LookupError, TypeError, ValueError or AttributeError for a damaged diagnosis."""
 
-    def __init__(self, record: Record, diagnosis: Mapping[str, Any]) -> None:
+    def __init__(self, record: Record, diagnosis: Diagnosis) -> None:
         self.hosts = set(record.hosts())
         self.zones = set(diagnosis.get("zones", ()))
         self.roots = [(str(cause["title"]), set(map(entry_key, cause["findings"]))) for cause in diagnosis["causes"]]
@@ -38,11 +37,11 @@ class DiagnosedRun:
         for cause in diagnosis["causes"]:
             keys = [entry_key(finding) for finding in findings_of(cause) if finding["status"] == "fail"]
             keys += map(entry_key, cause["findings"])
-            since = datetime.fromisoformat(cause.get("since") or diagnosis["times"]["started"]).isoformat()
+            since = datetime.fromisoformat(cause.get("since") or diagnosis["times"]["started"] or "").isoformat()
             self.since |= dict.fromkeys(keys, since)
             self.hurt |= dict.fromkeys(keys, frozenset(cause["impact"]["hosts"]))
 
-        self._seen_hosts = {"", *self.hosts} - excused_hosts(diagnosis.get("out_of_service", ()))
+        self._seen_hosts = {"", *self.hosts} - absent_hosts(diagnosis.get("out_of_service", ()))
         self._set_aside = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
         self._blind_spots = {(check, host) for gap in diagnosis["unknown"] for check in gap["checks"] for host in gap["hosts"] or [""]}
         self._extent = diagnosis["kind"], diagnosis["verdict"]["scope"], bool(diagnosis["verdict"]["tested_pairs"])

@@ -30,6 +30,7 @@ from ..connectivity import plan as connectivity
 from ..diagnosis.build import diagnosis
 from ..diagnosis.comparison import Side, comparison
 from ..diagnosis.containers import remedy_for
+from ..diagnosis.types import Diagnosis
 from ..fleet import coverage, providers, watch
 from ..fleet.agent import processing
 from ..model import Threshold
@@ -149,7 +150,7 @@ def every_finding(record: Record) -> dict[str, CheckResults]:
 
 
 @without_garbage_collection()
-def diagnose(record: Record) -> dict[str, Any]:
+def diagnose(record: Record) -> Diagnosis:
     """Name the causes of everything that was found, and keep the diagnosis in the record.
 
     Roles without findings, or with outdated ones, are evaluated now.
@@ -164,13 +165,13 @@ def diagnose(record: Record) -> dict[str, Any]:
 
 
 @without_garbage_collection()
-def _build_diagnosis(record: Record) -> dict[str, Any]:
+def _build_diagnosis(record: Record) -> Diagnosis:
     rules = Rules.of(record)
     return diagnose_with_history(gather_input(record, rules, results_by_role(record, roles_of(record), rules)), record)
 
 
 @without_garbage_collection()
-def diagnose_for_trace(record: Record) -> tuple[dict[str, Any], CheckResults]:
+def diagnose_for_trace(record: Record) -> tuple[Diagnosis, CheckResults]:
     """The diagnosis and the underlay's results, without simulating the whole cloud. A record of an earlier run keeps its own diagnosis."""
     rules = Rules.of(record)
     own_roles = roles_of(record)
@@ -180,11 +181,11 @@ def diagnose_for_trace(record: Record) -> tuple[dict[str, Any], CheckResults]:
         return diagnose(record), results["underlay"]
     results = results_for_trace(record, needed_roles, rules)
     inputs = gather_input(record, rules, {role: results[role] for role in own_roles})
-    return dict(diagnosis(inputs)), results["underlay"]
+    return diagnosis(inputs), results["underlay"]
 
 
 @without_garbage_collection()
-def render(record: Record, result: Mapping[str, Any], width: int = _SCREEN_WIDTH) -> list[str]:
+def render(record: Record, result: Diagnosis, width: int = _SCREEN_WIDTH) -> list[str]:
     """Write the reports of a diagnosis into its record. Raises RecordError when it cannot be written.
 
     A report that crashes is left out, so that the others are not lost. Its error is added to diagnosis.json, and returned.

@@ -14,12 +14,13 @@ from typing import Any
 from ..checks.check import Check
 from ..checks.load import known_schemas
 from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.types import Diagnosis
 from ..model import Finding, crash_text
 from ..record.derived import Derived
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
+from ..report.affected_projects import AffectedProjects, affected_projects
 from ..report.html import html
-from ..report.hurt_projects import HurtProjects, hurt_projects
 from ..report.junit import junit
 from ..report.markdown import markdown
 from ..report.pictures import checks_drawn
@@ -38,7 +39,7 @@ _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
 _LONGEST_DESCRIPTION = 90
 
 
-def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> list[str]:
+def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]:
     """Returns one line for each report that crashed. Raises RecordError when the record cannot be written."""
     rules = Rules.of(record, same_run=True)
     results = results_by_role(record, roles_of(record), rules).values()
@@ -67,16 +68,16 @@ def write_reports(record: Record, diagnosis: Mapping[str, Any], width: int) -> l
     return errors
 
 
-def drawings_for(diagnosis: Mapping[str, Any], record: Record, rules: Rules) -> HurtProjects | None:
+def drawings_for(diagnosis: Diagnosis, record: Record, rules: Rules) -> AffectedProjects | None:
     """The projects that the causes hurt; None if they hurt nobody. They are kept, because a large topology takes seconds to load."""
     hurting = [cause for cause in diagnosis["causes"] if cause["impact"]["vm_count"]]
     if not hurting:
         return None
     stamp = stamp_of_findings([rules.stamp, [(cause["number"], cause["title"], cause["impact"]) for cause in hurting]])
-    return Derived(record, "drawings", HurtProjects, stamp).or_else(lambda: hurt_projects(topology_of(record), hurting))
+    return Derived(record, "drawings", AffectedProjects, stamp).or_else(lambda: affected_projects(topology_of(record), hurting))
 
 
-def _junit_report(diagnosis: Mapping[str, Any], results: Collection[CheckResults], hosts: HostOverview) -> str:
+def _junit_report(diagnosis: Diagnosis, results: Collection[CheckResults], hosts: HostOverview) -> str:
     findings = chain.from_iterable(role_results.not_quiet() for role_results in results)
     quiet_counts = chain.from_iterable(role_results.quiet_counts for role_results in results)
     return junit(diagnosis, findings, hosts.roles, quiet_counts)

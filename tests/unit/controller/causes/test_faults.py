@@ -77,7 +77,7 @@ def test_the_same_card_in_a_larger_fleet(name: str) -> None:
 
 def test_a_healthy_fleet_has_no_cause() -> None:
     naming = find(healthy(), EDGES)
-    assert naming.causes == naming.waived == naming.unconfirmed == ()
+    assert naming.causes == naming.unconfirmed == ()
 
 
 @pytest.mark.parametrize("name", FAULTS)

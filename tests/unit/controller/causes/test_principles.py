@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges, find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.fleet import Fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, failed
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_edges
 from broken_fleet import finding, healthy, names, ruin
 
@@ -284,7 +284,7 @@ def test_servers_are_missed_by_their_clients() -> None:
     assert roots(findings) == [["meta.host.answered@z1"]]
 
 
-# --- configuration, history, waivers, doubt
+# --- configuration, history, doubt
 
 
 def test_configuration_beats_what_it_makes_fail_below_it() -> None:
@@ -304,14 +304,6 @@ def test_history_may_be_a_symptom() -> None:
     errors = finding("agent.log.errors", "warn", host="a", historic=True, signature="cassandra_unreachable")
     [cause] = name([finding("nsdb.cassandra.connect", "fail", kind="connection", host="a", peer="c", name="c:9042"), errors], EDGES)
     assert [one.finding for one in cause.symptoms] == [errors]
-
-
-def test_a_waived_cause_is_not_shown_and_neither_are_its_symptoms() -> None:
-    waived = replace(agent(), waiver=Waiver("replaced on Monday", "2099-01-01"))
-    naming = find([waived, alive(), alive(host="b")], EDGES)
-    assert [cause.findings[0].subject.host for cause in naming.causes] == ["b"]
-    [cause] = naming.waived
-    assert [one.finding.check for one in cause.symptoms] == ["overlay.host.alive"]
 
 
 def session(status: str = "fail", host: str = "a") -> Finding:

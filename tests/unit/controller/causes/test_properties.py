@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.root_causes import RootCauses
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Waiver
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_edges
 from broken_fleet import finding
 from hypothesis import given
@@ -39,7 +39,7 @@ some_findings = st.lists(one_finding, max_size=40)
 
 
 def roots(naming: RootCauses) -> list[tuple[str, ...]]:
-    return sorted((one.check, repr(one)) for cause in (*naming.causes, *naming.waived) for one in cause.findings)
+    return sorted((one.check, repr(one)) for cause in naming.causes for one in cause.findings)
 
 
 def same(findings: list[Finding]) -> list[str]:
@@ -80,16 +80,3 @@ def test_the_order_of_findings_does_not_matter(findings: list[Finding], chance: 
     shuffled = list(findings)
     chance.shuffle(shuffled)
     assert find(findings, EDGES, LABELS) == find(shuffled, EDGES, LABELS)
-
-
-@given(some_findings, st.integers(min_value=0, max_value=39))
-def test_a_waived_finding_is_never_a_card_and_makes_none(findings: list[Finding], index: int) -> None:
-    before = find(findings, EDGES)
-    if index >= len(findings):
-        return
-    waived = replace(findings[index], waiver=Waiver("known", "2099-01-01"))
-    after = find([*findings[:index], waived, *findings[index + 1 :]], EDGES)
-    assert waived not in [one for cause in after.causes for one in cause.findings]
-    assert {repr(replace(one, waiver=None)) for cause in after.causes for one in cause.findings} <= {
-        repr(one) for cause in before.causes for one in cause.findings
-    }

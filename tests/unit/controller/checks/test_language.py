@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime
 import textwrap
 from pathlib import Path
 from typing import Any
@@ -18,7 +17,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Evidence, Subject, Waiver
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import load_waivers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Evidence, Subject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError
 
 NUMBER = {"type": ["number", "null"]}
 TEXT = {"type": ["string", "null"]}
@@ -395,8 +396,6 @@ def test_a_fleet_check_knows_no_single_host(tmp_path: Path) -> None:
 
 # --- waivers
 
-TODAY = datetime.date(2026, 11, 22)
-
 
 @pytest.mark.parametrize(
     ("rule", "waived"),
@@ -411,26 +410,14 @@ TODAY = datetime.date(2026, 11, 22)
     ],
 )
 def test_waivers(tmp_path: Path, rule: dict[str, str], waived: bool) -> None:
-    rules = checks.load_waivers([{**rule, "reason": "old switch", "until": "2026-11-22"}])
-    found = judge(tmp_path, CHECK, host(links=[link(mtu=1400)]), waivers=rules, today=TODAY)
-    assert [one.waiver for one in found] == [Waiver("old switch", "2026-11-22") if waived else None]
-
-
-def test_an_expired_waiver_is_reported(tmp_path: Path) -> None:
-    path = tmp_path / "waivers.yml"
-    path.write_text("waivers:\n  - {check: 'site.*', reason: old switch, until: 2026-11-21}\n")
-    found = judge(tmp_path, CHECK, host(links=[link(mtu=1400), link(mtu=1300)]), waivers=checks.load_waivers(path), today=TODAY)
-    assert [(one.check, one.status, one.waiver) for one in found] == [
-        ("site.link.mtu", "fail", None),
-        ("site.link.mtu", "fail", None),
-        ("meta.waiver.expired", "info", None),
-    ]
-    assert "old switch" in found[-1].message
+    rules = load_waivers([{**rule, "reason": "old switch", "until": "2026-11-22"}])
+    found = judge(tmp_path, CHECK, host(links=[link(mtu=1400)]))
+    assert list(map(rules[0].covers, found)) == [waived]
 
 
 def test_a_passing_finding_needs_no_waiver(tmp_path: Path) -> None:
-    rules = checks.load_waivers([{"check": "*", "reason": "x", "until": "2020-01-01"}])
-    assert [one.check for one in judge(tmp_path, CHECK, host(links=[link()]), waivers=rules, today=TODAY)] == ["site.link.mtu"]
+    rules = load_waivers([{"check": "*", "reason": "x", "until": "2020-01-01"}])
+    assert not any(map(rules[0].covers, judge(tmp_path, CHECK, host(links=[link()]))))
 
 
 @pytest.mark.parametrize(
@@ -444,8 +431,8 @@ def test_a_passing_finding_needs_no_waiver(tmp_path: Path) -> None:
     ],
 )
 def test_a_wrong_waiver_gives_one_line(entry: Any, says: str) -> None:
-    with pytest.raises(checks.CheckError) as caught:
-        checks.load_waivers([entry])
+    with pytest.raises(FileError) as caught:
+        load_waivers([entry])
     assert says in str(caught.value)
 
 

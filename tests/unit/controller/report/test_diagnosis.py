@@ -112,14 +112,8 @@ def test_threshold(status: str, threshold: str, exceeded: bool) -> None:
 
 def test_a_waived_failure_counts_for_nothing() -> None:
     waived = finding("a.b", "h", waiver=Waiver("known", "2027-01-01"))
-    made = valid(DiagnosisInput(hosts=[], findings=[waived], causes=[Cause("t", (waived,))]))
+    made = valid(DiagnosisInput(hosts=[], findings=[waived]))
     assert (made["verdict"]["worst"], made["causes"], len(made["waived"])) == ("pass", [], 1)
-
-
-def test_what_follows_from_a_waived_cause_counts_for_nothing() -> None:
-    waived, effect = finding("a.b", "h", waiver=Waiver("known", "2027-01-01")), finding("a.effect", "h")
-    made = valid(DiagnosisInput(hosts=[], findings=[waived, effect], waived=[Cause("t", (waived,), symptoms([effect], "a.b"))]))
-    assert (made["verdict"]["worst"], made["causes"], made["waived_causes"][0]["explains"]["findings"]) == ("pass", [], 1)
 
 
 def test_a_broken_check_is_the_tools_failure() -> None:

@@ -12,9 +12,9 @@ from pathlib import Path
 import cloud_cases
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.affected_projects import affected_projects
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.drawing import Drawing, Drawings, Node
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.hurt_projects import hurt_projects
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.server_page import Row
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
@@ -107,7 +107,7 @@ def test_a_router_is_marked_for_its_route_and_for_its_rule():
         {"number": number, "impact": impact, "findings": [{"subject": {"kind": "object", "key": part.id}}]}
         for number, part in enumerate((router.routes.known[0], topology.rules_of(router.in_filter).known[0]), 1)
     ]
-    [drawing] = hurt_projects(topology, causes).drawings
+    [drawing] = affected_projects(topology, causes).drawings
     marks = {node.name: node.marks[0].text for node in drawing.nodes() if node.marks}
     assert marks == {"r-alpha": "cause 1 and cause 2", "web1": "affected by cause 1 and affected by cause 2"}
 
@@ -117,5 +117,5 @@ def test_the_report_counts_the_projects_that_it_has_no_room_for():
     projects = ["huge"] * 5000 + [f"small{number}" for number in range(25)]
     topology.ports.fill(Port(str(number), "bridge", "net", project=project) for number, project in enumerate(projects))
     topology.link()
-    drawings, undrawn = hurt_projects(topology, [{"number": 1, "impact": {"vms": [], "more_ports": topology.ports}, "findings": []}])
+    drawings, undrawn = affected_projects(topology, [{"number": 1, "impact": {"vms": [], "more_ports": topology.ports}, "findings": []}])
     assert (len(drawings), undrawn, drawings[0].project) == (20, 6, "small0")

@@ -22,7 +22,7 @@ from ...fleet.agent.transits import PLUG_LIMIT_S
 from ...fleet.providers import redundancy_groups
 from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
-from ...model import AFFECTED_PORTS, SECOND_LOOK, TRANSIT, UUID, Finding, Vm
+from ...model import AFFECTED_PORTS, CONFIRMATION, TRANSIT, UUID, Finding, Vm
 from ...record.findings import CheckResults, LatestState
 from ...record.record import LOOK_NUMBERS, Record
 from ...texts import t
@@ -370,7 +370,7 @@ def _is_failure(finding: Finding) -> bool:
 def _gone(finding: Finding, how: str) -> Finding:
     """Downgrade a finding that no longer holds to "info". how: "gone" or "overtaken", which selects the message."""
     message = t(f"look.{how}", message=finding.reason or finding.message)
-    return replace(finding, status="info", message=message, reason="", remedy=t("look.again"), values={SECOND_LOOK: how})
+    return replace(finding, status="info", message=message, reason="", remedy=t("look.again"), values={CONFIRMATION: how})
 
 
 def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
@@ -381,9 +381,9 @@ def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
     is_pair = finding.subject.kind == "pair"
     is_uncompared = is_pair and finding.status == "unknown" and bool(rules.details[finding.check].shows)
     if is_uncompared:
-        return replace(finding, remedy=t("look.tunnel_fix"), values={SECOND_LOOK: "unsettled"})
+        return replace(finding, remedy=t("look.tunnel_fix"), values={CONFIRMATION: "unsettled"})
     if is_pair or not (is_problem(finding) or needs_watch(finding)):
         return finding
     reason = t(f"look.{obstacle}", message=finding.message)
-    values = {SECOND_LOOK: "unsettled"} if finding.status == "fail" else {}
+    values = {CONFIRMATION: "unsettled"} if finding.status == "fail" else {}
     return replace(finding, status="unknown", message=reason, reason=reason, remedy=t("look.fix"), values=values)

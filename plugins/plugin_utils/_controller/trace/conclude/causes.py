@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
 
 from ...model import AFFECTED_PORTS
 from ..endpoints.resolve import ResolvedEndpoint
@@ -14,10 +13,10 @@ from ..localize.loss_reason import LossReason
 from ..phrases import phrase
 from .result import TraceResult
 
-Cause = Mapping[str, Any]
 
-
-def match_causes(result: TraceResult, endpoints: Sequence[ResolvedEndpoint], causes: Sequence[Cause]) -> tuple[TraceResult, list[Cause]]:
+def match_causes(
+    result: TraceResult, endpoints: Sequence[ResolvedEndpoint], causes: Sequence[NumberedCause]
+) -> tuple[TraceResult, list[NumberedCause]]:
     """The result, and the causes that can explain it: of the right kind, and about its hosts, its taps and its direction.
 
     If packets get through and a cause is about both hosts, the result becomes "broken": probably not all of them do.
@@ -40,7 +39,7 @@ def match_causes(result: TraceResult, endpoints: Sequence[ResolvedEndpoint], cau
     return result, matching
 
 
-def _is_flow_between(finding: Mapping[str, Any], endpoints: Sequence[ResolvedEndpoint]) -> bool:
+def _is_flow_between(finding: FindingEntry, endpoints: Sequence[ResolvedEndpoint]) -> bool:
     """Whether a finding is about a flow between the endpoints. Tenants share addresses, so one of their ports must be on its path."""
     if finding["subject"]["kind"] != "flow":
         return False
@@ -51,7 +50,7 @@ def _is_flow_between(finding: Mapping[str, Any], endpoints: Sequence[ResolvedEnd
     return all(endpoint["outside"] or addresses & {*endpoint["addresses"], *endpoint["floating"]} for endpoint in endpoints)
 
 
-def unless_in_flux(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], in_flux: Iterable[Mapping[str, Any]]) -> TraceResult:
+def unless_in_flux(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], in_flux: Iterable[FindingEntry]) -> TraceResult:
     """The result, with the fix and a note from the finding in `in_flux` if an endpoint's VM is in transition or changed during the run."""
     ports = {endpoint["port"] for endpoint in endpoints} - {""}
     finding = next((finding for finding in in_flux if finding["subject"]["key"] in ports), None)
@@ -60,7 +59,7 @@ def unless_in_flux(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], i
     return replace(result.wrapped_in("in_flux", why=finding["message"]), fix=finding["remedy"], checks=())
 
 
-def _hosts_of_relevant_findings(cause: Cause, result: TraceResult, taps: set[str | None]) -> set[str]:
+def _hosts_of_relevant_findings(cause: NumberedCause, result: TraceResult, taps: set[str | None]) -> set[str]:
     """The hosts in those of a cause's findings that can explain the result."""
     hosts = set()
     for finding in cause["findings"]:
@@ -69,7 +68,7 @@ def _hosts_of_relevant_findings(cause: Cause, result: TraceResult, taps: set[str
     return hosts
 
 
-def _can_explain(finding: Mapping[str, Any], result: TraceResult, taps: set[str | None]) -> bool:
+def _can_explain(finding: FindingEntry, result: TraceResult, taps: set[str | None]) -> bool:
     """Whether a finding is from one of the result's checks, and is not about another VM, another pair of hosts or other traffic."""
     check, subject = finding["check"], finding["subject"]
     if not check.startswith(result.checks):

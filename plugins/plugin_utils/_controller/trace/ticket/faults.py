@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
-from typing import Any
+from collections.abc import Collection, Iterable
+from typing import cast
 
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
-from ...diagnosis.types import Diagnosis, NumberedCause
+from ...diagnosis.types import Diagnosis, FindingEntry, NumberedCause, WarningGroup
 from ...model import AFFECTED_PORTS, Function
 from ...texts import t
 from ...topology.guest_state import Party
@@ -18,8 +18,6 @@ from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from .parties import is_extra_route, owner_of
 from .stage import Stage, Status
-
-Entry = Mapping[str, Any]
 
 NEUTRON_SYNC_CHECK = "topology.sync"
 # The stages "guest" and "binding" say the same as these checks, and also whose matter it is.
@@ -114,7 +112,7 @@ class Faults:
                     stages.append(self._as_stage(name, status, finding))
         return stages
 
-    def _as_stage(self, name: str, status: Status, finding: Entry) -> Stage:
+    def _as_stage(self, name: str, status: Status, finding: FindingEntry) -> Stage:
         """The stage for a finding. A warning about a tenant's setting becomes LIMITED: harmless to the fleet, it restricts this server."""
         uuid = finding["subject"]["key"]
         party = self._party(finding["check"], uuid)
@@ -130,12 +128,12 @@ class Faults:
             return owner_of(self._topology, self._vm, uuid)
         return None if check == "topology.dead_ends" else "operator"
 
-    def _root_for_port(self, group: Entry) -> Entry | None:
+    def _root_for_port(self, group: NumberedCause | WarningGroup) -> FindingEntry | None:
         """The group's finding about this port, or the one that explains a symptom of this port."""
         own = next(filter(self._is_about_port, group["findings"]), None)
         if own or "symptoms" not in group:
             return own
-        of_ports = (symptom for symptom in symptoms_of(group) if symptom["subject"]["kind"] == "port")
+        of_ports = (symptom for symptom in symptoms_of(cast("NumberedCause", group)) if symptom["subject"]["kind"] == "port")
         return group["findings"][0] if any(map(self._is_about_port, of_ports)) else None
 
     def _causes_on_providers(self, function: Function) -> list[NumberedCause]:
@@ -147,7 +145,7 @@ class Faults:
         own = {self._host} if self._host else set()
         return own.union(self._gateways) if function in ("outside", "tunnels") else own
 
-    def _is_on(self, hosts: set[str], function: Function, finding: Entry) -> bool:
+    def _is_on(self, hosts: set[str], function: Function, finding: FindingEntry) -> bool:
         """Whether a finding is about one of these hosts as a whole, or about the fleet."""
         subject = finding["subject"]
         if self._details[finding["check"]].impact in ("gateway", "outside"):
@@ -158,7 +156,7 @@ class Faults:
             return self._host in (subject["host"], subject["peer"])
         return subject["kind"] == "fleet" or subject["host"] in hosts
 
-    def _is_about_port(self, finding: Entry) -> bool:
+    def _is_about_port(self, finding: FindingEntry) -> bool:
         vm, subject = self._vm, finding["subject"]
         is_its_tap = (subject["host"], subject["name"]) == (self._host, vm["interface"])
         if is_its_tap or vm["port"] in (subject["key"], subject["name"], *(finding["values"].get(AFFECTED_PORTS) or ())):
@@ -167,13 +165,13 @@ class Faults:
         return finding["check"] == NEUTRON_SYNC_CHECK and subject["name"].split()[-1] in neutron_objects
 
 
-def _failures(cause: Entry) -> Iterable[Entry]:
+def _failures(cause: NumberedCause) -> Iterable[FindingEntry]:
     """A cause's findings and failed symptoms. Pairs are left out: every host fails towards one that is cut off."""
     symptoms = (symptom for symptom in symptoms_of(cause) if symptom["status"] == "fail" and symptom["subject"]["kind"] != "pair")
     return (*cause["findings"], *symptoms)
 
 
-def _stage_of(finding: Entry) -> str:
+def _stage_of(finding: FindingEntry) -> str:
     if finding["check"].startswith(("vm.", "underlay.", "overlay.")):
         return "tap"
     is_about_object = finding["subject"]["kind"] == "object" or finding["check"] == NEUTRON_SYNC_CHECK

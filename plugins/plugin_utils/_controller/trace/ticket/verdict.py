@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from itertools import chain
 from typing import Any, Literal, NamedTuple
 
 from .....module_utils._host.facts import HostFacts
+from ...diagnosis.types import Diagnosis
 from ...network.service import Service
 from ...texts import t
 from ...topology.guest_state import GuestState, Party
@@ -79,7 +80,7 @@ class Ticket(NamedTuple):
         return any(stage.status is Status.WARNING for stage in chain.from_iterable(self.stages))
 
 
-def answer_ticket(topology: Topology, diagnosis: Mapping[str, Any], ports: Sequence[PortEvidence], service: Service) -> Ticket:
+def answer_ticket(topology: Topology, diagnosis: Diagnosis, ports: Sequence[PortEvidence], service: Service) -> Ticket:
     """Whether the server with these ports works. service: what should get in, or ANY. Never raises."""
     if ports[0].vm["kind"] != "vm":
         return _no_server(ports[0].vm)

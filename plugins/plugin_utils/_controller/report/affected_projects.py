@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from ..diagnosis.impact import affected_ports
+from ..diagnosis.types import NumberedCause
 from ..texts import t
 from ..topology.explain import names
 from ..topology.links import shared_filters
@@ -19,22 +20,20 @@ from .drawing import Broken, Drawing, Drawings
 _MOST_PROJECTS = 20
 _MOST_PORTS = 4000  # of all drawn projects together
 
-Cause = Mapping[str, Any]  # a NumberedCause of types.py
 
-
-class HurtProjects(NamedTuple):
+class AffectedProjects(NamedTuple):
     """drawings: of those with the most ports hurt. undrawn: the number of the others."""
 
     drawings: Sequence[Drawing]
     undrawn: int
 
 
-def hurt_projects(topology: Topology, causes: Sequence[Cause]) -> HurtProjects:
+def affected_projects(topology: Topology, causes: Sequence[NumberedCause]) -> AffectedProjects:
     ports = {port for cause in causes for port in affected_ports(cause) if port in topology.ports}
     counts = Counter(topology.ports[port].project or "" for port in ports)
     drawn = _fitting(topology, sorted(counts, key=lambda project: (-counts[project], project)))
     cloud = Drawings(topology, _marks(topology, causes))
-    return HurtProjects(list(map(cloud.of, drawn)), len(counts) - len(drawn))
+    return AffectedProjects(list(map(cloud.of, drawn)), len(counts) - len(drawn))
 
 
 def _fitting(topology: Topology, projects: Sequence[str]) -> list[str]:
@@ -49,7 +48,7 @@ def _fitting(topology: Topology, projects: Sequence[str]) -> list[str]:
     return fitting[:_MOST_PROJECTS]
 
 
-def _marks(topology: Topology, causes: Sequence[Cause]) -> Broken:
+def _marks(topology: Topology, causes: Sequence[NumberedCause]) -> Broken:
     texts = defaultdict(list)
     for cause in causes:
         at_fault = set(_at_fault(topology, cause))
@@ -58,7 +57,7 @@ def _marks(topology: Topology, causes: Sequence[Cause]) -> Broken:
     return {uuid: names.listing(own) for uuid, own in texts.items()}
 
 
-def _at_fault(topology: Topology, cause: Cause) -> Iterator[str]:
+def _at_fault(topology: Topology, cause: NumberedCause) -> Iterator[str]:
     """The objects that a cause names. Routes and rules are not drawn, so their router stands for them."""
     subjects = [finding["subject"] for finding in cause["findings"]]
     yield from (subject["key"] for subject in subjects)

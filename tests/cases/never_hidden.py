@@ -1,0 +1,63 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Check that no waiver, maintenance, earlier record or confirmation hides an affected VM."""
+
+from __future__ import annotations
+
+import datetime
+import shutil
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from accuracy_harness import smallest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOK_NUMBERS, LOOKS, Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.diagnosis_input import gather_input, with_suppression
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_review
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles_of
+from simulator import generate, write
+
+
+def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:
+    """If the fault affects a VM, assert that no suppression that does not accept it changes the verdict or affected.csv."""
+    world, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
+    record = write.write(world, directory / "2027-01-01T00-00-00")
+    rules, facts = Rules.of(record), LoadedFacts(record)
+    review = begin_review(facts, roles_of(record), rules).concluded(record, rules)
+
+    def under(rules: Rules) -> Any:
+        return diagnosis(gather_input(record, rules, with_suppression(review.results_so_far(), record, rules)))
+
+    plain = under(rules)
+    if "hurt" not in plain["vms"]:
+        return
+    record.write_json("diagnosis.json", plain)
+    findings = [finding for results in review.results.values() for finding in results.not_quiet()]
+    results = {name: under(replace(rules, **options)) for name, options in _suppressions(findings, record.hosts())}
+    results["an earlier record, and a confirmation"] = pipeline.diagnose(_confirmed_copy(record, directory / "2027-01-02T00-00-00"))
+    expected = affected_csv(plain["causes"], facts.overview.vms)
+    for name, result in results.items():
+        assert result["verdict"]["exceeded"] and not result["tool_errors"], name
+        assert affected_csv(result["causes"], facts.overview.vms) == expected, name
+
+
+def _suppressions(findings: list[Any], hosts: list[str]) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield a waiver of each check that has a finding, the fault's own included, and maintenance of each host."""
+    places = sorted({(finding.check, finding.subject.host or "*") for finding in findings if finding.status != "unknown"})
+    for check, host in [*places, ("*", "*")]:
+        yield f"a waiver of {check} on {host}", {"waivers": [WaiverRule(check=check, host=host, reason="known", until=datetime.date.max)]}
+    for host in hosts:
+        yield f"maintenance of {host}", {"maintenance": [host]}
+
+
+def _confirmed_copy(record: Record, path: Path) -> Record:
+    shutil.copytree(record.path, path)
+    confirmation = Record.create(path / LOOKS / LOOK_NUMBERS[0], {"hosts": record.manifest["hosts"]})
+    shutil.copytree(path / "hosts", confirmation.path / "hosts", dirs_exist_ok=True)
+    return Record.open(path)

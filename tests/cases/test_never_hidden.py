@@ -1,0 +1,13 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""No suppression hides a generated fault that affects a VM. tests/accuracy has the legacy generation."""
+
+import pytest
+from accuracy_harness import faults_of
+from never_hidden import assert_nothing_hides
+
+
+@pytest.mark.sweep
+@pytest.mark.parametrize("fault", faults_of("v5"))
+def test_nothing_hides(fault, tmp_path):
+    assert_nothing_hides(fault, "v5", tmp_path)
