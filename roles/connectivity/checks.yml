@@ -13,6 +13,7 @@ checks:
       Read the end of /var/log/midolman/midolman.log on {host}, and check its CPU load and its connection to ZooKeeper. If nothing explains it,
       run `service midolman restart` on {host}, which interrupts VM traffic.
     report:
+      stops_service: true
       label: new ports not activated
       needed_for: [changes]
       shows: {changes: a new test port}
@@ -31,6 +32,7 @@ checks:
     message: "the agent on {host} activated a new port, but does not handle its packets: ARP for the virtual router got no answer"
     remedy: *restart_agent
     report:
+      stops_service: true
       label: agents that answer no ARP
       breaks: [connections, dhcp]
       proof: *of_start
@@ -71,6 +73,7 @@ checks:
     message: the agent on {host} does not route packets even between two of its own ports
     remedy: *restart_agent
     report:
+      stops_service: true
       label: agents that do not forward
       needed_for: [connections]
       shows: {connections: test packets}

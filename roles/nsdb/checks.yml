@@ -198,6 +198,7 @@ checks:
         text: A ZooKeeper server failed at the same moments. Check it first.
       - Read the log of the agent or API on {host} for those times, and check for firewalls that reset connections to ZooKeeper.
     report:
+      stops_service: true
       label: ZooKeeper connections that drop
       rate: true
       needed_for: [connections, changes]

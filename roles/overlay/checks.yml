@@ -320,6 +320,7 @@ checks:
       Make sure that agent.midolman.reclaim_datapath is off, then run `service midolman restart` on {host} to recreate the datapath. This briefly
       interrupts VM traffic. Never run ovs-dpctl or ovs-appctl dpctl/… on a MidoNet host, because even their show commands cause this.
     report:
+      stops_service: true
       label: per-CPU upcalls
       breaks: [connections, outside, dhcp, metadata]
       proof: {output: overlay.upcalls, line: '^datapath midonet '}

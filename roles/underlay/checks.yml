@@ -2095,6 +2095,7 @@ checks:
     where: "'system' in used_for or 'log' in used_for or 'agent' in used_for"
     fails_when: filesystem.used_ratio >= limit('underlay_disk_fail_ratio') or filesystem.inodes_used_ratio >= limit('underlay_disk_fail_ratio')
     warns_when: filesystem.used_ratio >= limit('underlay_disk_warn_ratio') or filesystem.inodes_used_ratio >= limit('underlay_disk_warn_ratio')
+    keeps: [filesystem.inodes_used_ratio]
     message:
       - when: filesystem.inodes_used_ratio > filesystem.used_ratio
         text: "{mount} has used {filesystem.inodes_used_ratio:.0%} of its inodes; it holds {used_for:words}"
@@ -2140,11 +2141,15 @@ checks:
       - checks: [agent.process.uptime, agent.process.midolman, bgp.process]
         join: same
         because: The agent cannot write its logs and state.
-        when: [{cause: used_for, contains_any: [agent, log, system], or_missing: true}]
+        when:
+          - {cause: used_for, contains_any: [agent, log, system], or_missing: true}
+          # Unlike the databases, it preallocates nothing, and runs as long as any room is left.
+          - &no_room
+            any: [{cause: filesystem.used_ratio, at_least: 0.99, or_missing: true}, {cause: filesystem.inodes_used_ratio, at_least: 0.99}]
       - checks: [api.process]
         join: same
         because: The API server cannot write its logs and state.
-        when: [{cause: used_for, contains_any: [log, system], or_missing: true}]
+        when: [{cause: used_for, contains_any: [log, system], or_missing: true}, *no_room]
       # cassandra.disk checks the same file system with other thresholds.
       - checks: [cassandra.native_port]
         join: same
@@ -2317,6 +2322,7 @@ checks:
           cron), and read the log of its switch port.
       - Read the kernel log of {host} and the log and counters of its switch port for those times.
     report:
+      stops_service: true
       label: hosts that drop off the network
       rate: true
       needed_for: [tunnels]

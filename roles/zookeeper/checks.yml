@@ -176,6 +176,7 @@ checks:
       restart`, which interrupts this server's part in it.
     unknown_reason: the server's configuration or its clients are unknown
     report:
+      stops_service: true
       label: clients refused
       breaks: {changes: {all_refuse: [true]}}
       proof:
@@ -666,6 +667,7 @@ checks:
     message: ZooKeeper has {open_files} open files, and its limit is {max_open_files} file descriptors
     remedy: Look for a client that leaks connections to {host} (`ss -tn sport = :2181`), or raise the service's limit (LimitNOFILE) and restart it.
     report:
+      stops_service: true
       label: exhausted file descriptors
       proof: {output: zookeeper.mntr, line: file_descriptor}
     causes:

@@ -11,7 +11,7 @@ Checks read another fact from the same output, with which the list would be empt
 Established sessions or answered pings show that what it configures works:
   [bgp.routers.configured.neighbours, bgp.routers.configured.networks, routes, routing_rules, "nsdb:BgpPeer", "nsdb:BgpStatus"]
 The screen says that a check could not run, or warns, and no function needs that check:
-  [agent.config.zookeeper_servers, bgp.routers.sessions, nsdb.zookeeper, probes.ping_full_size, zookeeper.clients]
+  [agent.config.zookeeper_servers, bgp.routers.sessions, clock.sources, nsdb.zookeeper, probes.ping_full_size, zookeeper.clients]
 It describes the host, and helps to explain failures that other facts show:
   [agent.packages, filesystems, link_settings, link_settings.offloads, names, server_pings, sockets.owners, stack.reverse_path_filter,
    stack.sysctls, "nsdb:HostState"]

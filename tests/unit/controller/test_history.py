@@ -31,16 +31,15 @@ def ages(diagnosis: dict) -> list[str]:
     return ["new" if cause["is_new"] else (cause["since"] or "")[8:10] for cause in diagnosis["causes"]]
 
 
-def test_a_small_new_fault_comes_first_and_stays_there_until_it_is_gone(tmp_path):
+def test_an_old_outage_stays_ahead_of_a_smaller_new_one(tmp_path):
     assert ages(run(tmp_path, 10, [OLD])) == [""]
     second = run(tmp_path, 11, [OLD, OUT_OF_DATAPATH])
-    assert ages(second) == ["new", "10"]
-    assert {function["name"]: function["causes"] for function in second["functions"]}["metadata"] == [2]
-    _title, line = screen(second).partition("\n 2  ")[2].partition("\n\n")[0].splitlines()
-    assert "seen since 2026-12-10 03:00 UTC" in line
-    assert ages(run(tmp_path, 12, [OLD, OUT_OF_DATAPATH])) == ["11", "10"]
+    assert ages(second) == ["10", "new"]
+    assert {function["name"]: function["causes"] for function in second["functions"]}["metadata"] == [1, 2]
+    assert "seen since 2026-12-10 03:00 UTC" in screen(second) and "ip link set metadata up" in screen(second)
+    assert ages(run(tmp_path, 12, [OLD, OUT_OF_DATAPATH])) == ["10", "11"]
     last = run(tmp_path, 13, [OLD])
-    assert last["history"] == [f"no longer seen: {second['causes'][0]['title']}"]
+    assert last["history"] == [f"no longer seen: {second['causes'][1]['title']}"]
     assert last["verdict"]["exceeded"] and "ip link set metadata up" in screen(last)
 
 

@@ -1,10 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The account of the VMs, and hosts that are out of service, on edits of a real record. tests/cases/field-5 has larger fleets."""
+"""The states of VMs, waivers, and hosts that are out of service, on edits of a real record. tests/cases/field-5 has larger fleets."""
 
 from __future__ import annotations
 
 import pytest
+import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
@@ -72,6 +73,26 @@ def test_a_silent_host_with_bound_ports(manifest, is_green, tmp_path):
 def test_a_waiver_does_not_cover_the_last_gateway(tmp_path):
     record = Record.open(real_records()["gateway-agent-killed"].unpack(tmp_path))
     assert diagnosed(record, **waived("g*"))["causes"]
+
+
+def test_the_printed_keys_accept_the_impact(tmp_path):
+    record = record_with(tmp_path, [OUT_OF_DATAPATH])
+    [waiver] = waived("compute1", check="overlay.*")["waivers"]
+    diagnosis = diagnosed(record, waivers=[waiver])
+    assert diagnosis["verdict"]["exceeded"] and "it would hide affected VMs" in screen(diagnosis, 400)
+    _before, keys, _after = diagnosis["ignored_waivers"][0]["remedy"].split("`")
+    accepted = diagnosed(record, waivers=[waiver | yaml.safe_load(f"{{{keys}}}")])
+    assert (accepted["verdict"]["outcome"], accepted["vms"]["waived"], accepted["ignored_waivers"]) == ("healthy", 1, [])
+
+
+@pytest.mark.parametrize(("subject", "is_green"), [(PORT, True), (f"tap{PORT[:11]}", True), ("tap*", False)])
+def test_only_a_waiver_for_that_port_accepts_its_loss(subject, is_green, tmp_path):
+    waiver = {"check": "*", "subject": subject, "reason": "quarantine", "until": "2999-01-01"}
+    assert diagnosed(record_with(tmp_path, [OUT_OF_DATAPATH]), waivers=[waiver])["verdict"]["exceeded"] != is_green
+
+
+def test_an_expired_waiver_is_on_the_screen(drained):
+    assert "it ended on 2020-01-01" in screen(diagnosed(drained, **waived("compute1", until="2020-01-01")), 400)
 
 
 def test_a_host_that_nsdb_calls_otherwise_is_not_taken_for_empty(tmp_path):

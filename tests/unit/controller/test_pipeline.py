@@ -187,7 +187,7 @@ def test_the_manifest_decides(record: Record) -> None:
     waiver = {"check": "underlay.resource.*", "host": "zk1", "reason": "known", "until": "2026-11-22"}
     record.update_manifest({"waivers": [waiver]})
     diagnosis = pipeline.diagnose(record)
-    assert [one["check"] for one in diagnosis["waived"]] == ["underlay.resource.disk"]
+    assert [one["check"] for one in diagnosis["waived"]] == ["underlay.resource.disk", "zookeeper.disk"]
     assert roots(diagnosis) == []
     record.update_manifest({"started": "2026-11-23T00:00:00+00:00"})  # the waiver ended the day before
     assert ("underlay.resource.disk", "zk1") in roots(pipeline.diagnose(record))

@@ -63,6 +63,7 @@ def replays_of(record) -> list[flows.Replay]:
 
 DENIED = sampled(to_db("new", 40000))
 MIRRORED = nodes({"kind": "Network", "set": {"inbound_mirror_ids": "019d0892-d0b2-4ac1-9859-56f018569200"}})
+LONG_AGO = nodes({"kind": "changes", "set": {"mtime": 1}})
 ALL_INACTIVE = nodes({"kind": "PortActive", "remove": True})
 NO_ZONE = nodes({"kind": "TunnelZone", "set": {"hosts": None}})
 HIGH_PORTS_OPEN = replaced("192.0.2.10", "topology.nsdb", '"end":80}', '"end":65535}')
@@ -122,11 +123,18 @@ def test_the_verdict_on_one_flow(name, tmp_path):
 
 # The edits of the first answers and of each look, then the outcome.
 LOOKS = {
-    "it is gone": ([DENIED], [sampled()], "healthy"),
+    "it is gone within a minute of the change": ([DENIED], [sampled()], "healthy"),
     "it expires": ([DENIED], [DENIED], [sampled()], "healthy"),
     "it outlives every flow": ([DENIED], [DENIED], [sampled(to_db("new", 50000))], "faults"),
     "its peers come and go": (*[[sampled(leaves_as("new", "203.0.113.22").replace("9.9", f"9.{last}"))] for last in "123"], "faults"),
-    "each look meets another change": ([DENIED], [sampled(tcp("new", HTTP, "drop"))], "healthy"),
+    "another flow is wrong in the last look": ([DENIED], [sampled(tcp("new", HTTP, "drop"))], "incomplete"),
+    "its traffic pauses long after the change": ([DENIED, LONG_AGO], [sampled(), LONG_AGO], "incomplete"),
+    "only other traffic agrees": ([DENIED, LONG_AGO], [sampled(tcp("new", HTTP, TO_GW1)), LONG_AGO], "incomplete"),
+    "the same traffic now agrees": (
+        [sampled(tcp("new", HTTP, "drop")), LONG_AGO],
+        [sampled(tcp("new", HTTP, TO_GW1)), LONG_AGO],
+        "healthy",
+    ),
     "the host does not answer again": ([DENIED], [silent("compute1")], "incomplete"),
     "the second sample fails": ([DENIED], [printed("")], "incomplete"),
     "the second sample is cut": ([DENIED], [printed("2 of 40 flows\nin 8 ne")], "incomplete"),

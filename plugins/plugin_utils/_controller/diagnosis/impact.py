@@ -103,8 +103,8 @@ class Impact:
 
     def is_last_gateway(self, host: str) -> bool:
         """Tell whether the host is a gateway, and no other one of its group works."""
-        failing = {host}.union(*(self.failing_hosts[function] for function in _FORWARDING))
-        return any(failing.issuperset(group.serving) for group in self.groups_of(host, "gateway"))
+        failing = [self.failing_hosts[function] for function in _FORWARDING]
+        return any(not set(group.serving).difference({host}, *failing) for group in self.groups_of(host, "gateway"))
 
     def what_is_left(self, hosts: Collection[str]) -> list[str]:
         """Return a phrase such as "1 of 2 gateways is left", for each kind of server that one of these hosts has ceased to be."""
@@ -127,6 +127,11 @@ class Impact:
                 for function in self.functions_of(failure):
                     subjects[function].append(failure.subject)
         return {function: blamed_hosts(subjects[function]) for function in FUNCTIONS}
+
+    @cached_property
+    def _lost_everywhere(self) -> set[Function]:
+        providers = {} if self.is_limited else self.providers
+        return {function for function, hosts in providers.items() if self.failing_hosts[function].issuperset(hosts or ())}
 
     # Failures
 
@@ -187,7 +192,8 @@ class Impact:
         return any(group.is_down for group in self.service_groups(finding))
 
     def _losses_of_named(self, failure: Finding, vms: Sequence[Vm]) -> list[Loss]:
-        host, functions = failure.subject.host, self.functions_of(failure)
+        host = "" if vms is self._running else failure.subject.host
+        functions = self.functions_of(failure)
         if not vms:
             is_no_vms_port = failure.subject.kind == "port" and host and self._knows_vms_of(host)
             return [] if is_no_vms_port else [Loss(function, host) for function in functions]
@@ -203,8 +209,7 @@ class Impact:
         for function in functions:
             users = self._users(function, self.on_host(host))
             providers = self.providers.get(function) or ()
-            is_lost_everywhere = not self.is_limited and self.failing_hosts[function].issuperset(providers)
-            may_have_users = is_lost_everywhere or not self._knows_vms_of(host)
+            may_have_users = function in self._lost_everywhere or not self._knows_vms_of(host)
             if users or (may_have_users and host in providers):
                 yield Loss(function, host, users)
 

@@ -8,15 +8,15 @@ There is one rule: a finding and its symptoms are suppressed only if the operato
 from __future__ import annotations
 
 import datetime
+import fnmatch
 import json
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from fnmatch import fnmatchcase
 from functools import cached_property
 from typing import NamedTuple
 
-from ..model import OTHER_HOST, Finding, Subject
+from ..model import OTHER_HOST, SERVERS, Finding, Subject
 from ..texts import plain, t
 from .impact import Impact, Loss, blamed_hosts, count_vms
 from .types import OutOfServiceEntry
@@ -64,8 +64,16 @@ class Suppression:
         explained = set(map(id, symptoms_of(finding for finding in findings if finding.status == "fail" and id(finding) not in accepted)))
         roots = [finding for finding in findings if id(finding) in accepted and id(finding) not in explained]
         suppressed = set(map(id, [*roots, *symptoms_of(roots)]))
-        revised = [_suppressed(one, accepted[id(one)].rule) if id(one) in suppressed else one for one in findings]
-        return revised + self._notes((finding for finding in findings if id(finding) not in suppressed), objections)
+        stopped = {_service_of(finding) for finding in findings if id(finding) in suppressed and self._stops_service(finding)}
+
+        def revised(finding: Finding) -> Finding:
+            if id(finding) in suppressed:
+                return _suppressed(finding, accepted[id(finding)].rule)
+            host, role = _service_of(finding)
+            is_of_stopped_server = finding.status == "unknown" and role in SERVERS and (host, role) in stopped
+            return _suppressed(finding, None) if is_of_stopped_server else finding
+
+        return list(map(revised, findings)) + self._notes((finding for finding in findings if id(finding) not in suppressed), objections)
 
     def _accepted(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> tuple[dict[int, _Acceptance], dict[int, str]]:
         """Return what accepts each finding or symptom, and the objection to each that is not accepted. The keys are their id()."""
@@ -88,12 +96,19 @@ class Suppression:
     def _valid(self) -> list[WaiverRule]:
         return [rule for rule in self.waivers if not rule.expired(self.today)]
 
-    def _host_waiver(self, host: str) -> WaiverRule | None:
-        return next((rule for rule in self._valid if rule.is_for_whole_hosts and fnmatchcase(host, rule.host)), None)
+    @cached_property
+    def _host_waivers(self) -> dict[str, WaiverRule]:
+        """By host, the waiver that covers all of it. A dead agent outside the inventory goes by its name in NSDB."""
+        hosts = {*self.hosts, *map(_host_of, self.impact.failures)} - {""}
+        return {host: rule for rule in self._valid if rule.is_for_whole_hosts for host in fnmatch.filter(hosts, rule.host)}
 
     @cached_property
     def _waived(self) -> frozenset[str]:
-        return frozenset(filter(self._host_waiver, self.hosts))
+        return frozenset(self._host_waivers).intersection(self.hosts)
+
+    @cached_property
+    def _blamed(self) -> set[str]:
+        return blamed_hosts(failure.subject for failure in self.impact.failures if self.impact.functions_of(failure))
 
     @cached_property
     def _absent(self) -> set[str]:
@@ -101,33 +116,32 @@ class Suppression:
         return {*filter(self.impact.is_spare, self.planned), *filter(self.impact.has_handed_over, self._waived)}
 
     @cached_property
-    def _port_by_waiver(self) -> dict[WaiverRule, str]:
-        """The waivers whose subject names exactly one VM's port, with its UUID."""
-        with_subject = (rule for rule in self._valid if rule.subject.strip("*?"))
-        ports = {rule: [vm.port for vm in self.impact.vms if rule.names_port_of(vm)] for rule in with_subject}
-        return {rule: named[0] for rule, named in ports.items() if len(named) == 1}
+    def _port_by_name(self) -> dict[str, str]:
+        """The UUID of each VM's port, by the subjects that name it in a waiver."""
+        return {
+            name: vm.port for vm in self.impact.vms for name in (vm.port, f"tap{vm.port[:11]}", vm.interface, f"{vm.host}:{vm.interface}")
+        }
 
     def _acceptances(self, finding: Finding) -> Iterator[_Acceptance]:
         """Yield the waivers and declarations that match a finding, whatever its impact."""
         for host in self._hosts_accounting_for(finding):
-            rule = self._host_waiver(host)
+            rule = self._host_waivers.get(host)
             # The VMs of a host outside the inventory are known only from the finding about it.
             vms = self.impact.on_host(host) if host in self.hosts else self.impact.named_by(finding) or ()
             yield _Acceptance(rule, host, {vm.port for vm in vms} if rule else ())
         for rule in self._valid:
             if rule.covers(finding) and not rule.is_for_whole_hosts:
-                yield _Acceptance(rule, ports={self._port_by_waiver.get(rule, "")})
+                yield _Acceptance(rule, ports={self._port_by_name.get(rule.subject, "")})
 
     def _hosts_accounting_for(self, finding: Finding) -> list[str]:
         """Return the hosts that are out of service, and whose absence the finding may show."""
-        subject = finding.subject
-        host = subject.name if subject.kind == "agent" else subject.host
+        host = _host_of(finding)
         if finding.status in ("error", "info"):
             return []
         is_result = finding.status != "unknown" and finding.check != _HOST_ANSWERED
-        if self._is_planned(finding) or (self._host_waiver(host) and (is_result or host in self._absent)):
+        if self._is_planned(finding) or (host in self._host_waivers and (is_result or host in self._absent)):
             return [host]
-        others = {subject.peer, finding.values.get(OTHER_HOST)}
+        others = {finding.subject.peer, finding.values.get(OTHER_HOST)}
         if finding.status == "unknown":
             is_needed = finding.is_unsettled or self.impact.details[finding.check].needed_for
             return sorted(self._absent & others.union(() if is_needed else _WORD.findall(finding.reason)))
@@ -143,11 +157,14 @@ class Suppression:
     def _objection(self, acceptance: _Acceptance, findings: Sequence[Finding]) -> str:
         """Return why a finding and its symptoms cannot be suppressed, as a key of "objection" in en.yml; empty if they can."""
         rule, host, _ports = acceptance
-        at_fault = [host] if host else blamed_hosts([findings[0].subject])
+        subject = findings[0].subject
+        # That one end of a failed pair is waived does not show that this end is at fault.
+        is_either_end = subject.kind == "pair" and not (host and self.impact.is_spare(host))
+        at_fault = self._blamed.intersection((subject.host, subject.peer)) if is_either_end else {host or subject.host}
         failures = [finding for finding in findings if finding.status == "fail"]
         if self._is_vital(failures, at_fault):
             return "vital"
-        if rule and rule.accept_impact and rule.names_one_finding:
+        if rule and rule.accepts_impact_of(findings[0]):
             return ""
         to_losses = [self._objection_to_loss(loss, acceptance) for loss in self.impact.losses(failures, at_fault)]
         to_services = [self._objection_to_service(failure, host) for failure in failures]
@@ -161,15 +178,21 @@ class Suppression:
 
     def _is_vital(self, failures: Sequence[Finding], at_fault: Collection[str]) -> bool:
         """Tell whether these failures take away the quorum or the last gateway."""
-        if any(failure.subject.kind in ("ensemble", "fleet") and self.impact.functions_of(failure) for failure in failures):
+        of_zookeeper = [failure for failure in failures if failure.check.startswith("zookeeper.")]
+        of_edge = [failure for failure in failures if self.impact.details[failure.check].impact == "gateway" and not failure.subject.host]
+        if self.impact.losses(of_zookeeper + of_edge):
             return True
         of_hosts = (failure for failure in failures if self.impact.named_by(failure) is None)
         return any(loss.function == "outside" and self.impact.is_last_gateway(loss.host) for loss in self.impact.losses(of_hosts, at_fault))
 
+    def _stops_service(self, finding: Finding) -> bool:
+        details = self.impact.details[finding.check]
+        return finding.status == "fail" and (details.stops_service or details.redundant)
+
     def _objection_to_service(self, failure: Finding, accepted_host: str) -> str:
-        host, details = failure.subject.host, self.impact.details[failure.check]
+        host = failure.subject.host
         groups = self.impact.service_groups(failure)
-        if details.stops_service or details.redundant:
+        if self._stops_service(failure):
             is_accepted = accepted_host in {host, failure.subject.peer} - {""} and all(group.works_without(host) for group in groups)
             if not is_accepted:
                 return "service"
@@ -191,7 +214,9 @@ class Suppression:
     def waived_ports(self, findings: Sequence[Finding]) -> set[str]:
         """Return the ports that may not work, as the operator has accepted. findings: the result of apply()."""
         lost = self.impact.losses((finding for finding in findings if finding.waiver), self._absent)
-        named = set(self._port_by_waiver.values()).intersection(finding.subject.key for finding in findings if finding.waiver)
+        named = {self._port_by_name.get(rule.subject) for rule in self._valid}.intersection(
+            finding.subject.key for finding in findings if finding.waiver
+        )
         unproven = [vm for vm in self.impact.vms if vm.attachment != "plugged" and (vm.host in self._waived or vm.port in named)]
         return {vm.port for vms in (unproven, *(loss.vms for loss in lost)) for vm in vms}
 
@@ -207,6 +232,15 @@ class Suppression:
             parts = [t(f"service.{how}", hosts=plain.hosts(hosts), vms=hidden), *self.impact.what_is_left(absent)]
             text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - (absent - last_members)))
             yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(absent))
+
+
+def _host_of(finding: Finding) -> str:
+    return finding.subject.name if finding.subject.kind == "agent" else finding.subject.host
+
+
+def _service_of(finding: Finding) -> tuple[str, str]:
+    role, _dot, _name = finding.check.partition(".")
+    return finding.subject.host, role
 
 
 def _suppressed(finding: Finding, rule: WaiverRule | None) -> Finding:

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, Literal, get_args
 
 from ..check_files import read_yaml
-from ..model import Finding, Vm, Waiver
+from ..model import Finding, Waiver
 from ..schema import FileError, Strict, Text, convert
 
 _Waivable = Literal["fail", "warn", "info"]
@@ -49,19 +49,13 @@ class WaiverRule(Strict, frozen=True):
             return False
         if not fnmatchcase(finding.check, self.check) or not fnmatchcase(subject.host, self.host):
             return False
-        return any(fnmatchcase(name, self.subject) for name in (subject.name, subject.key, str(subject)))
+        return any(name == self.subject or fnmatchcase(name, self.subject) for name in (subject.name, subject.key, str(subject)))
 
-    def names_port_of(self, vm: Vm) -> bool:
-        return any(fnmatchcase(name, self.subject) for name in (vm.port, vm.interface or f"tap{vm.port[:11]}", f"{vm.host}:{vm.interface}"))
-
-    @property
-    def names_one_finding(self) -> bool:
-        """Whether it names its check, and its host or subject, without wildcards."""
-        return _is_literal(self.check) and (_is_literal(self.host) or _is_literal(self.subject))
-
-
-def _is_literal(pattern: str) -> bool:
-    return "*" not in pattern
+    def accepts_impact_of(self, finding: Finding) -> bool:
+        """Tell whether it has accept_impact, and names the finding's check and its host or subject exactly."""
+        subject = finding.subject
+        names_place = self.host == subject.host or self.subject in (subject.name, subject.key, str(subject))
+        return self.accept_impact and self.check == finding.check and names_place
 
 
 def load_waivers(source: Path | str | Sequence[Any]) -> list[WaiverRule]:

@@ -866,6 +866,7 @@ look:
   new: "not confirmed, because it appeared at the end of the run: {message}"
   unasked: "not confirmed, because its hosts were too many to ask again, or not in this run: {message}"
   fix: run again; if many hosts differ, choose some of them with --limit
+  idle_fix: run again while that traffic flows, or test the agent with midonet.diagnostics.connectivity
   again: Leave its port as it is, and check again in a few minutes.
   tunnel_fix: run midonet.diagnostics.connectivity with job slicing 1
   on_their_way: ["On their way, which is no fault: {servers}; and {more} more", "On their way, which is no fault: {servers}"]

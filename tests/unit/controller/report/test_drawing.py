@@ -102,7 +102,7 @@ def test_the_report_draws_the_projects_that_are_hurt(tmp_path):
 def test_a_router_is_marked_for_its_route_and_for_its_rule():
     topology = CLOUDS["5.6.0"]()
     router = topology.routers[uuid("router:r-alpha")]
-    impact = {"vms": [], "more_ports": [WEB1]}
+    impact = {"losses": [{"ports": [WEB1]}]}
     causes = [
         {"number": number, "impact": impact, "findings": [{"subject": {"kind": "object", "key": part.id}}]}
         for number, part in enumerate((router.routes.known[0], topology.rules_of(router.in_filter).known[0]), 1)
@@ -117,5 +117,5 @@ def test_the_report_counts_the_projects_that_it_has_no_room_for():
     projects = ["huge"] * 5000 + [f"small{number}" for number in range(25)]
     topology.ports.fill(Port(str(number), "bridge", "net", project=project) for number, project in enumerate(projects))
     topology.link()
-    drawings, undrawn = affected_projects(topology, [{"number": 1, "impact": {"vms": [], "more_ports": topology.ports}, "findings": []}])
+    drawings, undrawn = affected_projects(topology, [{"number": 1, "impact": {"losses": [{"ports": topology.ports}]}, "findings": []}])
     assert (len(drawings), undrawn, drawings[0].project) == (20, 6, "small0")

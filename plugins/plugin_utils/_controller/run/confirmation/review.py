@@ -9,7 +9,7 @@ cannot come from a change in between. No clocks are compared.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain, product
@@ -18,7 +18,8 @@ from typing import NamedTuple
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.agent.processing import FLOW_LIFETIME_S
-from ...fleet.agent.transits import PLUG_LIMIT_S
+from ...fleet.agent.transits import PLUG_LIMIT_S, is_newly_bound
+from ...fleet.overlay.tunnels import is_in_datapath
 from ...fleet.providers import redundancy_groups
 from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
@@ -26,7 +27,7 @@ from ...model import AFFECTED_PORTS, CONFIRMATION, TRANSIT, UUID, Finding, Vm
 from ...record.findings import CheckResults, LatestState
 from ...record.record import LOOK_NUMBERS, Record
 from ...texts import t
-from ...topology.model import Topology, group_by
+from ...topology.model import Port, Topology, group_by
 from .. import promises
 from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
@@ -62,11 +63,21 @@ class Questions(NamedTuple):
     outwaits_flows: bool  # it must not see a flow that is older than the first reading
 
 
+class PortState(NamedTuple):
+    host_id: str | None
+    is_active: bool
+
+
+def _state_of(port: Port) -> PortState:
+    return PortState(port.host_id, port.is_active)
+
+
 class Look:
     """What a look has shown. The absence of a finding counts only where it was able to see."""
 
     def __init__(self, facts: LoadedFacts, findings: Sequence[Finding], asked: set[str]) -> None:
         self.facts = facts
+        self.fleet = facts.indexed()
         self.topology = facts.topology
         self.findings = findings
         self.asked = asked
@@ -76,7 +87,7 @@ class Look:
 
     @cached_property
     def vms(self) -> dict[str, Vm]:
-        return {vm.port: vm for vm in all_vms(self.facts.indexed())}
+        return {vm.port: vm for vm in all_vms(self.fleet)}
 
     @property
     def follows_a_move(self) -> bool:
@@ -99,14 +110,23 @@ class Look:
             return False
         return bool(sampled_at <= outdated_at or now <= outdated_at + FLOW_LIFETIME_S)
 
-    def is_changing(self, suspicion: Suspicion) -> bool:
-        """Tell whether the objects of a disagreement were written so recently that a change in progress explains it."""
+    def is_changing(self, suspicion: Suspicion, earlier: Mapping[str, PortState]) -> bool:
+        """Tell whether a change in progress explains a disagreement. earlier: the ports in the snapshot before this pass."""
         if suspicion.kind == "flow":
             return self.clears_flow(suspicion.findings[0])
-        change = self.topology.last_changes.get(suspicion.findings[0].subject.key)
-        if suspicion.kind == "port" and suspicion.findings[0].subject.key in self.topology.ports:
-            return change is not None and change.age_s <= PLUG_LIMIT_S
-        return not is_snapshot(self.topology)
+        vm = self.vms.get(suspicion.findings[0].subject.key)
+        port = self.topology.ports.get(vm.port) if vm and suspicion.kind == "port" else None
+        if vm is None or port is None:
+            return not is_snapshot(self.topology)
+        if vm.attachment in ("stopped", "in_transition"):
+            return True
+        before, now = earlier.get(port.id), _state_of(port)
+        if before is None or before.host_id != now.host_id:
+            return True
+        if before.is_active and not now.is_active:  # if its host still had it plugged in, that happened after the host's output
+            host = self.fleet.by_name.get(vm.host)
+            return bool(host and is_in_datapath(host, vm.interface))
+        return before != now or is_newly_bound(self.topology, port)
 
     def has_failed(self, suspicion: Suspicion) -> bool:
         lacks_topology = not self.topology.origin.host and not suspicion.needs_watch
@@ -137,10 +157,12 @@ class Review:
     open: dict[str, Suspicion] = field(default_factory=dict)  # by topic
     settled: dict[str, list[Finding]] = field(default_factory=dict)
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
+    ports: dict[str, PortState] = field(default_factory=dict)  # in the last snapshot
     silent: set[str] = field(default_factory=set)  # hosts that have not answered from the start
     new_failures: dict[FindingKey, Finding] = field(default_factory=dict)  # of the checks that need no confirmation
     latest: LatestState = field(default_factory=LatestState)
     looks_taken: int = 0
+    passes_with_changes: int = 0
     tool_errors: list[str] = field(default_factory=list)  # of the looks
     is_preliminary: bool = False  # the slow checks are still to come
     has_broken_nodes: bool = False  # as far as that is known without them
@@ -151,22 +173,29 @@ class Review:
         comparing = [check for check in rules.checks_of(*results) if compares_readings(check, record)]
         review = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
         suspected = find_suspected(record, rules, results, review._first_findings())
+        topology = topology_of(record)
+        review.ports = {port.id: _state_of(port) for port in topology.ports.values()}
         if not suspected:
             return review
         overview = HostOverview.of(record, rules)
         review.vms = {vm.port: vm for vm in overview.vms}
         review.silent = set(filter(record.failed_to_answer, record.hosts()))
         by_topic = group_by(review._first_findings(), topic_of)
-        topology = topology_of(record)
         for topic in dict.fromkeys(map(topic_of, suspected)):
             review.open[topic] = review._suspicion(by_topic[topic], topology)
         return review
+
+    @property
+    def _is_busy(self) -> bool:
+        return self.passes_with_changes > 1
 
     def questions(self, record: Record, available: Collection[str]) -> Questions | None:
         """What the next look must ask; None if no further look can settle anything."""
         chosen, hosts = self._choose_for_next_look(set(available))
         # Even a first look that can ask nobody is taken: a record without looks is treated as one from an older version.
-        is_needed = chosen or (self.open and not self.looks_taken)
+        is_first = bool(self.open) and not self.looks_taken
+        # In a busy cloud each pass meets new changes, so only the first that are met get a pass of their own.
+        is_needed = is_first or any(suspicion.obstacle != "overtaken" or not self._is_busy for suspicion in chosen)
         if not is_needed or self.looks_taken == len(LOOK_NUMBERS):
             return None
         subjects = [finding.subject for suspicion in chosen for finding in suspicion.findings]
@@ -232,21 +261,35 @@ class Review:
                 self.latest.vms[port] = look.vms.get(port)
         self._admit(by_topic, look, had_gap)
         self._add_new_failures(look)
+        self._update_vms(look)
+        self.passes_with_changes += any(suspicion.obstacle == "overtaken" for suspicion in self.open.values())
+        self.ports |= {port.id: _state_of(port) for port in topology.ports.values()}
 
     def _admit(self, by_topic: dict[str, list[Finding]], look: Look, had_gap: bool) -> None:
         """Open a suspicion for each disagreement that fails only now. After a gap, an object's warning may be new as well."""
         known = group_by(self._first_findings(), topic_of) | self.settled
+        ends_quiet_run = self.looks_taken == len(LOOK_NUMBERS) and not self.passes_with_changes
         for topic, findings in by_topic.items():
             suspicion = self._suspicion(findings, look.topology)
-            counts = is_problem if had_gap and suspicion.kind == "object" else _is_failure
+            may_be_old = had_gap and suspicion.kind == "object"
+            counts = is_problem if may_be_old else _is_failure
             is_known = any(counts(finding) or TRANSIT in finding.values for finding in known.get(topic, ()))
             if is_known or not any(map(counts, findings)):
                 continue
-            is_changing = look.is_changing(suspicion)
-            # The old output of a host that was not asked again is bound to disagree with whatever has changed since.
-            if suspicion.hosts <= look.facts.renewed or not is_changing:
-                self.open[topic] = replace(suspicion, obstacle="overtaken" if is_changing and not had_gap else "new")
-                self.vms = look.vms
+            is_overtaken = look.is_changing(suspicion, self.ports) and not may_be_old and not ends_quiet_run
+            self.open[topic] = replace(suspicion, obstacle="overtaken" if is_overtaken else "new")
+            self.vms = look.vms
+
+    def _update_vms(self, look: Look) -> None:
+        """Note the VMs that this pass shows to work, and those that it leaves in doubt although no check fails."""
+        decided = {finding.subject.key for finding in look.findings if _is_failure(finding) or TRANSIT in finding.values}
+        for vm in look.vms.values():
+            port = look.topology.ports.get(vm.port)
+            if port is None or vm.host not in look.facts.renewed or vm.port in decided:
+                continue
+            is_in_doubt = vm.attachment == "unproven" and not is_newly_bound(look.topology, port)
+            if is_in_doubt or (vm.port in self.latest.vms and vm.attachment == "plugged"):
+                self.latest.vms[vm.port] = vm
 
     def _add_new_failures(self, look: Look) -> None:
         """Keep the failures that have begun since the first collection, and that need no confirmation."""
@@ -255,7 +298,7 @@ class Review:
         new = {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
         if new:
             self.new_failures |= new
-            self.latest.groups = list(redundancy_groups(look.facts.indexed()))
+            self.latest.groups = list(redundancy_groups(look.fleet))
 
     def _advance(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
         """Settle one suspicion, or note why it stays open. before, now: as the last look and this one show it."""
@@ -277,6 +320,8 @@ class Review:
         confirmed = self._confirmed(before, now) if now.hosts.issubset(look.asked) else []
         if confirmed:
             self._settle(topic, confirmed)
+        elif now.claims and before.obstacle == "overtaken" and look.is_changing(now, self.ports):
+            self.open[topic] = replace(now, obstacle="overtaken")
         elif now.claims:
             self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="changing")
         elif before.kind == "flow" and not look.clears_flow(before.findings[0]):
@@ -386,4 +431,11 @@ def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
         return finding
     reason = t(f"look.{obstacle}", message=finding.message)
     values = {CONFIRMATION: "unsettled"} if finding.status == "fail" else {}
-    return replace(finding, status="unknown", message=reason, reason=reason, remedy=t("look.fix"), values=values)
+    return replace(
+        finding,
+        status="unknown",
+        message=reason,
+        reason=reason,
+        remedy=t("look.idle_fix" if obstacle == "idle" else "look.fix"),
+        values=values,
+    )

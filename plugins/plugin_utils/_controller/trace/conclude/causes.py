@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from ...diagnosis.types import FindingEntry, NumberedCause, SubjectEntry
 from ...model import AFFECTED_PORTS
 from ..endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
@@ -81,7 +82,7 @@ def _can_explain(finding: FindingEntry, result: TraceResult, taps: set[str | Non
     return not (is_another_vm or is_another_pair)
 
 
-def _stops_this_tunnel(subject: Mapping[str, str], result: TraceResult) -> bool:
+def _stops_this_tunnel(subject: SubjectEntry, result: TraceResult) -> bool:
     """Whether a firewall's finding is about tunnel packets, and in the direction in which they are lost if that is known."""
     if subject["name"] != "tunnel":
         return False
