@@ -27,7 +27,7 @@ from ...model import AFFECTED_PORTS, CONFIRMATION, TRANSIT, UUID, Finding, Vm
 from ...record.findings import CheckResults, LatestState
 from ...record.record import LOOK_NUMBERS, Record
 from ...texts import t
-from ...topology.model import Port, Topology, group_by
+from ...topology.model import Topology, group_by
 from .. import promises
 from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
@@ -68,8 +68,8 @@ class PortState(NamedTuple):
     is_active: bool
 
 
-def _state_of(port: Port) -> PortState:
-    return PortState(port.host_id, port.is_active)
+def _port_states(topology: Topology) -> dict[str, PortState]:
+    return {port.id: PortState(port.host_id, port.is_active) for port in topology.ports.values()}
 
 
 class Look:
@@ -120,7 +120,7 @@ class Look:
             return not is_snapshot(self.topology)
         if vm.attachment in ("stopped", "in_transition"):
             return True
-        before, now = earlier.get(port.id), _state_of(port)
+        before, now = earlier.get(port.id), PortState(port.host_id, port.is_active)
         if before is None or before.host_id != now.host_id:
             return True
         if before.is_active and not now.is_active:  # if its host still had it plugged in, that happened after the host's output
@@ -174,7 +174,7 @@ class Review:
         review = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
         suspected = find_suspected(record, rules, results, review._first_findings())
         topology = topology_of(record)
-        review.ports = {port.id: _state_of(port) for port in topology.ports.values()}
+        review.ports = _port_states(topology)
         if not suspected:
             return review
         overview = HostOverview.of(record, rules)
@@ -263,7 +263,7 @@ class Review:
         self._add_new_failures(look)
         self._update_vms(look)
         self.passes_with_changes += any(suspicion.obstacle == "overtaken" for suspicion in self.open.values())
-        self.ports |= {port.id: _state_of(port) for port in topology.ports.values()}
+        self.ports |= _port_states(topology)
 
     def _admit(self, by_topic: dict[str, list[Finding]], look: Look, had_gap: bool) -> None:
         """Open a suspicion for each disagreement that fails only now. After a gap, an object's warning may be new as well."""
@@ -320,11 +320,15 @@ class Review:
         confirmed = self._confirmed(before, now) if now.hosts.issubset(look.asked) else []
         if confirmed:
             self._settle(topic, confirmed)
-        elif now.claims and before.obstacle == "overtaken" and look.is_changing(now, self.ports):
-            self.open[topic] = replace(now, obstacle="overtaken")
         elif now.claims:
-            self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="changing")
-        elif before.kind == "flow" and not look.clears_flow(before.findings[0]):
+            is_overtaken = before.obstacle == "overtaken" and look.is_changing(now, self.ports)
+            self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="overtaken" if is_overtaken else "changing")
+        else:
+            self._clear(topic, before, now, look)
+
+    def _clear(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
+        """Clear a disagreement that is no longer seen. One that only traffic shows needs evidence of health."""
+        if before.kind == "flow" and not look.clears_flow(before.findings[0]):
             before.obstacle = "idle"
         elif before.kind == "pair" and not self.of_slices and not look.follows_a_move:
             self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused
