@@ -311,7 +311,7 @@ class _Screen(Page):
             first, *others = diagnosis["unexplained"]
             self.put(" ~  ", t("screen.unexplained", title=plain(first["title"]), more=len(others)), most=_WARNING_LINES)
         for line in context_lines(diagnosis):
-            self.put(" -  ", plain(line), most=4)
+            self.put(" -  ", plain(line))
         for note in diagnosis["notes"][:_NOTES]:
             self.put(" -  ", f"{plain(note['message'])}. {plain(note['remedy'])}", "dim", most=3)
         waived = diagnosis["waived"]
