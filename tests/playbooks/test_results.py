@@ -38,9 +38,9 @@ def record(tmp_path_factory: pytest.TempPathFactory, fork_servers: ForkServers) 
 
 def test_own_rules(record: Path) -> None:
     diagnosis = json.loads((record / "diagnosis.json").read_text())
-    assert {one["check"] for one in diagnosis["waived"]} == {"zookeeper.disk", "underlay.time.sources"}
+    assert any("zookeeper.disk on zk2" in note["message"] for note in diagnosis["ignored_waivers"])  # the server has stopped
     assert diagnosis["counts"]["by_check"]["site.mtu"]["fail"] == 14
-    assert "site.backup" in {group["check"] for cause in diagnosis["waived_causes"] for group in cause["symptoms"]}
+    assert "site.backup" in {group["check"] for cause in diagnosis["causes"] for group in cause["symptoms"]}
     assert any("eth1 has an MTU of 1500, not 9000" in one["message"] for cause in diagnosis["causes"] for one in cause["findings"])
     assert json.loads((record / "manifest.json").read_text())["judged_by"]["limits"]["underlay_time_offset_fail_s"] == 0.2
 

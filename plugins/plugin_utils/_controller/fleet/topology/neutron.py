@@ -38,7 +38,7 @@ class NeutronDifference(Struct, kw_only=True):
     difference: Annotated[str | None, "How it differs; empty for a list without differences, null for one that was not compared."] = None
     fix: Annotated[str, "What to do about it."]
     in_use: Annotated[bool, "A running VM is hurt by it, or is open to more than was asked for."] = False
-    vm_ports: Annotated[list[str], "UUIDs of the ports of those VMs, as far as the simulation shows them."] = []
+    vm_ports: Annotated[list[str], "UUIDs of the ports of those VMs."] = []
     vms: Annotated[str, "The first of them, as a phrase."] = ""
     reason: Annotated[str | None, "Why a list was not compared."] = None
 
@@ -168,9 +168,10 @@ class _Comparison:
             vms = list(dict.fromkeys(vm for drift in together for vm in harm.vms_hurt_by(drift)))
             text = UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
             entry = _entry(self._label(together), first.either.id, text, self._fixes.of(together), host)
-            entry.in_use = bool(vms) or (bool(host) and self._hurts_any_vm(first))
+            assumed = sorted(set(filter(self._vm_host, ports))) if host and self._hurts_any_vm(first) else []
             entry.objects = [drift.either.id for drift in together]
-            entry.vm_ports = vms
+            entry.vm_ports = vms or assumed
+            entry.in_use = bool(entry.vm_ports)
             entry.vms = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
             yield entry
 

@@ -277,7 +277,7 @@ class Review:
             if is_known or not any(map(counts, findings)):
                 continue
             is_overtaken = look.is_changing(suspicion, self.ports) and not may_be_old and not ends_quiet_run
-            self.open[topic] = replace(suspicion, obstacle="overtaken" if is_overtaken else "new")
+            self.open[topic] = replace(suspicion, constant=set(), obstacle="overtaken" if is_overtaken else "new")
             self.vms = look.vms
 
     def _update_vms(self, look: Look) -> None:
@@ -317,11 +317,12 @@ class Review:
         if has_eased and look.could_miss(before):
             before.obstacle = "changing" if look.topology.overlaps_writes else "unread"
             return
-        confirmed = self._confirmed(before, now) if now.hosts.issubset(look.asked) else []
+        was_overtaken = before.obstacle == "overtaken"  # a sighting that a change explains confirms nothing
+        confirmed = self._confirmed(before, now) if now.hosts.issubset(look.asked) and not was_overtaken else []
         if confirmed:
             self._settle(topic, confirmed)
         elif now.claims:
-            is_overtaken = before.obstacle == "overtaken" and look.is_changing(now, self.ports)
+            is_overtaken = was_overtaken and now.claims != before.claims and look.is_changing(now, self.ports)
             self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="overtaken" if is_overtaken else "changing")
         else:
             self._clear(topic, before, now, look)
