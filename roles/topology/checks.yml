@@ -377,8 +377,9 @@ checks:
     rests_on: [objects]
     fails_when: difference != '' and in_use
     warns_when: difference != ''
+    keeps: [vm_ports]
     message:
-      - when: len(vm_ports) > 0
+      - when: vms != ''
         text: "{name} {difference}; VMs: {vms}"
       - "{name} {difference}"
     remedy: "{fix:remedy}"

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.topology.neutron_harm import Harm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
@@ -89,6 +90,13 @@ def test_the_printed_keys_accept_the_impact(tmp_path):
 def test_only_a_waiver_for_that_port_accepts_its_loss(subject, is_green, tmp_path):
     waiver = {"check": "*", "subject": subject, "reason": "quarantine", "until": "2999-01-01"}
     assert diagnosed(record_with(tmp_path, [OUT_OF_DATAPATH]), waivers=[waiver])["verdict"]["exceeded"] != is_green
+
+
+def test_a_floating_ip_that_differs_affects_its_vm_even_if_the_simulation_names_none(tmp_path, monkeypatch):
+    monkeypatch.setattr(Harm, "vms_hurt_by", lambda _self, _drift: [])
+    record = record_with(tmp_path, [replaced("192.0.2.10", "topology.neutron", "203.0.113.21", "203.0.113.99")])
+    [cause] = diagnosed(record, **waived("compute1", check="topology.sync"))["causes"]
+    assert [vm["port"] for vm in cause["impact"]["vms"]] == [PORT]
 
 
 def test_an_expired_waiver_is_on_the_screen(drained):
