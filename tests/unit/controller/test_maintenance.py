@@ -92,11 +92,11 @@ def test_only_a_waiver_for_that_port_accepts_its_loss(subject, is_green, tmp_pat
     assert diagnosed(record_with(tmp_path, [OUT_OF_DATAPATH]), waivers=[waiver])["verdict"]["exceeded"] != is_green
 
 
-def test_a_floating_ip_that_differs_affects_its_vm_even_if_the_simulation_names_none(tmp_path, monkeypatch):
+def test_a_floating_ip_that_midonet_lacks_affects_its_vm_even_if_the_simulation_names_none(tmp_path, monkeypatch):
     monkeypatch.setattr(Harm, "vms_hurt_by", lambda _self, _drift: [])
-    record = record_with(tmp_path, [replaced("192.0.2.10", "topology.neutron", "203.0.113.21", "203.0.113.99")])
-    [cause] = diagnosed(record, **waived("compute1", check="topology.sync"))["causes"]
-    assert [vm["port"] for vm in cause["impact"]["vms"]] == [PORT]
+    record = record_with(tmp_path, [nodes({"kind": "FloatingIp", "remove": True})])
+    causes = diagnosed(record, **waived("*", check="topology.sync"))["causes"]
+    assert PORT in [vm["port"] for cause in causes if cause["findings"][0]["check"] == "topology.sync" for vm in cause["impact"]["vms"]]
 
 
 def test_an_expired_waiver_is_on_the_screen(drained):
