@@ -734,13 +734,13 @@
    and: [{host: c1, item: vm.libvirt, regex: ['"running","reason":"\w+"', '"paused","reason":"migration"']}]}
 - {check: vm.guest.unique, host: a1, item: topology.rest, at: "", expect: unknown}
 - {check: agent.bindings.flaps, host: a1, item: topology.nsdb, at: c1, expect: warn, says: inactive 5 times, nodes: [
-   &flap {kind: history, add: &inactive {type: PortActive, at: [11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000], deleted: {}, zxid: 1, time: 9000000, owner: null, state: ""}},
-   {kind: history, add: {<<: *inactive, zxid: 2}}, {kind: history, add: {<<: *inactive, zxid: 3}}, {kind: history, add: {<<: *inactive, zxid: 4}},
-   {kind: history, add: {<<: *inactive, zxid: 5}}],
+  &flap {kind: history, add: &inactive {type: PortActive, at: [11f2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000], deleted: {}, zxid: 1, time: 9000000, owner: null, state: ""}},
+  {kind: history, add: {<<: *inactive, zxid: 2}}, {kind: history, add: {<<: *inactive, zxid: 3}}, {kind: history, add: {<<: *inactive, zxid: 4}},
+  {kind: history, add: {<<: *inactive, zxid: 5}}],
    and: [&with_history {host: a1, item: topology.nsdb, replace: ['"listed":', '"history":{"after":0,"size":5,"since":0,"until":9060000,"reach":0,"searched":false},"listed":']}]}
 - {check: agent.bindings.flaps, host: a1, item: topology.nsdb, at: c1, expect: pass, note: sessions that ended, and: [*with_history], nodes: [
-   *flap, {kind: history, add: &expired {<<: *inactive, zxid: 2, state: expired}}, {kind: history, add: {<<: *expired, zxid: 3}},
-   {kind: history, add: {<<: *expired, zxid: 4}}, {kind: history, add: {<<: *expired, zxid: 5}}]}
+  *flap, {kind: history, add: &expired {<<: *inactive, zxid: 2, state: expired}}, {kind: history, add: {<<: *expired, zxid: 3}},
+  {kind: history, add: {<<: *expired, zxid: 4}}, {kind: history, add: {<<: *expired, zxid: 5}}]}
 - {check: agent.bindings.flaps, host: a1, item: topology.rest, at: "", expect: unknown}
 - {check: vm.transit, host: c1, item: vm.libvirt, expect: fail, says: has been migrating, fix: Leave its port, regex: &arriving ['"running","reason":"\w+"', '"paused","reason":"migration"']}
 - {check: vm.transit, host: c1, item: vm.libvirt, expect: info, says: is migrating, regex: *arriving, and: [{host: a1, item: topology.nsdb, nodes: [{kind: changes, set: {mtime: 1795317240, owner: 513}}]}]}
