@@ -36,15 +36,19 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
             return vm._replace(attachment=attachment)
         if vm.port in running_on:
             return vm._replace(host=running_on[vm.port], attachment="unproven")
-        if in_nova := fleet.topology.directory.states.get(vm.server or ""):
-            is_stopped = in_nova.status in _STOPPED_IN_NOVA
-        elif attachment == "left_out" and vm.interface:  # it may be bound to the former ID of a host of the run
-            is_stopped = vm.interface in of_stopped_guests
-        else:
-            is_stopped = live_guests is not None and vm.server is not None and vm.server not in live_guests
-        return vm._replace(attachment="stopped" if is_stopped else attachment)
+        vm = vm._replace(attachment=attachment)
+        return vm._replace(attachment="stopped") if _is_stopped(fleet.topology, vm, of_stopped_guests, live_guests) else vm
 
     return list(map(located, [*in_use, *_unbound_vms(fleet.topology, {vm.port for vm in in_use})]))
+
+
+def _is_stopped(topology: Topology, vm: Vm, idle_taps: Collection[str], live_guests: Collection[str | None] | None) -> bool:
+    """Tell whether Nova, or else libvirt, shows that a VM without an attached tap does not run."""
+    if in_nova := topology.directory.states.get(vm.server or ""):
+        return in_nova.status in _STOPPED_IN_NOVA
+    if vm.attachment == "left_out" and vm.interface:  # it may be bound to the former ID of a host of the run
+        return vm.interface in idle_taps
+    return live_guests is not None and vm.server is not None and vm.server not in live_guests
 
 
 def _live_guests(fleet: Fleet) -> set[str | None] | None:
