@@ -113,15 +113,18 @@ class WholeReading(object):
         last_listing, last_pass = time.time() + left_s / 2, time.time() + left_s * 3 / 4
         start_zxid = self.first_zxid
         for number in range(MOST_PASSES + MOST_QUICK_PASSES):
-            if number == 0 or (number < MOST_PASSES and time.time() < last_listing):
+            lists_all = number == 0 or (number < MOST_PASSES and time.time() < last_listing)
+            if lists_all:
                 # All kinds are listed before any is read. Otherwise a rule could vanish unnoticed after its chain was read.
                 self.list_nodes(tree)
             else:
                 self.look_for_unlisted(tree)
                 self.list_related_tables(tree)
             self.read_nodes(tree)
+            # Without a listing, even a pass that meets no write can come upon an earlier one, and lack the objects that it created.
+            is_snapshot = lists_all and tree.zookeeper.zxid == start_zxid
             # The first pass cannot tell what was created after it had listed.
-            if tree.zookeeper.zxid == start_zxid or (number and not self.changing):
+            if is_snapshot or (number and not self.changing):
                 self.changing = set()
                 return
             self.overlaps_writes = self.overlaps_writes or bool(self.changing)

@@ -209,6 +209,27 @@ def test_a_chain_that_grows_after_every_listing_is_read_whole(tree):
     assert (still.overlaps_writes, topology.overlaps_writes) == (False, True)
 
 
+def test_a_quiet_pass_that_finds_an_earlier_write_is_not_the_last(tree):
+    rule = recorded_nsdb.topology_of(tree).rules.all()[0]
+    chain_path, rule_path = f"{MODELS}/Chain/{rule.chain_id}", f"{MODELS}/Rule/{rule.id}"
+    added = str(uuid.UUID(int=1))
+    passes = iter(range(5, -1, -1))
+
+    def add_a_rule_at_the_end_of_a_late_pass(path):
+        left = next(passes, None) if path == rule_path else None
+        if left is not None:
+            server.write(path, tree[path])
+        if left == 0:
+            server.write(f"{MODELS}/Rule/{added}", tree[path])
+            server.write(chain_path, {**tree[chain_path], "text": f"{tree[chain_path]['text']}rule_ids {in_protobuf(added)}\n"})
+
+    with served(tree) as server:
+        server.before = add_a_rule_at_the_end_of_a_late_pass
+        topology = topology_from(read(server))
+    assert topology.all_broken() == []
+    assert added in topology.rules_by_id
+
+
 def test_a_table_is_as_new_as_its_network(tree):
     entry = next(path for path in tree if "/ip4_mac_table/" in path)
     network_path = f"{MODELS}/Network/{entry.split('/')[-3]}"
