@@ -28,8 +28,8 @@ commands:
   - id: overlay.flow_sample
     label: the sample of flows
     describes: >-
-      Up to 200 flows from local ports, with the addresses and ports of their first packets, and what the agent decided.
-      Needs Python 2.7 or 3 on the host.
+      Up to 200 flows from local ports, with the addresses and ports of their first packets, what the agent decided, and how many TCP
+      handshakes completed. Needs Python 2.7 or 3 on the host.
     groups: [compute, gateway]
     needs: [sample_size]
     command: run_python "$(include sample_flows.py)" "$sample_size $sample_addresses"

@@ -85,6 +85,8 @@ def flow_attributes(flow):
     actions = b"".join(map(_action, flow["actions"]))
     mask = _attribute(7, b"".join(map(_key, flow["mask"]))) if flow["mask"] else b""
     usage = _counters(3, flow["packets"], flow["bytes"]) + _counters(5, flow["last_used_ms"])
+    if flow.get("later_tcp_flags"):
+        usage += _attribute(4, bytes([flow["later_tcp_flags"]]))
     return _attribute(1, keys) + mask + _attribute(2, actions) + usage
 
 

@@ -8,8 +8,8 @@ Its one argument is the size of the sample, and after spaces any addresses whose
 import socket
 import struct
 import sys
-from collections import Counter, namedtuple
-from itertools import islice
+from collections import Counter, defaultdict, namedtuple
+from itertools import count, islice
 
 from ovs_netlink import (
     ACTION_OUTPUT,
@@ -18,6 +18,7 @@ from ovs_netlink import (
     DATAPATH_STATS,
     FLOW_ACTIONS,
     FLOW_KEY,
+    FLOW_TCP_FLAGS,
     KEY_ARP,
     KEY_ETHERNET,
     KEY_FORMS,
@@ -46,7 +47,10 @@ from ovs_netlink import (
 
 ENOUGH_FLOWS = 20000  # unless certain ones are wanted: the kernel lists them in the order of a hash
 FLOW_LIFETIME_MS = 60000
+TCP_FIN = 0x01
 TCP_SYN = 0x02
+TCP_RST = 0x04
+TCP_PSH = 0x08
 TCP_ACK = 0x10
 ECHO_REPLY = 0
 ECHO_REQUEST = 8
@@ -55,7 +59,10 @@ ARP_REQUEST = 1
 # is_opening: it cannot be a reply. The ports of ICMP are its type and code.
 Headers = namedtuple("Headers", "protocol tos ttl source_mac source source_port destination_mac destination destination_port is_opening")
 # received, sent: the Headers of its first packet; out_port: None if it drops; peer: the tunnel's destination, if any
-Decision = namedtuple("Decision", "in_port received sent out_port peer")
+# handshake: see read_handshake()
+Decision = namedtuple("Decision", "in_port received sent out_port peer handshake")
+# example: one of its Decisions; handshakes: how many of its flows have each result
+Conversation = namedtuple("Conversation", "example handshakes")
 
 
 def sample(channel, size, *addresses):
@@ -73,21 +80,39 @@ def sample(channel, size, *addresses):
 
 
 def sample_lines(flows, now_ms, size, addresses):
-    """One flow for each conversation. Those with these addresses come first; then the ports take turns, each with its busiest."""
-    turns = Counter()
-    ranked = []
+    """Return one line for each sampled conversation.
+
+    Those with these addresses come first. The ports take turns, each with its busiest. So do the results of handshakes,
+    because a connection that fails is never busy.
+    """
     wanted = {socket.inet_aton(address) for address in addresses}
-    for decision in conversations(flows, now_ms):
-        matches = len(wanted.intersection((decision.received.source, decision.received.destination)))
-        turns[decision.in_port, matches] += 1
-        ranked.append((-matches, turns[decision.in_port, matches], len(ranked), decision))
-    return [describe_decision(entry[-1]) for entry in sorted(ranked)[:size]]
+
+    def matches(conversation):
+        received = conversation.example.received
+        return len(wanted.intersection((received.source, received.destination)))
+
+    def port(conversation):
+        return matches(conversation), conversation.example.in_port
+
+    def result(conversation):
+        handshakes = conversation.handshakes
+        return matches(conversation), handshakes["completed"] > 0, handshakes["failed"] > 0
+
+    ranked = round_robin(round_robin(conversations(flows, now_ms), port), result)
+    return [describe_conversation(conversation) for conversation in sorted(ranked, key=matches, reverse=True)[:size]]
+
+
+def round_robin(entries, group_of):
+    """Order the entries so that the first of each group comes before the second of any."""
+    turns = defaultdict(count)
+    return sorted(entries, key=lambda entry: next(turns[group_of(entry)]))
 
 
 def conversations(flows, now_ms):
-    """One Decision for all flows that differ only in the client's port, the busiest first."""
+    """Return one Conversation for all flows that differ only in the client's port, the busiest first."""
     packets = Counter()
     examples = {}
+    handshakes = defaultdict(Counter)
     for flow in flows:
         decision = read_decision(flow)
         if decision is None:
@@ -99,13 +124,15 @@ def conversations(flows, now_ms):
         is_current = now_ms - used_ms < FLOW_LIFETIME_MS if hits else may_be_request
         if not is_current:
             continue
-        server_port = received.destination_port if received.is_opening else min(received.source_port, received.destination_port)
-        ends = (received.protocol, received.source, received.destination, server_port)
+        is_request = received.is_opening if decision.handshake else may_be_request
+        server_port = received.destination_port if is_request else received.source_port
+        ends = (received.protocol, received.source, received.destination, is_request, server_port)
         conversation = (decision.in_port, ends, decision.sent.destination, decision.out_port, decision.peer)
         packets[conversation] += 1 + hits
-        if received.is_opening or conversation not in examples:
+        handshakes[conversation][decision.handshake] += 1
+        if received.is_opening or decision.handshake or conversation not in examples:
             examples[conversation] = decision
-    return [examples[conversation] for conversation, _count in packets.most_common()]
+    return [Conversation(examples[key], handshakes[key]) for key, _count in packets.most_common()]
 
 
 def read_decision(flow):
@@ -123,7 +150,29 @@ def read_decision(flow):
         else:
             out_port = number(action)
     sent = read_headers(keys)
-    return sent and Decision(number(keys[KEY_IN_PORT]), received, sent, out_port, tunnel_address(keys, TUNNEL_DESTINATION))
+    peer = tunnel_address(keys, TUNNEL_DESTINATION)
+    return sent and Decision(number(keys[KEY_IN_PORT]), received, sent, out_port, peer, read_handshake(flow, keys))
+
+
+def read_handshake(flow, keys):
+    """Tell whether a flow's TCP handshake is "completed", "failed" or "undecided". Return None if the flow did not begin with one.
+
+    The key has the flags of the first packet, and the kernel collects those of all later ones. So one direction is enough:
+    a sender that got no answer has only repeated itself.
+    """
+    first = first_flags(keys)
+    if not first & TCP_SYN:
+        return None
+    later = ord(flow.get(FLOW_TCP_FLAGS, b"\0"))
+    needs_answer = (TCP_ACK | TCP_PSH | TCP_FIN) & ~first
+    if later & needs_answer or later == TCP_ACK:
+        return "completed"
+    return "failed" if later & (TCP_SYN | TCP_RST) == TCP_SYN else "undecided"
+
+
+def first_flags(keys):
+    """Return the TCP flags of a flow's first packet. Kernels before 3.13 have no key for them."""
+    return struct.unpack(">H", keys.get(KEY_TCP_FLAGS, b"\0\0"))[0]
 
 
 def read_headers(keys):
@@ -145,10 +194,9 @@ def read_headers(keys):
 
 
 def read_transport(keys):
-    """The protocol, its two ports, and whether the packet opens a connection. Kernels before 3.13 have no key for TCP's flags."""
+    """The protocol, its two ports, and whether the packet opens a connection."""
     if KEY_TCP in keys:
-        (flags,) = struct.unpack(">H", keys.get(KEY_TCP_FLAGS, b"\0\0"))
-        return "tcp", fields(keys, KEY_TCP), flags & (TCP_SYN | TCP_ACK) == TCP_SYN
+        return "tcp", fields(keys, KEY_TCP), first_flags(keys) & (TCP_SYN | TCP_ACK) == TCP_SYN
     if KEY_UDP in keys:
         return "udp", fields(keys, KEY_UDP), False
     if KEY_ICMP not in keys:
@@ -159,6 +207,13 @@ def read_transport(keys):
 
 def fields(keys, kind):
     return struct.unpack_from(KEY_FORMS[kind][0], keys[kind])
+
+
+def describe_conversation(conversation):
+    text = describe_decision(conversation.example)
+    if conversation.example.handshake is None:
+        return text
+    return text + " completed %(completed)d failed %(failed)d" % conversation.handshakes
 
 
 def describe_decision(decision):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A sample of the flows that enter at local ports, as roles/overlay/files/read_datapath.py prints it."""
+"""A sample of the flows that enter at local ports, as roles/overlay/files/sample_flows.py prints it."""
 
 from __future__ import annotations
 
@@ -22,6 +22,13 @@ class Ends(TypedDict):
     destination_port: Annotated[int, "Destination port number, or ICMP code."]
 
 
+class Handshakes(TypedDict):
+    """The recent TCP handshakes of the flow's conversation; null if it has none, and in older records."""
+
+    completed: Annotated[int, "Those after which the sender went on, so it got an answer (count)."]
+    failed: Annotated[int, "Those in which it only repeated its SYN (count)."]
+
+
 class SampledFlow(TypedDict):
     """The first packet of a flow, and what the agent decided for it."""
 
@@ -34,6 +41,7 @@ class SampledFlow(TypedDict):
     sent: Annotated[Ends | None, "Its headers on egress; null if it is dropped."]
     out_port: Annotated[int | None, "Number of the local datapath port that gets it."]
     tunnel_to: Annotated[str | None, "The tunnel address that gets it."]
+    handshakes: Handshakes | None
 
 
 class FlowSample(TypedDict):
@@ -51,6 +59,7 @@ _HEAD = re.compile(r"[0-9]{1,10} of ([0-9]{1,20}) flows")
 _FLOW = re.compile(
     r"in (?P<in_port>[0-9]{1,10}) (?P<state>new|any) (?P<protocol>tcp|udp|icmp|arp) tos (?P<tos>[0-9]{1,3}) ttl (?P<ttl>[0-9]{1,3}) "
     rf"(?P<received>{_END} > {_END}) (?:drop|(?:out (?P<out_port>[0-9]{{1,10}})|tunnel (?P<peer>{_ADDRESS})) (?P<sent>{_END} > {_END}))"
+    r"(?: completed (?P<completed>[0-9]{1,6}) failed (?P<failed>[0-9]{1,6}))?"
 )
 
 
@@ -61,10 +70,10 @@ def build(evidence: Evidence) -> FlowSample:
 
 
 def parse_flow_sample(text: str) -> Parsed[FlowSample]:
-    """A heading, and a line for each flow. In place of "drop", one may end with "out PORT" or "tunnel ADDRESS" and its new headers.
+    """A heading, and a line for each flow. In place of "drop", one may have "out PORT" or "tunnel ADDRESS" and its new headers.
 
     1 of 41 flows
-    in 11 new tcp tos 0 ttl 64 fa:16:3e:46:92:64 10.0.1.11 40952 > fa:16:3e:08:e3:4e 10.0.2.11 22 drop
+    in 11 new tcp tos 0 ttl 64 fa:16:3e:46:92:64 10.0.1.11 40952 > fa:16:3e:08:e3:4e 10.0.2.11 22 drop completed 0 failed 2
     """
     scan = Scan(text)
     installed = None
@@ -90,6 +99,7 @@ def _flow(match: re.Match[str]) -> SampledFlow:
         sent=_ends(match["sent"]) if match["sent"] else None,
         out_port=int(match["out_port"]) if match["out_port"] else None,
         tunnel_to=match["peer"],
+        handshakes=Handshakes(completed=int(match["completed"]), failed=int(match["failed"])) if match["failed"] else None,
     )
 
 

@@ -24,6 +24,7 @@ class Growth(TypedDict):
     rx_errors: Annotated[int | None, "Receive errors between the samples (count)."]
     rx_dropped: Annotated[int | None, "Receive drops and misses between the samples (count)."]
     tx_packets: Annotated[int | None, "Packets sent between the samples (count)."]
+    tx_bytes: Annotated[int | None, "Bytes sent between the samples."]
     tx_errors: Annotated[int | None, "Transmit errors between the samples (count)."]
     tx_dropped: Annotated[int | None, "Transmit drops between the samples (count)."]
     error_ratio: Annotated[float | None, "The share of packets with errors, in both directions (0 to 1)."]
@@ -75,8 +76,9 @@ def growth(before: Mapping[str, Any], after: Mapping[str, Any] | None, seconds: 
     return Growth(
         seconds=seconds,
         rx_packets=deltas["rx_packets"],
-        # Where counters have 32 bits, this one wraps long before the others.
+        # Where counters have 32 bits, these wrap long before the others.
         rx_bytes=(counter_deltas(before, after, ("rx_bytes",)) or {}).get("rx_bytes"),
+        tx_bytes=(counter_deltas(before, after, ("tx_bytes",)) or {}).get("tx_bytes"),
         rx_errors=deltas["rx_errors"],
         rx_dropped=rx_dropped,
         tx_packets=deltas["tx_packets"],

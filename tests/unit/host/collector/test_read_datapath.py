@@ -129,3 +129,20 @@ def test_every_key_is_printed_as_the_reader_of_dumps_expects(kind: int) -> None:
 def test_only_a_syn_without_ack_opens_a_connection(flags: int, is_opening: bool) -> None:
     keys = {9: struct.pack(">2H", 800, 2049), 18: struct.pack(">H", flags)}
     assert sample_flows.read_transport(keys) == ("tcp", (800, 2049), is_opening)
+
+
+@pytest.mark.parametrize(
+    ("first", "later", "result"),
+    [
+        pytest.param(0x02, 0x00, "undecided", id="a client that was refused, or has just begun"),
+        pytest.param(0xC2, 0x02, "failed", id="a client repeats its SYN"),
+        pytest.param(0x02, 0x12, "completed", id="its second SYN was answered"),
+        pytest.param(0x12, 0x12, "failed", id="a server repeats its answer"),
+        pytest.param(0x12, 0x10, "completed", id="a server takes an upload"),
+        pytest.param(0x12, 0x1B, "completed", id="a server sends data"),
+        pytest.param(0x10, 0x18, None, id="an older connection"),
+    ],
+)
+def test_the_flags_of_one_direction_show_how_a_handshake_went(first: int, later: int, result: str | None) -> None:
+    flow = {4: bytes([later])} if later else {}
+    assert sample_flows.read_handshake(flow, {18: struct.pack(">H", first)}) == result
