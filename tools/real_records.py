@@ -29,6 +29,7 @@ class RealRecord:
     playbook: str = "analyse"
     vars: Mapping[str, str] = field(default_factory=dict)
     causes: Sequence[str] = ()
+    affected: Sequence[str] | None = None
     functions: Mapping[str, str] = field(default_factory=dict)
     says: Sequence[str] = ()
     never: Sequence[str] = ()

@@ -258,7 +258,6 @@ checks:
     report:
       label: agents that handle no packets
       stops_service: true
-      shows: {connections: forwarded first packets}
       needed_for: [tunnels, connections, outside, dhcp, metadata]
       note: true
       volatile: [activity, needs_watch]
@@ -307,7 +306,6 @@ checks:
       unknown: Leave the agents running. Check this traffic with midonet.diagnostics.trace and midonet_mm_trace, and report it with an anonymised record.
     report:
       label: flows against the topology
-      shows: {connections: flows that follow the topology}
       breaks: [connections, changes]
       merges_healthy: true
       volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger, sampled_at, outdated_at, traffic]
@@ -318,12 +316,31 @@ checks:
         output: overlay.flow_sample
         line: ' {source} .* {destination} '
     explains:
+      - checks: [overlay.flow_state.delivery]
+        join: pair
+        because: An agent with an outdated topology sends flow state to the wrong hosts, or does not use it.
       - checks: [agent.bindings.port_active, overlay.datapath.bound_ports, vm.tap.datapath, overlay.flow.output_port, connectivity.agent.port]
         join: same
         because: The agent does not notice changes.
       - checks: [overlay.tunnel.destination]
         join: same
         because: The agent sends packets to where a port used to be.
+
+  - id: agent.connections.replies
+    asserts: Connections that the host's VMs open get replies.
+    subjects: fleet.new_connections
+    subject: {kind: host}
+    none_reason: no VM has opened a sampled connection to another host
+    skip_when: completed == 0 and failed == 0
+    skip_reason: the sampled flows do not show whether there were replies
+    info_when: completed == 0
+    message: none of {failed} sampled connections from {host} got a reply
+    remedy: Their servers may be down. midonet.diagnostics.connectivity tests the agent with packets of its own.
+    report:
+      label: connections without replies
+      shows: {connections: answered connections}
+      volatile: [completed, failed]
+      proof: {module: datapath_info, output: overlay.flow_sample}
 
   - id: agent.flows.replayed
     asserts: The report says how many flows were compared with the topology.

@@ -103,6 +103,9 @@ checks:
       breaks: [outside]
       proof: {run: 'sysctl net.ipv4.ip_forward; ip route', output: underlay.resources, line: ip_forward}
     explains:
+      - checks: [bgp.uplink.delivery]
+        join: same
+        because: The host does not pass on what leaves through the uplink.
       - checks: [bgp.uplink.replies]
         join: all
         from_warning: true
@@ -153,29 +156,68 @@ checks:
     skip_reason: needs two samples of the counters of all uplinks
     # BGP keepalives, ARP and the announcements of switches still arrive.
     fails_when: sent >= limit('bgp_uplink_traffic_least') and received <= seconds and received * 20 < sent
-    # A pass shows that the outside answers. Pings and port scans come in even if nothing gets out, but data follows only on a handshake.
-    info_when: >-
-      min(sent, received) <= (seconds + 10) * len(uplinks) or received * 4 < sent or received_bytes < received * limit('bgp_uplink_data_bytes')
-    message:
-      fail: "{sent} packets left by the uplinks ({uplinks}) in {seconds:.0f} s, and only {received} came back"
-      info: "uplinks: {sent} packets out and {received} in, in {seconds:.0f} s; not conclusive"
-    remedy:
-      fail: >-
-        Check that the upstream routers have a route to the floating IP networks, accept the announced prefixes, and do not filter these
-        addresses. VMs that only send are not a fault.
-      info: To test it, start a download in a VM and run again.
+    message: "{sent} packets left by the uplinks ({uplinks}) in {seconds:.0f} s, and only {received} came back"
+    remedy: >-
+      Check that the upstream routers have a route to the floating IP networks, accept the announced prefixes, and do not filter these
+      addresses. VMs that only send are not a fault.
     report:
       label: no traffic from outside
       rate: true
       breaks: [outside]
-      shows: {outside: data coming in by the uplinks}
       proof: {module: datapath_info, output: underlay.ip_link}
     causes:
       effect: true
     explains:
+      - checks: [bgp.uplink.delivery]
+        join: all
+        because: Nothing comes back through any uplink.
       - checks: [connectivity.gateway.outside]
         join: all
         because: The test packets for the outside, and their replies, pass through the gateways.
+
+  - id: bgp.uplink.delivery
+    asserts: Connections that leave through an uplink get replies, through any uplink.
+    subjects: fleet.uplink_traffic
+    subject: {kind: port, name: interface, key: key}
+    keeps: [sample_hosts, sample_addresses]
+    none_reason: needs an active uplink and a sample of flows
+    fails_when: completed == 0 and p_value <= limit('bgp_uplink_significance')
+    # An uplink may carry one direction only. It then gets nothing but keepalives, yet data leaves, which follows only on a handshake.
+    unknown_when: >-
+      loses_some or (completed == 0 and (silent_servers >= 3 or failing_vms >= 2 or (failed >= 3 and p_value < 0.5)
+      or (sent_one_way >= limit('bgp_uplink_traffic_least') and sent_mean_bytes < limit('bgp_uplink_data_bytes'))))
+    info_when: completed == 0
+    message:
+      fail: >-
+        connections that leave through {interface} on {host} get no reply, but those through {working} do; {failed} sampled connections
+        failed; a VM may lose some connections or all, depending on how its addresses are hashed
+      unknown:
+        - when: completed > 0
+          text: some connections that leave through {interface} on {host} get no reply, although their servers answer others
+        - "{interface} on {host} may lose what leaves through it: no sampled connection is known to get a reply"
+      info: no connection through {interface} on {host} was seen to get a reply
+    remedy:
+      fail: >-
+        Have the router upstream of {interface} on {host} checked for a filter, a reverse-path check or a forwarding fault. Meanwhile, run
+        `ip link set {interface} down` on {host}, so that the other uplinks take over.
+      unknown: >-
+        run `ansible-playbook midonet.diagnostics.connectivity -e midonet_external_address=ADDRESS -e midonet_external_target=ADDRESS:PORT`
+        with a free address of the external network and a server outside
+      info: To test it, open some connections from a VM to the outside and run again.
+    report:
+      label: uplinks that lose traffic
+      rate: true
+      breaks: [outside]
+      shows: {outside: answered connections}
+      volatile: [completed, failed, p_value, sample_hosts, sample_addresses]
+      proof:
+        run: timeout 20 tcpdump -ni {interface} -c 20 'tcp[tcpflags] & tcp-syn != 0'
+        look_for: the same SYN leaving again and again
+        output: underlay.ip_link
+        line: ' {interface}[:@]'
+    causes:
+      effect: true
+      explained_like: [overlay.tunnel.delivery]
 
   - id: bgp.namespace
     asserts: The gateway has a namespace for each of its BGP uplinks.
@@ -546,6 +588,9 @@ checks:
       effect: true
       group_by: key
     explains:
+      - checks: [bgp.uplink.delivery]
+        join: same
+        because: Routes still lead to an uplink whose peer is gone.
       - checks: [bgp.prefixes, bgp.routes.default]
         join: peer
         because: Without a session nothing is received.

@@ -602,9 +602,10 @@ checks:
     guide: [G16]
     subjects: fleet.tunnel_traffic
     subject: {kind: pair, name: to_address}
+    keeps: [sample_hosts, sample_addresses]
     none_reason: no tunnel carried a packet between the two samples
     where: peer != ''
-    skip_when: sent_possibly < limit('overlay_tunnel_delivery_least') and not (known(arrived) and arrived)
+    skip_when: sent_possibly < limit('overlay_tunnel_delivery_least') and not (known(arrived) and arrived) and not loses_requests
     skip_reason: too few packets were sent to tell
     # The two ends count at slightly different times, so a burst can look like loss. It is certain if the far end counted all the while, or
     # if all tunnels of one end show it.
@@ -613,8 +614,15 @@ checks:
       and ((known(proven_ratio) and proven_ratio < limit('overlay_tunnel_delivered_ratio'))
       or (known(best_ratio) and best_ratio < limit('overlay_tunnel_delivered_ratio'))))
     warns_when: known(delivered_ratio) and delivered_ratio < limit('overlay_tunnel_delivered_ratio')
+    unknown_when: loses_requests
     message:
-      - when: not arrived and sent < sent_possibly
+      - when: loses_requests and not known(arrived)
+        text: "the tunnel from {host} to {peer} may be broken: connections through it get no reply, and the few packets sent are missing"
+      - when: not arrived and to_gateway
+        text: >-
+          {peer} received none of the tunnel packets that {host} sent in {seconds:.0f} s; connections with the outside fail if they take this
+          tunnel, so a VM may lose some connections or all
+      - when: not arrived and (sent < sent_possibly or sent == 0)
         text: "{peer} received none of the tunnel packets that {host} sent in {seconds:.0f} s"
       - when: not arrived
         text: "{peer} received none of {sent} tunnel packets that {host} sent in {seconds:.0f} s"
@@ -628,9 +636,11 @@ checks:
         - >-
           Look for a rate limit on UDP or GRE, an overloaded link, or one bad member of a port channel or ECMP group between {host} and {peer}.
       warn: Run again, because a burst of traffic can look like this. If it stays, look for a rate limit or a bad link between {host} and {peer}.
+      unknown: &test_tunnels run `ansible-playbook midonet.diagnostics.connectivity`, which decides this with test packets
     report:
       label: broken tunnels
       rate: true
+      volatile: [sample_hosts, sample_addresses]
       breaks: [tunnels]
       shows: {tunnels: VM traffic}
       proof:
@@ -645,9 +655,54 @@ checks:
       per_path: true
       shows_partition: {rank: 2, values: {status: [fail], arrived: [false]}}
     explains:
-      - checks: [overlay.tunnel.traffic]
+      - checks: [overlay.tunnel.traffic, overlay.flow_state.delivery, bgp.uplink.delivery]
         join: pair
         because: Tunnel packets are lost in transit.
+
+  - id: overlay.flow_state.delivery
+    asserts: Flow state reaches the hosts at which replies enter.
+    subjects: fleet.flow_state
+    subject: {kind: pair, name: "'flow state'"}
+    keeps: [vm_ports, at_uplink, sample_hosts, sample_addresses]
+    none_reason: no sampled connection was opened between two hosts
+    # Flow state is sent once, so a single lost packet costs one connection.
+    fails_when: dropped > accepted and (dropped > 1 or gets_no_state)
+    unknown_when: dropped * 4 > accepted or (accepted == 0 and may_hide_drops)
+    message:
+      fail: >-
+        flow state does not get from {host} to {peer}, which drops the replies to new connections; one of {dropped} is {example}
+      unknown:
+        - when: dropped > 0
+          text: "flow state may be lost from {host} to {peer}, which drops the replies to some connections, such as {example}"
+        - "flow state may be lost from {host} to {peer}: none of the sampled connections gets a reply"
+    remedy:
+      fail: >-
+        Agents send flow state through the tunnel with the key 0xffffff, and by default with DSCP 46. Look for a device between {host} and
+        {peer} that filters by VNI, GRE key or DSCP, and check that both agents have the same version.
+      unknown: *test_tunnels
+    report:
+      label: flow state lost
+      rate: true
+      breaks: {connections: {}, outside: {at_uplink: [true]}}
+      volatile: [accepted, dropped, example, sample_hosts, sample_addresses]
+      proof:
+        run: timeout 20 tcpdump -ni any -c 10 'udp[12:4] = 0xffffff00 or (ip proto 47 and ip[24:4] = 0xffffff)'
+        both_ends: true
+        look_for: packets that leave {host} for {peer} and do not arrive, while VMs open connections
+        output: overlay.flow_sample
+        line: ' any .* drop'
+    causes:
+      effect: true
+      seen_directly: true
+      one_way: true
+      needs_network: true
+      group_by: name
+      explained_like: [overlay.tunnel.delivery]
+    explains:
+      - checks: [bgp.uplink.delivery]
+        join: all
+        because: The gateway drops the replies for which it has no state.
+        when: [{cause: at_uplink, in: [true]}]
 
   - id: overlay.tunnel.large
     asserts: Large tunnel packets arrive as well as small ones.

@@ -40,6 +40,8 @@ def assert_truth(real: RealRecord, record: Path, ended: Ended) -> None:
         assert printed_commands.flaws(diagnosis) == []
         states = {function["name"]: function["state"] for function in diagnosis["functions"]}
         assert {name: states[name] for name in real.functions} == real.functions
+        affected = {vm["name"] for cause in diagnosis["causes"] for vm in cause["impact"]["vms"]}
+        assert real.affected is None or sorted(affected) == real.affected
 
 
 @pytest.mark.parametrize("real", [case_of(name, real) for name, real in RECORDS.items()])

@@ -42,6 +42,9 @@ TRANSIT = "transit"
 
 # Among the values of an unconfirmed finding (run/confirmation): "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
 CONFIRMATION = "second_look"
+# Among the values of a finding about traffic: the hosts and addresses whose flows a confirmation samples if the evidence is too thin.
+SAMPLE_HOSTS = "sample_hosts"
+SAMPLE_ADDRESSES = "sample_addresses"
 
 # Names a value of a finding in the command or the patterns of its proof. Other braces belong to those, as in awk.
 PLACEHOLDER = re.compile(r"{([a-z_][\w.]*)}")
@@ -142,6 +145,11 @@ class Finding:
         return self.status == "unknown" and self.message == self.reason
 
     @property
+    def is_inconclusive(self) -> bool:
+        """Whether traffic points at a loss, but there is too little of it to be sure."""
+        return self.is_doubt and SAMPLE_HOSTS in self.values
+
+    @property
     def is_in_flux(self) -> bool:
         """Whether it is about a VM in transit (migrating, say), or is a suspected fault that a second look did not confirm."""
         return TRANSIT in self.values or CONFIRMATION in self.values
@@ -149,7 +157,7 @@ class Finding:
     @property
     def is_unsettled(self) -> bool:
         """Whether it may be a fault that no second look could confirm or rule out. That makes a run incomplete."""
-        return self.values.get(CONFIRMATION) == "unsettled" or (self.subject.kind == "flow" and self.is_doubt)
+        return self.values.get(CONFIRMATION) == "unsettled" or self.is_inconclusive or (self.subject.kind == "flow" and self.is_doubt)
 
 
 class QuietCount(NamedTuple):

@@ -25,8 +25,11 @@ bgp_default_route_wanted: true
 # Packets that must leave by the uplinks between the two samples before missing replies count as a fault.
 bgp_uplink_traffic_least: 100
 
-# Mean size in bytes from which the packets that come in by the uplinks count as data, and not as pings, scans or keepalives.
+# Mean size in bytes from which the packets that leave by an uplink count as data, and not as attempts to connect.
 bgp_uplink_data_bytes: 300
+
+# An uplink that gets no replies while others do is a fault if the chance of that being a coincidence is at most this ratio.
+bgp_uplink_significance: 0.05
 
 # Beside a failure of its host, quote an error that was last logged within this many seconds.
 bgp_log_recent_s: 300

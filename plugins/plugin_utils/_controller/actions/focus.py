@@ -8,15 +8,13 @@ from typing import Any
 
 import msgspec
 
+from ..fleet.agent.flows import MOST_FLOWS, sample_size
 from ..network.ip import is_ipv4_address
 from ..record.record import Record
 
 WATCH_STEP_S = 10
 
 _FILE = "plan/focus.json"
-_FLOWS_PER_RUN = 6000
-_LEAST_FLOWS = 10
-_MOST_FLOWS = 200
 
 
 class Focus(msgspec.Struct):
@@ -38,6 +36,5 @@ class Focus(msgspec.Struct):
     def sample_params(self, host: str, host_count: int | None) -> dict[str, Any]:
         """The parameters of the sample of flows. host_count: how many hosts share the run's budget; None in a slice."""
         if host in self.addresses:
-            return {"sample_size": _MOST_FLOWS, "sample_addresses": sorted(filter(is_ipv4_address, set(self.addresses[host])))}
-        share = _FLOWS_PER_RUN // host_count if host_count else 0
-        return {"sample_size": max(_LEAST_FLOWS, min(_MOST_FLOWS, share))}
+            return {"sample_size": MOST_FLOWS, "sample_addresses": sorted(filter(is_ipv4_address, set(self.addresses[host])))}
+        return {"sample_size": sample_size(host_count)}

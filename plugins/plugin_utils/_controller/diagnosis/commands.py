@@ -30,7 +30,7 @@ _MOST = 3  # commands per cause, and hosts per command
 _WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
 _TEMPLATE = re.compile(r"\{[{%#]|#jinja2")
-_PLAYBOOK = re.compile(r"(ansible-playbook midonet\.diagnostics\.(?:repair|trace))(?: -i INVENTORY)?(?= -e )")
+_PLAYBOOK = re.compile(r"(ansible-playbook midonet\.diagnostics\.(?:repair|trace|connectivity))(?: -i INVENTORY)?(?= -e |`)")
 _HOST = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
 
@@ -99,7 +99,7 @@ def rerun(login: str, options: str, record: str) -> str:
 
 
 def with_login(text: str, given: Mapping[str, Any]) -> str:
-    """`text` with the options that the run needed to reach its hosts in each repair and trace. A backtick would end the command."""
+    """`text` with the options that the run needed to reach its hosts in each playbook that it names. A backtick would end the command."""
     if _PLAYBOOK.search(text) is None:
         return text
     usable = {name: value for name, value in given.items() if "`" not in str(value)}

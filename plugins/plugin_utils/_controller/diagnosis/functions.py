@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-from ..model import FUNCTIONS, Finding, Function, Vm
+from ..model import FUNCTIONS, QUIET, Finding, Function, Vm
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
 from . import verdict
@@ -145,15 +145,25 @@ class Functions:
 
     def _seen_working(self, function: Function) -> _Assessment | None:
         shown_by = {check: means for check, means in self._witnesses(function).items() if self._inputs.passed_on.get(check)}
-        if not shown_by:
-            return None
-        # Traffic through the gateways as a whole does not tell which of them carried it.
-        of_hosts = (check for check in shown_by if self._details[check].impact == "host")
-        seen_on = self._hosts[function].intersection(host for check in of_hosts for host in self._inputs.passed_on[check])
+        seen_on = self._hosts[function].intersection(host for check in shown_by for host in self._seen_by(check))
         seen_on -= self._impact.failing_hosts[function]
+        # Any gateway that attracts traffic may lose it, whatever the others do.
+        gateways = {host for group in self._impact.groups if group.kind == "gateway" for host in group.serving}
+        if not seen_on or (function == "outside" and not seen_on.issuperset(gateways)):
+            return None
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
         detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)
         return _Assessment("seen_working", detail, seen_on)
+
+    def _seen_by(self, check: str) -> set[str]:
+        """Return the hosts on which a check has passed, and has left no uplink or tunnel undecided."""
+        subjects = (
+            finding.subject
+            for findings in self._findings.values()
+            for finding in findings
+            if finding.check == check and finding.status not in QUIET
+        )
+        return set(self._inputs.passed_on[check]).difference(*((subject.host, subject.peer) for subject in subjects))
 
     def _witnesses(self, function: Function) -> dict[str, str]:
         """The checks whose pass shows that the function works, each with its kind of evidence in words."""

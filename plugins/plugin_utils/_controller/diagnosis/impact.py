@@ -172,9 +172,17 @@ class Impact:
                 by_host[failure.subject.host].update(self._with_dependents(failure))
         blamed = blamed_hosts((pair.subject for pair in pairs), {*at_fault, *by_host})
         for pair in pairs:
-            for host in blamed.intersection((pair.subject.host, pair.subject.peer)):
-                by_host[host].update(self._with_dependents(pair))
+            host, peer = pair.subject.host, pair.subject.peer
+            if blamed.issuperset((host, peer)):
+                losses += [*self._losses_towards(host, peer, pair), *self._losses_towards(peer, host, pair)]
+            else:
+                by_host[host if host in blamed else peer].update(self._with_dependents(pair))
         return losses + [loss for host, functions in by_host.items() for loss in self._losses_on_host(host, functions)]
+
+    def _losses_towards(self, host: str, peer: str, failure: Finding) -> list[Loss]:
+        """Return what a host's own VMs lose with the path to one peer. The VMs of other hosts do not use it."""
+        is_way_out = any(peer not in group.down for group in self.groups_of(peer, "gateway"))
+        return list(self._losses_of_own_vms(host, self._with_dependents(failure) if is_way_out else self.functions_of(failure)))
 
     def _with_dependents(self, failure: Finding) -> list[Function]:
         """Return the functions that a failure breaks. External connectivity needs the tunnels to the gateways."""
@@ -206,6 +214,9 @@ class Impact:
             yield from self._losses_through_gateway(host, functions)
             if functions == {"outside"}:  # its own VMs use the uplinks like any others
                 return
+        yield from self._losses_of_own_vms(host, functions)
+
+    def _losses_of_own_vms(self, host: str, functions: Iterable[Function]) -> Iterator[Loss]:
         for function in functions:
             users = self._users(function, self.on_host(host))
             providers = self.providers.get(function) or ()

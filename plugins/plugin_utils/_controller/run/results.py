@@ -14,6 +14,7 @@ from ..checks import Check, Evaluator, evaluate
 from ..checks.evaluate import Evaluation, crash_finding
 from ..diagnosis.commands import with_login
 from ..diagnosis.containers import remedy_for
+from ..diagnosis.entries import FindingKey, finding_key
 from ..model import Finding, QuietCount, Status
 from ..record.derived import Derived
 from ..record.findings import CheckResults, QuietSubject
@@ -63,8 +64,14 @@ def consider_looks(review: Review, facts: LoadedFacts, rules: Rules) -> None:
         facts.topology.directory.add(known_servers.servers.values())
         outcomes = findings_of(review.checks_to_repeat(rules, facts.topology), facts, rules)
         asked = {host for host in look.hosts() if look.failed_to_answer(host) or look.has_output(host, *SUBSYSTEMS["links"].commands)}
-        review.consider(Look(facts, outcomes, asked))
+        review.consider(Look(facts, outcomes, asked, _passed({check for check, _subject in review.resampling.open}, facts, rules)))
+        review.plan_resampling(rules)
         review.tool_errors += facts.errors
+
+
+def _passed(check_ids: set[str], facts: LoadedFacts, rules: Rules) -> set[FindingKey]:
+    findings = evaluate([check for check in rules.checks if check.id in check_ids], facts.of_hosts, facts.of_fleet, rules.limits)
+    return {finding_key(finding) for finding in findings if finding.status == "pass"}
 
 
 def findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:

@@ -281,8 +281,8 @@ function_detail:
   no_servers: this run has no host of the group {group}
 function_quiet:
   tunnels: no tunnel was tested in both directions
-  connections: no agent was seen setting one up
-  outside: the traffic on the uplinks was not measured
+  connections: none was seen to get a reply
+  outside: replies were not seen for every gateway
   dhcp: no request was sent
   metadata: no request was sent
   changes: no test port was created

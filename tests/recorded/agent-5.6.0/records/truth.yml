@@ -6,6 +6,7 @@
 #   vars      its variables
 #   exit      its exit code
 #   causes    for analyse: the check and host of every cause; there may be no other
+#   affected  for analyse: the names of all affected VMs
 #   functions for analyse: the states of some functions of the cloud
 #   says      words that must be on the screen
 #   never     words that must not

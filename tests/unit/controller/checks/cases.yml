@@ -264,6 +264,12 @@
 - {check: agent.flows.topology, host: c1, item: overlay.flow_sample, round: 1, expect: fail, says: it drops tcp,
    text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 drop\n"}
 - {check: agent.flows.topology, host: c1, item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
+- {check: agent.connections.replies, host: c1, item: overlay.flow_sample, round: 1, expect: info, says: none of 2,
+   text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 tunnel 172.16.0.12 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 completed 0 failed 2\n"}
+- {check: agent.connections.replies, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
+- {check: overlay.flow_state.delivery, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
+- {check: bgp.uplink.delivery, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
+- {check: bgp.uplink.delivery, host: g1, item: overlay.flow_sample, round: 1, expect: info, text: "0 of 50 flows\n"}
 - {check: agent.flows.replayed, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
 - {check: agent.flows.replayed, host: c1, at: "", item: overlay.flow_sample, round: 1, expect: info, text: "0 of 50 flows\n", says: 0 of 50}
 
@@ -1234,7 +1240,7 @@
 - {check: bgp.uplink.proxy_arp, host: g1, item: underlay.resources, expect: unknown, and: [*veth_uplink, *veth_address, *own_range]}
 - &nothing_returns {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: fail, says: only 0 came back, regex: ['(?s)( eth2: .*?RX: [^\n]*\n +\d+ +)\d+', '\g<1>5000']}
 - {<<: *nothing_returns, host: g1, expect: pass, says: "", note: replies come by the other gateway}
-- {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: info, says: 0 packets out and 0 in, regex: ['(?s)( eth2: .*?TX: [^\n]*\n +\d+ +)\d+', '\g<1>5000'], and: [*nothing_returns]}
+- {check: bgp.uplink.replies, host: [g1, g2], item: underlay.ip_link, at: "", expect: pass, note: nothing leaves, regex: ['(?s)( eth2: .*?TX: [^\n]*\n +\d+ +)\d+', '\g<1>5000'], and: [*nothing_returns]}
 - {check: bgp.uplink.replies, host: g2, item: underlay.ip_link, at: "", expect: unknown, and: [{<<: *nothing_returns, host: g1}]}
 
 # ---- bonds and teams; tests/recorded/test_bonds.py has the texts of a real kernel

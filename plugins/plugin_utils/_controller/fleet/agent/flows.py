@@ -9,11 +9,11 @@ from collections import ChainMap, Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Annotated, NamedTuple
+from typing import Annotated, NamedTuple, TypeVar
 
 from msgspec import Struct, field
 
-from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, SampledFlow
+from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, Handshakes, SampledFlow
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet
 from ...texts import t
@@ -30,9 +30,14 @@ from ..hosts import Host
 from ..index import Fleet
 from .processing import FLOW_LIFETIME_S, has_stopped
 
+T = TypeVar("T")
+
 _PROTOCOLS = {"tcp": TCP, "udp": UDP, "icmp": ICMP, "arp": ARP_REQUEST}
 _AGENTS_TO_OUTVOTE_US = 3
 _RECENT_S = 300
+_FLOWS_PER_RUN = 6000
+_LEAST_FLOWS = 10
+MOST_FLOWS = 200  # in the sample of one host
 _MOST_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
 
 
@@ -70,6 +75,7 @@ class Replay(NamedTuple):
     flow: InstalledFlow
     verdict: Verdict
     outcome: Outcome
+    handshakes: Handshakes | None
 
     @property
     def ending(self) -> str:
@@ -85,6 +91,12 @@ class Replay(NamedTuple):
     def traffic(self) -> str:
         """What a later flow must share with this one to show that the agent has caught up."""
         return " ".join([self.flow.port_id, self.flow.received.destination, *self.decision])
+
+
+def sample_size(host_count: int | None) -> int:
+    """Return how many flows each host samples if so many hosts share the run's budget. A slice does not know that number."""
+    share = _FLOWS_PER_RUN // host_count if host_count else 0
+    return max(_LEAST_FLOWS, min(MOST_FLOWS, share))
 
 
 @intermediate("replays")
@@ -106,7 +118,7 @@ def build_replays(fleet: Fleet) -> list[Replay]:
             port_id = ports.get((host_id, interfaces.get(sampled["in_port"], "")))
             if port_id:
                 flow = _installed(sampled, port_id, sampled["tunnel_to"] or interfaces.get(sampled["out_port"]))
-                replays.append(Replay(host, revalidator, flow, *revalidator.replay(flow)))
+                replays.append(Replay(host, revalidator, flow, *revalidator.replay(flow), sampled["handshakes"]))
     return replays
 
 
@@ -124,14 +136,20 @@ def _installed(sampled: SampledFlow, port_id: str, output: str | None) -> Instal
     return InstalledFlow(port_id, packet(sampled["received"]), sampled["is_opening"], sent, output)
 
 
+def from_samples(fleet: Fleet, fact: T) -> Built[T | None]:
+    """Return a fact that rests on the samples of flows. It is unknown if none could be read."""
+    if fleet.agents and all(host.state("flow_sample") == "unknown" for host in fleet.agents):
+        return None, about("unknown", fleet.agents[0].why("flow_sample"))
+    return fact, about(evidence=[COMMAND])
+
+
 @fleet_fact("flow_counts")
 def build_flow_counts(fleet: Fleet, replays: list[Replay]) -> Built[FlowCounts | None]:
     """How many flows were replayed."""
-    if fleet.agents and all(host.state("flow_sample") == "unknown" for host in fleet.agents):
-        return None, about("unknown", fleet.agents[0].why("flow_sample"))
     verdicts = Counter(replay.verdict for replay in replays)
     installed = sum(sample["installed"] for host in fleet.agents if (sample := host.facts["flow_sample"]))
-    return FlowCounts(installed=installed, replayed=len(replays), agreeing=verdicts["agrees"], undecided=verdicts["undecided"]), about()
+    counts = FlowCounts(installed=installed, replayed=len(replays), agreeing=verdicts["agrees"], undecided=verdicts["undecided"])
+    return from_samples(fleet, counts)
 
 
 @fleet_fact("revalidated_flows")

@@ -79,7 +79,7 @@ def _observe(host: Host) -> _Observation:
     # The counters are newer than the metrics.
     if growth and _is_forwarding(growth):
         return _counted("forwarding", _upcalls(growth), growth["seconds"]) or _NOT_SHOWN
-    metrics = _current_metrics(host)
+    metrics = current_metrics(host)
     if metrics and (failure := _reported_failure(metrics, growth)):
         return failure
     if growth and _has_result(host, growth, metrics):
@@ -145,7 +145,7 @@ def _counted(activity: Activity, packets: int, seconds: float) -> _Observation |
     return _Observation(activity, packets, seconds) if packets >= _LEAST_PACKETS else None
 
 
-def _current_metrics(host: Host) -> Throughput | None:
+def current_metrics(host: Host) -> Throughput | None:
     """The agent's throughput between its last reports; None if they have stopped, or if one may be from an earlier process."""
     pipeline = host.agent["pipeline"]
     if not pipeline or not pipeline["throughput"] or pipeline["age_s"] is None:

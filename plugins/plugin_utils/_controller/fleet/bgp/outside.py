@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cloud's path to the outside as a whole. Packets may leave by one uplink and come back by another, so only the sum counts."""
+"""The cloud's path to the outside as a whole. uplink_traffic.py looks at each uplink."""
 
 from __future__ import annotations
 
@@ -22,7 +22,6 @@ class Outside(Struct, kw_only=True):
     sampled_twice: Annotated[bool | None, "The counters of all uplinks were sampled twice."] = None
     sent: Annotated[int | None, "Packets that left by the uplinks between the two samples (count)."] = None
     received: Annotated[int | None, "Packets that came in by them (count)."] = None
-    received_bytes: Annotated[int | None, "Their size, in bytes."] = None
     seconds: Annotated[float | None, "Time between the samples, in seconds."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
@@ -71,5 +70,4 @@ def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None
     outside.sampled_twice = len(measured) == len(growths)
     outside.sent = sum(growth["tx_packets"] or 0 for growth in measured)
     outside.received = sum(growth["rx_packets"] or 0 for growth in measured)
-    outside.received_bytes = sum(growth["rx_bytes"] or 0 for growth in measured)
     outside.seconds = max((growth["seconds"] for growth in measured), default=0)

@@ -85,11 +85,22 @@ class Timing(NamedTuple):
 
     @property
     def was_already_losing(self) -> bool:
+        """Whether the sender was busy at its first sample, and has been losing packets since."""
+        return self.sender_idle_at_start_s <= _RETRY_PAUSE_S and self.keeps_missing_packets
+
+    @property
+    def keeps_missing_packets(self) -> bool:
         """Whether the sender's newest packet was missing at its first sample, and it went on sending after the receiver's."""
-        was_sending = self.sender_idle_at_start_s <= _RETRY_PAUSE_S
-        went_on = self._last_sent > self.receiver.start
-        sent_at = self.sender.start - self.sender_idle_at_start_s
-        return was_sending and went_on and self.overlaps and self._is_after_last_arrival(sent_at)
+        return self._was_missing_at_start and self._last_sent > self.receiver.start
+
+    @property
+    def misses_a_packet(self) -> bool:
+        """Whether the newest packet at either of the sender's samples is missing. A flow that has expired may have counted it."""
+        return self._was_missing_at_start or (self.overlaps and self._is_after_last_arrival(self._last_sent))
+
+    @property
+    def _was_missing_at_start(self) -> bool:
+        return self.overlaps and self._is_after_last_arrival(self.sender.start - self.sender_idle_at_start_s)
 
     @property
     def is_one_sided_throughout(self) -> bool:

@@ -20,6 +20,8 @@ from msgspec import Struct
 
 from .....module_utils._host.overlay.tunnels import Growth, Peer
 from ...three_valued import any_of
+from ...topology.model import group_by
+from ..agent.conversations import Conversation, addresses_of
 from ..agent.guests import shows_all_guests, stopped_taps
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath
@@ -55,6 +57,10 @@ class TunnelTraffic(Struct, kw_only=True):
         float | None,
         "The best delivered_ratio of the busy tunnels from host or of those to peer, whichever is lower; null if no host is lossy.",
     ] = None
+    loses_requests: Annotated[bool, "Packets are missing, and no sampled connection through the tunnel is known to get a reply."] = False
+    to_gateway: Annotated[bool, "One of the two hosts is a gateway."] = False
+    sample_hosts: Annotated[list[str], "If it loses requests, the hosts whose flows can tell more."] = []
+    sample_addresses: Annotated[list[str], "The addresses of those flows."] = []
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
@@ -118,6 +124,7 @@ class _TrafficIndex:
     periods: Mapping[str, Period | None]  # by host
     unassigned_bytes: Mapping[str, int]  # by receiver; see _unassigned_bytes()
     stopped_keys: Mapping[str, set[int | None]]  # by receiver; see _stopped_keys()
+    unanswered: Mapping[tuple[str, str], list[Conversation]]  # by sender and receiver; see _unanswered()
 
     def is_outside_all_zones(self, address: str) -> bool:
         return self.zone_addresses is not None and address not in self.zone_addresses
@@ -185,13 +192,17 @@ def build_tunnel_coverage(tunnel_counts: TunnelCounts) -> Built[Iterable[TunnelC
 
 @intermediate("tunnel_counts")
 def count_tunnel_packets(
-    fleet: Fleet, endpoints: list[Endpoint], probed_peers: Mapping[str, list[str]], probed_paths: Iterable[ProbedPath] | None
+    fleet: Fleet,
+    endpoints: list[Endpoint],
+    probed_peers: Mapping[str, list[str]],
+    probed_paths: Iterable[ProbedPath] | None,
+    conversations: list[Conversation],
 ) -> TunnelCounts:
     hosts_with_flows = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
     reason = _why_not_applicable(fleet, hosts_with_flows)
     if reason:
         return TunnelCounts(None, None, about("not_applicable", reason, _EVIDENCE))
-    index = _index_traffic(fleet, endpoints, hosts_with_flows)
+    index = _index_traffic(fleet, endpoints, hosts_with_flows, conversations)
     entries = []
     tested = _tested_pairs(probed_paths or ())
     ratios = _Ratios()
@@ -221,7 +232,7 @@ def _hosts_with_unknown_flows(fleet: Fleet) -> list[Host]:
     return [host for host in fleet.agents if host.state("tunnels") == "unknown"]
 
 
-def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host]) -> _TrafficIndex:
+def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host], conversations: list[Conversation]) -> _TrafficIndex:
     # NSDB may have one address for two hosts: then either may have sent.
     holders: dict[str, list[str]] = {}
     for endpoint in endpoints:
@@ -236,7 +247,18 @@ def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host
         periods={host.name: period_of(host) for host in fleet.hosts},
         unassigned_bytes={host.name: _unassigned_bytes(host) for host in receivers},
         stopped_keys=_stopped_keys(fleet, receivers),
+        unanswered=_unanswered(conversations),
     )
+
+
+def _unanswered(conversations: Iterable[Conversation]) -> dict[tuple[str, str], list[Conversation]]:
+    """Return the sampled attempts to connect through each tunnel in which none is known to have succeeded."""
+
+    def is_attempt(conversation: Conversation) -> bool:
+        return bool(conversation.completed or conversation.failed) if conversation.replay.handshakes else conversation.is_request
+
+    by_tunnel = group_by(filter(is_attempt, conversations), attrgetter("host", "egress"))
+    return {tunnel: attempts for tunnel, attempts in by_tunnel.items() if not any(attempt.completed for attempt in attempts)}
 
 
 def _stopped_keys(fleet: Fleet, hosts: list[Host]) -> dict[str, set[int | None]]:
@@ -281,16 +303,17 @@ def _mean_size(total_bytes: int, packets: int) -> int:
 
 
 def _traffic_from(fleet: Fleet, host: Host, index: _TrafficIndex) -> list[TunnelTraffic]:
-    """One entry for each peer to which the host sent something between the samples."""
+    """Return an entry for each peer to which the host sent something between the samples, or has lost requests just before."""
     entries = []
     for flows in host.tunnel_flows("to"):
         growth = flows["delta"] or _NO_GROWTH
-        if not growth["active"]:
-            continue
         address = flows["address"]
         peer = index.owner_by_address.get(address) or fleet.named(address)
-        if peer or index.is_outside_all_zones(address):
-            entries.append(_traffic(fleet, host, peer, flows, growth, index))
+        has_failures = any(attempt.failed for attempt in index.unanswered.get((host.name, peer), ()))
+        if (growth["active"] or has_failures) and (peer or index.is_outside_all_zones(address)):
+            entry = _traffic(fleet, host, peer, flows, growth, index)
+            if growth["active"] or entry.loses_requests:
+                entries.append(entry)
     return entries
 
 
@@ -313,7 +336,9 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
     receiver = fleet.by_name.get(peer)
     timing = index.timing(host.name, peer, flows, received) if receiver else None
     if receiver is not None:
-        entry.arrived = _has_arrived(receiver, growth, received, timing, index)
+        entry.arrived = _has_arrived(receiver, growth, received, timing, index) if growth["active"] else None
+        entry.to_gateway = "gateway" in (*host.groups, *receiver.groups)
+        _add_lost_requests(entry, received, timing, index)
         if entry.arrived is None:
             entry.reason = _why_arrival_unknown(receiver, received, timing, index)
             return entry
@@ -326,6 +351,19 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
     if timing and entry.arrived and received.intact and growth["bytes"]:
         _add_ratios(entry, flows, received, timing, index.unassigned_bytes[peer])
     return entry
+
+
+def _add_lost_requests(entry: TunnelTraffic, received: _Received, timing: Timing | None, index: _TrafficIndex) -> None:
+    """Let the sampled flows support the counters. Few packets enter a dead tunnel, because no connection gets beyond its SYN."""
+    attempts = index.unanswered.get((entry.host, entry.peer))
+    is_silent = entry.peer in index.received and not received.active
+    if not (attempts and is_silent and timing and timing.misses_a_packet):
+        return
+    entry.loses_requests = True
+    entry.sample_hosts = [entry.host, entry.peer]
+    entry.sample_addresses = addresses_of(attempts)
+    if received.intact and timing.keeps_missing_packets:
+        entry.arrived = False
 
 
 def _discount_stopped_guests(entry: TunnelTraffic, receiver: Host, index: _TrafficIndex) -> None:
@@ -411,7 +449,7 @@ def _limit_entries(entries: list[TunnelTraffic], sampled_peers: list[str]) -> li
 
 def _lost_traffic_first(entry: TunnelTraffic) -> tuple[bool, str]:
     is_lossy = entry.delivered_ratio is not None and entry.delivered_ratio < _LOSSLESS_RATIO
-    is_lost = entry.arrived is False or entry.dropped or is_lossy
+    is_lost = entry.arrived is False or entry.loses_requests or entry.dropped or is_lossy
     return not is_lost, entry.peer
 
 

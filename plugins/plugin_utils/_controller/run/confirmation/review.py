@@ -33,6 +33,7 @@ from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
 from ..rules import Rules
 from .hindsight import Hindsight
+from .resampling import Resampling
 from .suspicions import (
     Suspicion,
     compares_readings,
@@ -43,6 +44,7 @@ from .suspicions import (
     needs_watch,
     server_hosts,
     topic_of,
+    without_symptoms,
     worst,
 )
 
@@ -75,12 +77,13 @@ def _port_states(topology: Topology) -> dict[str, PortState]:
 class Look:
     """What a look has shown. The absence of a finding counts only where it was able to see."""
 
-    def __init__(self, facts: LoadedFacts, findings: Sequence[Finding], asked: set[str]) -> None:
+    def __init__(self, facts: LoadedFacts, findings: Sequence[Finding], asked: set[str], passed: Collection[FindingKey]) -> None:
         self.facts = facts
         self.fleet = facts.indexed()
         self.topology = facts.topology
         self.findings = findings
         self.asked = asked
+        self.passed = passed  # only of the checks with inconclusive findings
         undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
         # (check, host, key) without a result. A check of the topology has no host, and gets the key "", which covers all objects.
         self._blind_spots = {(finding.check, finding.subject.host, finding.subject.host and finding.subject.key) for finding in undecided}
@@ -159,7 +162,8 @@ class Review:
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
     ports: dict[str, PortState] = field(default_factory=dict)  # in the last snapshot
     silent: set[str] = field(default_factory=set)  # hosts that have not answered from the start
-    new_failures: dict[FindingKey, Finding] = field(default_factory=dict)  # of the checks that need no confirmation
+    revised: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of the checks that compare no readings
+    resampling: Resampling = field(default_factory=Resampling)
     latest: LatestState = field(default_factory=LatestState)
     looks_taken: int = 0
     passes_with_changes: int = 0
@@ -175,7 +179,8 @@ class Review:
         suspected = find_suspected(record, rules, results, review._first_findings())
         topology = topology_of(record)
         review.ports = _port_states(topology)
-        if not suspected:
+        review.plan_resampling(rules)
+        if not suspected and not review.resampling.open:
             return review
         overview = HostOverview.of(record, rules)
         review.vms = {vm.port: vm for vm in overview.vms}
@@ -184,6 +189,13 @@ class Review:
         for topic in dict.fromkeys(map(topic_of, suspected)):
             review.open[topic] = review._suspicion(by_topic[topic], topology)
         return review
+
+    def plan_resampling(self, rules: Rules) -> None:
+        """Note the inconclusive findings that no failure explains."""
+        results = self.results_so_far()
+        findings = (finding for of_role in results.values() for finding in of_role.not_quiet() if finding.check not in self.rests_on)
+        unexplained = without_symptoms([finding for finding in findings if finding.is_inconclusive], results, rules)
+        self.resampling.open = {finding_key(finding): finding for finding in unexplained}
 
     @property
     def _is_busy(self) -> bool:
@@ -196,30 +208,34 @@ class Review:
         is_first = bool(self.open) and not self.looks_taken
         # In a busy cloud each pass meets new changes, so only the first that are met get a pass of their own.
         is_needed = is_first or any(suspicion.obstacle != "overtaken" or not self._is_busy for suspicion in chosen)
-        if not is_needed or self.looks_taken == len(LOOK_NUMBERS):
+        samples = self.resampling.addresses(set(available) - self.silent)
+        if not (is_needed or samples) or self.looks_taken == len(LOOK_NUMBERS):
             return None
         subjects = [finding.subject for suspicion in chosen for finding in suspicion.findings]
         servers = [self.vms[subject.key].server for subject in subjects if subject.key in self.vms]
         if self.of_slices:
             hosts |= server_hosts(record).intersection(available) - self.silent
-        return self._questions(chosen, sorted(hosts), servers)
+        return self._questions(chosen, sorted(hosts.union(samples)), servers, samples)
 
-    def _questions(self, chosen: Sequence[Suspicion], hosts: list[str], servers: list[str | None]) -> Questions:
+    def _questions(
+        self, chosen: Sequence[Suspicion], hosts: list[str], servers: list[str | None], samples: Mapping[str, list[str]]
+    ) -> Questions:
         watched = [host for suspicion in chosen if suspicion.needs_watch for host in suspicion.hosts]
-        needs_counters = self.of_slices or watched or any(suspicion.kind == "pair" for suspicion in chosen)
-        addresses: dict[str, list[str]] = {}
-        for flow in (suspicion.findings[0] for suspicion in chosen if suspicion.kind == "flow"):
+        needs_counters = self.of_slices or watched or samples or any(suspicion.kind == "pair" for suspicion in chosen)
+        flows = [suspicion.findings[0] for suspicion in chosen if suspicion.kind == "flow"]
+        addresses = dict(samples)
+        for flow in flows:
             addresses.setdefault(flow.subject.host, []).extend(flow.values.get(end, "") for end in ("source", "destination"))
         return Questions(
-            suspicions=len(chosen),
+            suspicions=len(chosen) + len(self.resampling.open),
             hosts=hosts,
             suspected_hosts=sorted(set(hosts).union(*(suspicion.hosts for suspicion in self.open.values()))),
             servers=servers,
             rounds=[1, 2] if needs_counters else [1],
-            reads_topology=not watched or len(watched) < len(chosen),
+            reads_topology=bool(samples) or not watched or len(watched) < len(chosen),
             watched=watched,
             addresses=addresses,
-            outwaits_flows=bool(addresses and self.looks_taken),
+            outwaits_flows=bool(flows and self.looks_taken),
         )
 
     def _choose_for_next_look(self, available: set[str]) -> tuple[list[Suspicion], set[str]]:
@@ -261,6 +277,8 @@ class Review:
                 self.latest.vms[port] = look.vms.get(port)
         self._admit(by_topic, look, had_gap)
         self._add_new_failures(look)
+        cleared = self.resampling.cleared_by(look.passed, look.facts.renewed)
+        self.revised |= {finding_key(finding): _gone(finding, "gone") for finding in cleared}
         self._update_vms(look)
         self.passes_with_changes += any(suspicion.obstacle == "overtaken" for suspicion in self.open.values())
         self.ports |= _port_states(topology)
@@ -297,7 +315,7 @@ class Review:
         failures = (finding for finding in filter(_is_failure, look.findings) if finding.check not in self.rests_on)
         new = {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
         if new:
-            self.new_failures |= new
+            self.revised |= new
             self.latest.groups = list(redundancy_groups(look.fleet))
 
     def _advance(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
@@ -370,12 +388,10 @@ class Review:
 
     def results_so_far(self) -> dict[str, CheckResults]:
         """Return the first results, with what the confirmation has settled or found."""
-        later = group_by(chain(self.new_failures.values(), *self.settled.values()), lambda finding: finding.check)
+        later = group_by(chain(self.revised.values(), *self.settled.values()), lambda finding: finding.check)
 
         def is_current(finding: Finding) -> bool:
-            return (
-                topic_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.new_failures
-            )
+            return topic_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.revised
 
         def updated(results: CheckResults) -> CheckResults:
             findings = {check: [*filter(is_current, results.not_quiet(check)), *later.get(check, ())] for check in results.asserts}

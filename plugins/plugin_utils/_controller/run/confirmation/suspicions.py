@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import chain
 from typing import Literal
 
@@ -89,7 +89,7 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
         return _may_have_torn_gaps(topology) if finding.is_doubt else not is_consistent
 
     suspected = [finding for finding in filter(_needs_confirmation, comparisons) if spans_readings(finding)]
-    return _without_symptoms(suspected, results, rules) if suspected else []
+    return without_symptoms(suspected, results, rules)
 
 
 def _needs_confirmation(finding: Finding) -> bool:
@@ -115,14 +115,20 @@ def is_snapshot(topology: Topology) -> bool:
     return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_S for age_s in ages_s)
 
 
-def _without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
+def without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
     """Drop the findings that a definite failure explains, so that a dead agent is named without rechecking each of its ports."""
+    if not suspected:
+        return []
+    doubtful = set(map(finding_key, suspected))
+
+    def at_worst(finding: Finding) -> Finding:
+        return replace(finding, status="fail") if finding.is_inconclusive and finding_key(finding) in doubtful else finding
+
     findings = chain.from_iterable(of_role.not_quiet() for of_role in results.values())
     try:
-        found = causes.find(findings, rules.edges)
+        found = causes.find(map(at_worst, findings), rules.edges)
     except Exception:  # the diagnosis will meet the same error and report it
         return suspected
-    doubtful = set(map(finding_key, suspected))
     explained = set()
     for cause in found.causes:
         if all(root.status == "fail" and finding_key(root) not in doubtful for root in cause.findings):

@@ -1,0 +1,108 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Tell whether flow state reaches the hosts at which replies enter (docs/internals/replies.md)."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from typing import Annotated
+
+from ...topology.explain import names
+from ...topology.model import Topology, group_by
+from ...topology.simulation import Disposition, simulate
+from ..agent.conversations import Conversation, addresses_of, has_whole_sample
+from ..agent.flows import Replay, from_samples
+from ..agent.processing import current_metrics
+from ..builders import fleet_fact
+from ..entry import Built, HostEntry
+from ..hosts import Host
+from ..index import Fleet
+
+
+class FlowStateDelivery(HostEntry, kw_only=True):
+    peer: Annotated[str, "Inventory name of the host at which the replies to its requests enter."]
+    accepted: Annotated[int, "Connections whose replies need flow state, and that the peer forwards (count)."]
+    dropped: Annotated[int, "Those whose replies it drops (count)."]
+    example: Annotated[str, "The headers of a dropped reply."]
+    at_uplink: Annotated[bool, "One of the dropped connections uses an uplink."]
+    gets_no_state: Annotated[bool, "The peer's last metrics count no flow state from any host."]
+    may_hide_drops: Annotated[bool, "Requests go unanswered, and the peer's sample is too small to show what became of the replies."]
+    vm_ports: Annotated[list[str], "UUIDs of the ports on the host, and of those whose replies are dropped."]
+    sample_hosts: Annotated[list[str], "The hosts whose flows can tell more."]
+    sample_addresses: Annotated[list[str], "The addresses of those flows."]
+
+
+@fleet_fact("flow_state")
+def build_flow_state(fleet: Fleet, conversations: list[Conversation]) -> Built[Iterable[FlowStateDelivery] | None]:
+    """What each host does with the replies to the requests that another host has forwarded."""
+    requests = [conversation for conversation in conversations if conversation.is_request]
+    bindings = group_by(fleet.bindings, lambda binding: binding.host)
+    entries = []
+    for host, own in group_by(requests, lambda request: request.host).items():
+        by_peer = defaultdict(list)
+        for request in own:
+            for peer in {request.egress, *(reply.host.name for reply in request.replies)} - {host, ""}:
+                by_peer[peer].append(request)
+        gets_no_replies = _gets_no_replies([request for request in own if request.egress != host])
+        ports = [binding.port for binding in bindings[host]]
+        entries += [_delivery(fleet, fleet.by_name[peer], by_peer[peer], gets_no_replies, ports) for peer in sorted(by_peer)]
+    return from_samples(fleet, entries)
+
+
+def _gets_no_replies(requests: Sequence[Conversation]) -> bool:
+    """Tell whether several ports of a host try to open connections, and none succeeds."""
+    return len({request.port_id for request in requests if request.failed}) > 1 and not any(request.completed for request in requests)
+
+
+def _delivery(fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_no_replies: bool, ports: Sequence[str]) -> FlowStateDelivery:
+    accepted, dropped = _stateful_replies(fleet.topology, peer, requests)
+    ends = {reply.flow.port_id for reply in dropped} | {request.port_id for request in requests}
+    metrics = current_metrics(peer)
+    gets_no_state = metrics is not None and metrics["flow_state"] == 0
+    is_searched = peer.is_asked_again or has_whole_sample(fleet, peer)
+    is_unanswered = all(request.is_unanswered for request in requests)
+    return FlowStateDelivery(
+        host=requests[0].host,
+        peer=peer.name,
+        accepted=sum(map(_connections, accepted)),
+        dropped=sum(map(_connections, dropped)),
+        example=names.headers(dropped[0].flow.received) if dropped else "",
+        at_uplink=any(fleet.topology.port(port_id).is_uplink for port_id in ends),
+        gets_no_state=gets_no_state,
+        may_hide_drops=is_unanswered and (gets_no_state or gets_no_replies) and not is_searched,
+        vm_ports=sorted(ends.union(ports)),
+        sample_hosts=[requests[0].host, peer.name],
+        sample_addresses=addresses_of(sorted(requests, key=lambda request: request.completed)),
+    )
+
+
+def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Conversation]) -> tuple[list[Replay], list[Replay]]:
+    """Return the peer's flows for replies that pass only with flow state: those that forward, and those that drop."""
+    accepted, dropped = {}, {}
+    for request in requests:
+        replies = [reply for reply in request.replies if reply.host is peer and reply.outcome.disposition is Disposition.DROPPED]
+        # An agent forgets an idle connection, and then drops its packets by right. So only the replies to a SYN count.
+        if request.replay.handshakes:
+            replies = [reply for reply in replies if reply.handshakes]
+            has_lost_any = request.failed > 0
+        else:
+            has_lost_any = not any(reply.flow.sent for reply in replies)
+        for reply in replies:
+            if reply.flow.sent:
+                accepted[reply.flow] = reply
+            elif has_lost_any and _passes_with_state(topology, request.replay, reply):
+                dropped[reply.flow] = reply
+    return list(accepted.values()), list(dropped.values())
+
+
+def _passes_with_state(topology: Topology, request: Replay, reply: Replay) -> bool:
+    simulated_port = request.outcome.deliveries[0].packet.source_port  # SNAT has picked another one
+    packet = replace(reply.flow.received, destination_port=simulated_port)
+    outcomes = simulate(topology, reply.flow.port_id, packet, request.outcome.state)
+    return all(outcome.disposition is Disposition.DELIVERED for outcome in outcomes)
+
+
+def _connections(reply: Replay) -> int:
+    return max(1, reply.handshakes["completed"] + reply.handshakes["failed"]) if reply.handshakes else 1

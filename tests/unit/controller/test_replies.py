@@ -1,0 +1,128 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Invented samples of flows on the real cloud with two gateways. Beside each fault stands a healthy cloud that resembles it."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
+from nova_edits import Edit, record_with, replaced, rewritten, silent
+
+SERVER = "100.64.9.9"
+# On compute1: the datapath port, the VM's addresses, its router's MAC address, and its address and port after NAT.
+VMS = {
+    "web1": (9, "fa:16:3e:55:fb:b2 10.0.1.11", "fa:16:3e:83:3e:00", "203.0.113.21 40000"),
+    "app1": (8, "fa:16:3e:28:93:1c 10.0.2.12", "fa:16:3e:40:7c:87", "203.0.113.111 22354"),
+}
+# The tunnel address, and the MAC addresses of the uplink and its peer.
+GATEWAYS = {
+    "gw1": ("192.0.2.21", "fa:16:3e:6e:de:e5", "b2:19:fa:bf:e4:1f"),
+    "gw2": ("192.0.2.22", "fa:16:3e:b8:77:7f", "ea:7e:80:64:23:dd"),
+}
+
+Line = tuple[str, str]  # a host, and a line of its sample
+
+
+def request(vm: str, gateway: str, completed: int, failed: int, server: str = SERVER) -> Line:
+    port, source, router, translated = VMS[vm]
+    address, uplink, peer = GATEWAYS[gateway]
+    flow = f"{source} 40000 > {router} {server} 80 tunnel {address} {uplink} {translated} > {peer} {server} 80"
+    return "compute1", f"in {port} new tcp tos 0 ttl 64 {flow} completed {completed} failed {failed}"
+
+
+def dropped_reply(vm: str, gateway: str, handshakes: int) -> Line:
+    _address, uplink, peer = GATEWAYS[gateway]
+    counts = f" completed 0 failed {handshakes}" if handshakes else ""
+    return gateway, f"in 7 any tcp tos 0 ttl 63 {peer} {SERVER} 80 > {uplink} {VMS[vm][3]} drop{counts}"
+
+
+def to_many(gateway: str, completed: int, failed: int, servers: range) -> list[Line]:
+    return [request("web1", gateway, completed, failed, f"100.64.8.{number}") for number in servers]
+
+
+def samples(lines: list[Line], installed: int = 90) -> list[Edit]:
+    def sample(host: str) -> Edit:
+        own = [f"{text}\n" for owner, text in lines if owner == host]
+        return rewritten(host, "overlay.flow_sample", lambda _text: f"{len(own)} of {installed} flows\n" + "".join(own))
+
+    return [sample(host) for host in ("compute1", *GATEWAYS)]
+
+
+def result(directory, *passes: list[Edit], name: str = "ha-healthy") -> tuple[str, str]:
+    """Return the causes, or else the verdict, and the state of external connectivity."""
+    diagnosis = pipeline.diagnose(record_with(directory, *passes, name=name))
+    assert diagnosis["tool_errors"] == []
+    roots = [cause["findings"][0] for cause in diagnosis["causes"]]
+    causes = ", ".join(f"{root['check']}@{root['subject']['host']}" for root in roots)
+    [outside] = [function["state"] for function in diagnosis["functions"] if function["name"] == "outside"]
+    return causes or diagnosis["verdict"]["outcome"], outside
+
+
+WORKING = [request("app1", "gw1", 4, 0), request("app1", "gw2", 4, 0)]
+THIN = [request("app1", "gw1", 1, 0), request("app1", "gw2", 0, 3)]
+LOST = [request("app1", "gw1", 4, 3), request("app1", "gw2", 0, 9)]
+SEEN, UNSEEN, INCOMPLETE = ("healthy", "seen_working"), ("healthy", "configured"), ("incomplete", "unknown")
+BLACK_HOLE, NO_STATE = ("bgp.uplink.delivery@gw2", "broken"), ("overlay.flow_state.delivery@compute1", "broken")
+
+CASES = {
+    "both answer": (WORKING, SEEN),
+    "idle": ([], UNSEEN),
+    "one gateway is unused": (WORKING[:1], UNSEEN),
+    "one server answers through gw1 only": (LOST, BLACK_HOLE),
+    "too few connections show that": (THIN, INCOMPLETE),
+    "a dead server is hashed to gw2": ([WORKING[0], request("web1", "gw2", 0, 40, "100.64.8.1")], UNSEEN),
+    "a server refuses the VM that is hashed to gw2": ([WORKING[0], request("web1", "gw2", 0, 40)], UNSEEN),
+    "several servers answer through gw1 only": ([*to_many("gw1", 1, 0, range(3)), *to_many("gw2", 0, 1, range(3, 6))], BLACK_HOLE),
+    "a VM scans through both": ([*WORKING, *to_many("gw1", 0, 1, range(20)), *to_many("gw2", 0, 1, range(20, 40))], SEEN),
+    "nothing else uses gw2": ([WORKING[0], *to_many("gw1", 0, 1, range(20)), *to_many("gw2", 0, 1, range(20, 40))], INCOMPLETE),
+    "one way back is broken": ([request("app1", "gw1", 2, 2), request("app1", "gw2", 2, 2), request("web1", "gw2", 4, 4)], INCOMPLETE),
+    "one VM has an overloaded server": ([*WORKING, request("web1", "gw2", 4, 9)], SEEN),
+    "gw2 has no flow state": ([*LOST, dropped_reply("app1", "gw2", 9)], NO_STATE),
+    "gw2 has forgotten idle connections": ([*WORKING, request("web1", "gw2", 3, 1), *(dropped_reply(vm, "gw2", 0) for vm in VMS)], SEEN),
+    "replies to forged requests": ([*WORKING, dropped_reply("web1", "gw2", 50), dropped_reply("app1", "gw2", 50)], SEEN),
+}
+
+
+@pytest.mark.parametrize(("lines", "expected"), CASES.values(), ids=CASES)
+def test_replies_decide(tmp_path, lines, expected):
+    assert result(tmp_path, samples(lines)) == expected
+
+
+@pytest.mark.parametrize(
+    ("later", "expected"),
+    [
+        (samples(LOST), BLACK_HOLE),
+        (samples(WORKING), UNSEEN),
+        (samples([]), INCOMPLETE),
+        ([*samples(WORKING), silent("compute1")], INCOMPLETE),
+    ],
+    ids=["proven", "answered", "the traffic has stopped", "no new sample"],
+)
+def test_only_new_evidence_ends_a_doubt(tmp_path, later, expected):
+    assert result(tmp_path, samples(THIN), later) == expected
+
+
+def test_thin_evidence_gets_two_more_samples(tmp_path):
+    plans = []
+    for passes in (1, 2, 3):
+        (tmp_path / str(passes)).mkdir()
+        record = record_with(tmp_path / str(passes), *[samples(THIN)] * passes, name="ha-healthy")
+        plans.append(stages.plan_look(record, record.hosts(), tmp_path / "state"))
+    first, second, third = plans
+    assert first.hosts == second.hosts == ["compute1", "gw1", "gw2"]
+    assert {SERVER, "203.0.113.111"} <= set(first.addresses["gw1"])
+    assert third is None
+
+
+@pytest.mark.parametrize(("installed", "expected"), [(90, "configured"), (90_000, "unknown")])
+def test_a_partial_sample_may_hide_the_dropped_replies(tmp_path, installed, expected):
+    edits = samples([request(vm, "gw2", 0, 2) for vm in VMS], installed)
+    _tunnels, connections, *_others = pipeline.diagnose(record_with(tmp_path, edits, name="ha-healthy"))["functions"]
+    assert connections["state"] == expected
+
+
+def test_a_tunnel_whose_connections_get_replies_is_not_blamed_but_not_seen_either(tmp_path):
+    answered = replaced("gw1", "overlay.flow_sample", r"(.* tunnel 192\.0\.2\.22 .*)", r"\1 completed 2 failed 0")
+    diagnosis = pipeline.diagnose(record_with(tmp_path, [answered], name="ha-tunnel-between-gateways"))
+    assert diagnosis["causes"] == []
+    assert diagnosis["functions"][0]["hosts"] == ["compute1"]
