@@ -166,16 +166,10 @@ def test_several_wrong_flows_are_one_cause_also_when_anonymised(tmp_path):
     assert not [path for path in copy.path.rglob("*") if path.is_file() and "100.64.9.9" in path.read_text()]
 
 
-@pytest.mark.parametrize(
-    ("line", "shown"),
-    [
-        (tcp("new", HTTP, TO_GW1), ["connections"]),
-        (f"in 8 new arp tos 0 ttl 0 {WEB1} 0 > {WEB2} 0 {TO_GW1} {WEB1} 0 > {WEB2} 0", []),
-    ],
-)
-def test_flows_that_agree_show_connections_working_unless_they_are_arp(line, shown, tmp_path):
-    functions = pipeline.diagnose(record_with(tmp_path, [sampled(line)], name=STALE))["functions"]
-    assert [function["name"] for function in functions if "flows that follow" in function["detail"]] == shown
+@pytest.mark.parametrize(("handshakes", "is_seen"), [("", False), (" completed 0 failed 1", False), (" completed 1 failed 0", True)])
+def test_a_flow_that_agrees_shows_connections_working_only_with_a_reply(handshakes, is_seen, tmp_path):
+    functions = pipeline.diagnose(record_with(tmp_path, [sampled(tcp("new", HTTP, TO_GW1) + handshakes)], name=STALE))["functions"]
+    assert any(function["name"] == "connections" and function["state"] == "seen_working" for function in functions) == is_seen
 
 
 @pytest.mark.parametrize(("against", "in_favour", "is_outvoted"), [(2, 0, False), (3, 0, True), (3, 1, False)])
