@@ -73,6 +73,8 @@ class PartReading(object):
             uplinks = objects.get("Port", search.uplinks(bound_ports))
             self.follow_paths(ends, uplinks)
             self.print_interfaces(uplinks)
+            if len(uplinks) > 1:  # a reply may need the flow state of another gateway
+                self.print_whole(["PortGroup"])
             # The checks of these hosts compare their taps with their bindings.
             hosts = objects.get("Host", texts_in(ends + uplinks, "host_id"))
             objects.get("Port", texts_in(hosts, "port_ids"))

@@ -32,7 +32,10 @@ rules=$(printf '%s' "$chains" | rules_of)
 rules=$(printf '%s\n' "$rules"; { references jumpChainId; printf '%s\n' "$chains" "$chains"; } | sort | uniq -u | rules_of)
 [ -z "$rules" ] || printf '%s\n' "$rules"
 references 'ipAddrGroup[SD][a-z]*' | rest_in_time /ip_addr_groups/ID/ip_addrs collection.IpAddrGroupAddr-v1
-references '[a-zP]*ortGroup' | rest_in_time /port_groups/ID/ports collection.PortGroupPort-v1
+groups=$(list port_groups collection.PortGroup-v1)
+[ -z "$groups" ] || printf '%s\n' "$groups"
+{ references '[a-zP]*ortGroup'; printf '%s\n' "$groups" | rest_ids stateful; } | sort -u |
+  rest_in_time /port_groups/ID/ports collection.PortGroupPort-v1
 
 bridges=$(list bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)
 printf '%s' "$bridges" | rest_in_time /bridges/ID/arp_table collection.IP4Mac-v1

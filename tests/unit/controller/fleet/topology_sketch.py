@@ -106,7 +106,7 @@ def _add_owned_lists(topology: Topology, sketch: Sketch) -> None:
     for entry in sketch.get("rules", ()):
         _add(topology.rules_of(entry["chain"]), _rule(entry))
     for uuid, members in sketch.get("groups", {}).items():
-        topology.address_groups[uuid] = topology.port_groups[uuid] = model.Group(uuid)
+        topology.address_groups[uuid] = topology.port_groups[uuid] = model.PortGroup(uuid)
         topology.port_groups[uuid].members.fill(members)
     _add_lists_of_bridges(topology, sketch)
 

@@ -12,7 +12,7 @@ topology  all of these together; gaps: what was not read of it
 
 from __future__ import annotations
 
-from .chains import Chain, Condition, Group, NatTarget, Rule
+from .chains import Chain, Condition, Group, NatTarget, PortGroup, Rule
 from .devices import ArpEntry, BgpNetwork, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .hosts import Binding, Host, Interface, Vtep, Zone, ZoneMember
 from .listing import Catalog, Listing, NotRead, NotSimulated, group_by
@@ -74,6 +74,7 @@ __all__ = [
     "Pool",
     "PoolMember",
     "Port",
+    "PortGroup",
     "Reading",
     "Route",
     "Router",

@@ -227,13 +227,9 @@ class Chain:
 class Group:
     """An address group or a port group."""
 
-    id: Annotated[str, "UUID."]
+    id: Annotated[str, "UUID.", named("id")]
     members: Annotated[Listing[str], "IP addresses, or UUIDs of ports."] = unread("an address group")
     claimed: frozenset[str] = frozenset()  # the addresses for which NSDB names a port
-
-    @classmethod
-    def of_ports(cls, uuid: str) -> Group:
-        return cls(uuid, Listing("a port group"))
 
     @cached_property
     def member_set(self) -> frozenset[str]:
@@ -243,3 +239,17 @@ class Group:
     @property
     def known_ipv4_addresses(self) -> list[str]:
         return list(filter(is_ipv4, self.members.known))
+
+
+@dataclass(eq=False)
+class PortGroup(Group):
+    """A port group."""
+
+    members: Annotated[Listing[str], "UUIDs of ports."] = unread("a port group")
+    name: Annotated[str | None, "Its name.", named("name")] = None
+    stateful: Annotated[bool | None, "The hosts of its ports share their flow state; null if not read.", named("stateful")] = None
+
+    @property
+    def shares_state(self) -> bool:
+        """Tell whether it is stateful. In records without the flag, only Neutron's groups of router interfaces are known not to be."""
+        return not str(self.name).startswith("OS_PORT_GROUP_ROUTER_INTF_") if self.stateful is None else self.stateful

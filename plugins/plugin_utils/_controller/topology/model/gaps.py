@@ -36,7 +36,13 @@ def _gaps_in_details(topology: Topology) -> Iterator[str]:
 
 
 def _groups_in_use(topology: Topology) -> set[str]:
-    return {group for rule in topology.rules.known for group in rule.condition.groups}.difference(topology.changing)
+    in_rules = {group for rule in topology.rules.known for group in rule.condition.groups}
+    stateful = {group.id for group in topology.port_groups.values() if group.stateful} if _has_several_uplinks(topology) else set()
+    return (in_rules | stateful).difference(topology.changing)
+
+
+def _has_several_uplinks(topology: Topology) -> bool:
+    return any(len(uplinks) > 1 for uplinks in topology.uplinks.values())
 
 
 def _is_group_known(topology: Topology, uuid: str) -> bool:
@@ -54,5 +60,7 @@ def _gaps_in_optional_lists(topology: Topology) -> Iterator[str]:
     has_containers = any(port.container_id for port in topology.ports.values())
     if has_containers and not topology.containers.is_whole:
         yield topology.containers.label
+    if topology.port_groups_failed and _has_several_uplinks(topology):
+        yield topology.port_groups.label
     if topology.neutron_copy_failed:
         yield "MidoNet's copy of Neutron's objects"

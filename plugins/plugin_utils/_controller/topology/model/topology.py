@@ -11,7 +11,7 @@ from functools import cached_property
 from typing import Annotated
 
 from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
-from .chains import Chain, Group, Rule
+from .chains import Chain, Group, PortGroup, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .history import History
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
@@ -38,7 +38,7 @@ class Topology:
     routers: Annotated[OwnerCatalog[Router], "Virtual routers."] = catalog("the list of routers", Router)
     chains: Annotated[OwnerCatalog[Chain], "Chains of rules."] = catalog("the list of chains", Chain)
     address_groups: Annotated[OwnerCatalog[Group], "Address groups."] = catalog("the list of address groups", Group)
-    port_groups: Annotated[OwnerCatalog[Group], "Port groups."] = catalog("the list of port groups", Group.of_ports)
+    port_groups: Annotated[OwnerCatalog[PortGroup], "Port groups."] = catalog("the list of port groups", PortGroup)
     port_bgp_peers: Annotated[Listing[BgpPeer], "The BGP peers of router ports (2015.06)."] = unread("the BGP peers of ports")
     balancers: Annotated[Catalog[LoadBalancer], "Load balancers."] = catalog(_BALANCING)
     pools: Annotated[Catalog[Pool], "Their pools."] = catalog(_BALANCING)
@@ -59,6 +59,7 @@ class Topology:
     test_chains: Annotated[list[Chain], "One for each connectivity test. No other list has a test's objects."] = field(default_factory=list)
     copy_ages_s: dict[str, int] = field(default_factory=dict)  # as in `changes`, for the copies of Neutron's objects
     versions: dict[str, int] = field(default_factory=dict)  # by UUID, ZooKeeper's time of the last write; only of the newest objects
+    port_groups_failed: bool = False  # a request to the API for their list failed or was cut off
     overlaps_writes: bool = True  # its objects may be of different moments
     is_part: bool = False  # only what one question needs was read
     searched_names: Collection[str] = ()  # the ends of that question, in lower case

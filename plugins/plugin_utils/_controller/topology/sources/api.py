@@ -31,6 +31,7 @@ from ..model import (
     Pool,
     PoolMember,
     Port,
+    PortGroup,
     Route,
     Router,
     Rule,
@@ -47,6 +48,7 @@ from .decoding import Malformed, Raw, checked, decode, is_test_object
 from .rules import RuleDecoder
 
 T = TypeVar("T")
+G = TypeVar("G", bound=Group)
 
 _PORTS = "/ports"
 _ROUTES = "/routers/{}/routes"
@@ -55,6 +57,7 @@ _SUBNETS = "/bridges/{}/dhcp"
 _MAC_TABLE = "/bridges/{}/mac_table"
 _ARP_TABLE = "/bridges/{}/arp_table"
 _GROUP_ADDRESSES = "/ip_addr_groups/{}/ip_addrs"
+_PORT_GROUPS = "/port_groups"
 _GROUP_PORTS = "/port_groups/{}/ports"
 # All other keys of a rule are its condition.
 _RULE_KEYS = frozenset("id chainId position type uri properties meterName action flowAction natTargets jumpChainId jumpChainName".split())
@@ -160,19 +163,23 @@ class ApiSource:
         return self._rules.rule(raw, raw.get("type"), matches, chain_id=chain_id)
 
     def _read_groups(self) -> None:
-        """Read the address and port groups. There is no list: each group that a rule names was requested, and 404 means it is absent."""
+        """Read the port groups, and the members of each group that is stateful or named by a rule. 404 means that it is absent."""
         topology = self._topology
         absent = {uuid for template in (_GROUP_ADDRESSES, _GROUP_PORTS) for uuid in self._responses.paths_like(template, NOT_FOUND)}
         topology.address_groups.absent = topology.port_groups.absent = absent
         self._read_members(topology.address_groups, _GROUP_ADDRESSES, Group, "addr")
-        self._read_members(topology.port_groups, _GROUP_PORTS, Group.of_ports, "portId")
+        self._fill_catalog(topology.port_groups, _PORT_GROUPS, "PortGroup", PortGroup)
+        topology.port_groups_failed = self._responses.get(_PORT_GROUPS) is not None and not topology.port_groups.is_whole
+        self._read_members(topology.port_groups, _GROUP_PORTS, PortGroup, "portId")
 
-    def _read_members(self, groups: Catalog[Group], template: str, make_group: Callable[[str], Group], member_key: str) -> None:
+    def _read_members(self, groups: Catalog[G], template: str, make_group: Callable[[str], G], member_key: str) -> None:
         for uuid, path in self._responses.paths_like(template).items():
-            group = make_group(uuid)
+            group = groups.get(uuid) or make_group(uuid)
             self._fill(group.members, path, "GroupMember", lambda raw: checked(str, raw.get(member_key)))
             if group.members.was_read:
-                groups.fill([group], is_whole=False)
+                groups.fill([group], groups.is_whole)
+            elif uuid in groups.absent:
+                groups.pop(uuid, None)
 
     def _read_services(self) -> None:
         topology = self._topology

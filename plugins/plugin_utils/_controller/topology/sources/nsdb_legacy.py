@@ -25,6 +25,7 @@ from ..model import (
     NeutronSubnet,
     PoolMember,
     Port,
+    PortGroup,
     Route,
     Router,
     Rule,
@@ -130,7 +131,7 @@ class LegacySource(NodeSource):
         """Fill in address groups and port groups. Each member is the name of a child node of its group."""
         address_groups, port_groups = self.topology.address_groups, self.topology.port_groups
         self.fill_catalog(address_groups, "IPAddrGroup", lambda node: Group(uuid_of(node)))
-        self.fill_catalog(port_groups, "PortGroup", lambda node: Group.of_ports(uuid_of(node)))
+        self.fill_catalog(port_groups, "PortGroup", partial(self.decoded, PortGroup))
         self.fill_children({group.id: group.members for group in address_groups.values()}, "GroupAddress", partial(path_part, index=1))
         self.fill_children({group.id: group.members for group in port_groups.values()}, "GroupPort", partial(path_part, index=1))
 

@@ -33,6 +33,7 @@ from ..model import (
     NeutronSubnet,
     PoolMember,
     Port,
+    PortGroup,
     Route,
     Router,
     Rule,
@@ -323,8 +324,8 @@ def _address_group(node: Node) -> Group:
     return group
 
 
-def _port_group(node: Node) -> Group:
-    group = Group.of_ports(uuid_of(node))
+def _port_group(node: Node) -> PortGroup:
+    group = decode(PortGroup, "v5", node, id=uuid_of(node))
     group.members.fill(list_in(node, "port_ids", str))
     return group
 

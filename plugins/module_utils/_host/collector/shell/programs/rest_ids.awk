@@ -16,7 +16,7 @@ BEGIN { n = split(fields, field, " ") }
   }
   if (id == "") next
   object = object $0
-  for (i = 1; i <= n; i++) if (object !~ "\"" field[i] "\" *: *(\"[^\"]|[1-9])") next
+  for (i = 1; i <= n; i++) if (object !~ "\"" field[i] "\" *: *(\"[^\"]|[1-9]|true)") next
   print id
   id = ""
 }
