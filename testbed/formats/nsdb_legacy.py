@@ -1,6 +1,6 @@
 """ZooKeeper's nodes as MidoNet up to 2015.06 writes them, made from the same things as the REST API's answers (see rest.py).
 
-An object is JSON, and a relation is a child. There are no balancers, port groups or traces. Neither are the indexes that only
+An object is JSON, and a relation is a child. There are no balancers or traces. Neither are the indexes that only
 MidoNet reads, such as a device's list of its ports, or the configured routes in a routing table.
 tests/unit/simulator/test_nsdb.py holds the result to a real tree.
 """
@@ -32,7 +32,7 @@ def nodes(things):
     """Every node by its path. A parent comes before its children."""
     cloud = _Cloud(things)
     tree = {}
-    for part in (cloud.hosts, cloud.bridges, cloud.routers, cloud.ports, cloud.bgp, cloud.filters, cloud.neutron):
+    for part in (cloud.hosts, cloud.bridges, cloud.routers, cloud.ports, cloud.port_groups, cloud.bgp, cloud.filters, cloud.neutron):
         for path, node in part():
             add(tree, f"{ROOT}/{path}", node)
     return tree
@@ -183,6 +183,13 @@ class _Cloud(Things):
             yield from _folders(own, "active")
             if port.get("active"):
                 yield f"{own}/active/{port['hostId']}", Node(is_ephemeral=True)
+
+    def port_groups(self):
+        for group in self.all("port_groups"):
+            own = f"port_groups/{group['id']}"
+            yield own, _object(_named(group) | _fields(group, "stateful", False))
+            yield from _folders(own, "ports")
+            yield from ((f"{own}/ports/{member['portId']}", Node()) for member in self.having("group_ports", "portGroupId", group["id"]))
 
     def bgp(self):
         yield from _folders("device_status", "bgp")

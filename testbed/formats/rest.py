@@ -1,8 +1,9 @@
 """The REST API of both generations: media types, objects and errors as the real one gives them, made from plain things.
 
 Things are lists of dictionaries by kind, in the API's own field names: hosts, interfaces, bindings, tunnel_zones, members, routers, ports,
-routes, bridges, subnets, dhcp_hosts, mac_ports, ip_macs, chains, rules, ip_addr_groups, ip_addrs, traces; bgp_peers and bgp_networks (5.x);
-bgps and ad_routes (up to 2015.06). A thing that the API shows below another one has that one's identity, whether the API shows it or not.
+routes, bridges, subnets, dhcp_hosts, mac_ports, ip_macs, chains, rules, ip_addr_groups, ip_addrs, port_groups, group_ports, traces;
+bgp_peers and bgp_networks (5.x); bgps and ad_routes (up to 2015.06).
+A thing that the API shows below another one has that one's identity, whether the API shows it or not.
 `system_state` is one dictionary, of the fields that differ from the usual.
 """
 
@@ -18,9 +19,9 @@ KINDS = {
     "routers": "Router", "ports": "Port", "routes": "Route", "bridges": "Bridge", "subnets": "DhcpSubnet", "dhcp_hosts": "DhcpHost",
     "mac_ports": "MacPort", "ip_macs": "IP4Mac", "chains": "Chain", "rules": "Rule", "traces": "TraceRequest",
     "bgp_peers": "BgpPeer", "bgp_networks": "BgpNetwork", "bgps": "Bgp", "ad_routes": "AdRoute", "vteps": "VTEP",
-    "ip_addr_groups": "IpAddrGroup", "ip_addrs": "IpAddrGroupAddr",
+    "ip_addr_groups": "IpAddrGroup", "ip_addrs": "IpAddrGroupAddr", "port_groups": "PortGroup", "group_ports": "PortGroupPort",
 }  # fmt: skip
-ROOTS = ("hosts", "tunnel_zones", "routers", "ports", "bridges", "chains", "traces", "vteps", "ip_addr_groups")
+ROOTS = ("hosts", "tunnel_zones", "routers", "ports", "bridges", "chains", "traces", "vteps", "ip_addr_groups", "port_groups")
 # Objects that the API gives by their identity, but in no list of their own.
 SINGLE = ("bgps",)
 BELOW = {
@@ -30,7 +31,7 @@ BELOW = {
     ("routers", "bgp_networks"): ("bgp_networks", "routerId"), ("ports", "bgps"): ("bgps", "portId"),
     ("bgps", "ad_routes"): ("ad_routes", "bgpId"), ("bridges", "ports"): ("ports", "deviceId"), ("bridges", "dhcp"): ("subnets", "bridgeId"),
     ("bridges", "mac_table"): ("mac_ports", "bridgeId"), ("bridges", "arp_table"): ("ip_macs", "bridgeId"), ("chains", "rules"): ("rules", "chainId"),
-    ("ip_addr_groups", "ip_addrs"): ("ip_addrs", "ipAddrGroupId"),
+    ("ip_addr_groups", "ip_addrs"): ("ip_addrs", "ipAddrGroupId"), ("port_groups", "ports"): ("group_ports", "portGroupId"),
 }  # fmt: skip
 
 # Versions of media types that are served, the one for */* first; 1 where nothing stands.
@@ -42,7 +43,7 @@ VERSIONS = {
 }  # fmt: skip
 NO_PLAIN_JSON = ("DhcpSubnet", "DhcpHost", "HostInterfacePort", "TunnelZoneHost")
 # 5.x: these take exactly one type, which may be a wildcard, and answer */* in application/json.
-ONE_TYPE = ("Host", "TunnelZone", "Router", "Port", "Bridge", "Chain", "Rule", "TraceRequest", "BgpPeer", "BgpNetwork", "VTEP")
+ONE_TYPE = ("Host", "TunnelZone", "Router", "Port", "Bridge", "Chain", "Rule", "TraceRequest", "BgpPeer", "BgpNetwork", "VTEP", "PortGroup")
 JSON = "application/json"
 ERROR = "application/vnd.org.midonet.Error-v1+json"
 CONSTANTS = {

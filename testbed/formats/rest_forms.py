@@ -121,6 +121,8 @@ uri@{_OF_SUBNET} hosts@{_OF_SUBNET}/hosts
     "IP4Mac": "ip macAddr mac uri@bridges/{bridgeId}/arp_table/{ip}_{mac-}",
     "IpAddrGroup": f"id name {_GROUP_LINKS}",
     "IpAddrGroupAddr": _GROUP_ADDRESS,
+    "PortGroup": "id tenantId name stateful=false uri@port_groups/{id} ports@port_groups/{id}/ports",
+    "PortGroupPort": "portGroupId portId portGroup@port_groups/{portGroupId} uri@port_groups/{portGroupId}/ports/{portId} port",
     "Chain": "id tenantId name uri@chains/{id} rules@chains/{id}/rules",
     "Rule": f"""
 type {_CONDITION_OLD} id chainId type action meterName position flowAction? natTargets? jumpChainName? jumpChainId? uri@rules/{{id}}
@@ -185,6 +187,8 @@ uri@{_OF_SUBNET} hosts@{_OF_SUBNET}/hosts
     "IP4Mac": "ip mac uri@bridges/{bridgeId}/arp_table/{ip}_{mac-}",
     "IpAddrGroup": f"id name ipAddrPorts=[] inboundChainId outboundChainId ruleIds=[] {_GROUP_LINKS}",
     "IpAddrGroupAddr": _GROUP_ADDRESS,
+    "PortGroup": "id tenantId name stateful=false ports@port_groups/{id}/ports uri@port_groups/{id}",
+    "PortGroupPort": "portGroupId portId portGroup@port_groups/{portGroupId} port uri@port_groups/{portGroupId}/ports/{portId}",
     "Chain": "id tenantId name rules@chains/{id}/rules uri@chains/{id}",
     "Rule": f"""
 type {_CONDITION} id chainId type meterName position flowAction? natTargets? jumpChainName? jumpChainId? uri@rules/{{id}}

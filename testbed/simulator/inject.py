@@ -343,7 +343,15 @@ def _routers_drop_pings(fleet: Fleet, _host: Host, quiet: bool, _chance: random.
     fleet.routers_drop_pings, fleet.quiet_tunnels = True, quiet
 
 
+def _leave_port_group(fleet: Fleet, host: Host, _value: bool, _chance: random.Random) -> None:
+    """Take a gateway's uplinks out of the stateful group, and give the VMs the external connectivity that needs it."""
+    fleet.source_nat = True
+    for speaker in host.speakers:
+        speaker.in_port_group = False
+
+
 FLEET_WORDS: dict[str, Any] = {
+    "leave_port_group": _leave_port_group,
     "bind_again": _bind_again,
     "drop_tunnels": _drop_tunnels,
     "drop_large_tunnels": partial(_drop_tunnels, least=1200),

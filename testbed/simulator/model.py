@@ -327,6 +327,7 @@ class Speaker:
     link_up: bool = True
     plugged: bool = True
     bound: bool = True
+    in_port_group: bool = True  # the edge router's stateful one
     software: str = "quagga"
     vty: int = 2605
     log: list[tuple[int, str]] = field(default_factory=list)  # seconds ago, message
@@ -511,6 +512,7 @@ class Fleet:
     networks_elsewhere: list[tuple[str, str]] = field(default_factory=list)  # id and name of those that Neutron alone knows
     announced: tuple[str, ...] = ("198.51.100.0/24",)  # the networks that NSDB has for the edge router to announce
     group_admits: tuple[str, ...] = ("icmp", "tcp", "udp")
+    source_nat: bool = False  # the tenant's router links its network to the edge router
     dhcp_mtu: int = 0  # of the tenant's subnet; 0: whatever the agents work out
     lone_lost: set[tuple[str, str]] = field(default_factory=set)  # pairs of host and address between which one packet of a ping was lost
     more_bindings: list[tuple[str, str, str]] = field(default_factory=list)  # host id, interface, virtual port, beside those of hosts

@@ -48,6 +48,9 @@ def api(world: World) -> rest.Api:
         "rules": list(_rules(fleet)),
     }  # fmt: skip
     things |= _bgp_of_ports(world) if fleet.generation == "legacy" else _bgp_of_router(fleet)
+    things |= _port_group(fleet)
+    if fleet.source_nat:
+        things |= {kind: _merged(things[kind], rows) for kind, rows in _source_nat(fleet).items()}
     return rest.Api(fleet.generation, _with_tenants(world, things) if fleet.neutron else things)
 
 
@@ -64,6 +67,7 @@ def _with_tenants(world: World, things: dict[str, list[Row]]) -> Mapping[str, ob
         **things,
         **{kind: things.get(kind, []) + rows for kind, rows in translated.items()},
         "routers": _merged(translated["routers"], things["routers"]),
+        "port_groups": _merged(things["port_groups"], translated["port_groups"]),
         "neutron": {**neutron, "ports": _merged(neutron["ports"], bindings)},
     }
 
@@ -173,6 +177,44 @@ def _uplinks(world: World) -> Iterator[Row]:
         if one.bound and host.agent:
             row |= {"hostId": host.agent.listed_id or host.agent.host_id, "interfaceName": one.interface}
         yield row | {"active": one.plugged and world.alive(host), "bgpStatus": _status(world, host, one)}
+
+
+def _port_group(fleet: Fleet) -> dict[str, list[Row]]:
+    """Return the stateful group of the uplinks. Neutron makes it in 5.x, and the operator up to 2015.06."""
+    group = translator.uplink_group(fleet.router_id, fleet.tenant_id)
+    if fleet.generation == "legacy":
+        group |= {"id": f"{fleet.router_id[:24]}{1:012x}", "name": "uplinks"}
+    members: list[Row] = [{"portGroupId": group["id"], "portId": one.port} for _host, one in _speakers(fleet) if one.in_port_group]
+    return {"port_groups": [group], "group_ports": members}
+
+
+def _source_nat(fleet: Fleet) -> dict[str, list[Row]]:
+    """Return the rows that link the tenant's router to its network and, through SNAT, to the edge router."""
+    router, interface = fleet.tenant_router_id, fleet.tenant_port_id
+    on_bridge, gateway, on_edge, inbound, outbound, snat, reverse = (f"{router[:24]}{number:012x}" for number in range(7))
+    public = "198.51.100.254"
+    target = {"addressFrom": public, "addressTo": public, "portFrom": 1024, "portTo": 65535}
+    static = {"type": "Normal", "weight": 100}
+    first = {"position": 1, "flowAction": "accept", "action": "accept"}
+    return {
+        "routers": [{"id": router, "inboundFilterId": inbound, "outboundFilterId": outbound}],
+        "ports": [
+            {"id": interface, "peerId": on_bridge},
+            {"id": on_bridge, "type": "Bridge", "deviceId": fleet.bridge_id, "peerId": interface},
+            _router_port(gateway, router, "169.254.255.2/30", "ac:ca:ba:ff:00:02") | {"peerId": on_edge},
+            _router_port(on_edge, fleet.router_id, "169.254.255.1/30", "ac:ca:ba:ff:00:03") | {"peerId": gateway},
+        ],
+        "routes": [
+            _route(router, "10.9.0.0/16", interface) | static,
+            _route(router, "0.0.0.0/0", gateway) | static,
+            _route(fleet.router_id, f"{public}/32", on_edge) | static,
+        ],
+        "chains": [{"id": inbound, "name": f"OS_PRE_ROUTING_{router}"}, {"id": outbound, "name": f"OS_POST_ROUTING_{router}"}],
+        "rules": [
+            {"id": snat, "chainId": outbound, "type": "snat", "outPorts": [gateway], "natTargets": [target], **first},
+            {"id": reverse, "chainId": inbound, "type": "rev_snat", "inPorts": [gateway], "nwDstAddress": public, "nwDstLength": 32, **first},
+        ],
+    }
 
 
 def _inner(fleet: Fleet) -> list[Row]:

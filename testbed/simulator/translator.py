@@ -50,6 +50,12 @@ def _derived_id(*words: object) -> str:
     return str(uuid.uuid5(uuid.NAMESPACE_OID, " ".join(map(str, words))))
 
 
+def uplink_group(router: str, tenant: str) -> Row:
+    """Return the stateful port group of a router's uplinks, with the ID that MidoNet derives."""
+    identity = str(uuid.UUID(int=uuid.UUID(router).int ^ 0x3FB30E769F5001F1250C3C4FB09A6A18))
+    return {"id": identity, "name": f"OS_PORT_GROUP_{identity}", "tenantId": tenant, "stateful": True}
+
+
 def _split(prefix: str) -> tuple[str, int]:
     address, _slash, length = prefix.partition("/")
     return address, int(length or 32)
@@ -260,9 +266,9 @@ class _Translator:
 
     def _add_port_groups(self, router: Row) -> str:
         """One for the router's uplinks, and one for its interfaces, whose ID is returned."""
-        uplinks, interfaces = _derived_id(router["id"], "uplinks"), _derived_id(router["id"], "interfaces")
+        interfaces = _derived_id(router["id"], "interfaces")
         self.things["port_groups"] += [
-            {"id": uplinks, "name": f"OS_PORT_GROUP_{uplinks}", "tenantId": router["tenant_id"], "stateful": True},
+            uplink_group(router["id"], router["tenant_id"]),
             {"id": interfaces, "name": f"OS_PORT_GROUP_ROUTER_INTF_{router['id']}", "tenantId": router["tenant_id"], "stateful": False},
         ]
         return interfaces

@@ -36,7 +36,7 @@ def things_of(listings: dict[str, Any]) -> dict[str, Any]:
     things: dict[str, Any] = defaultdict(list, neutron={})
     for path, rows in listings.items():
         parts = path.split("/")[1:]
-        if len(parts) == 1 and parts[0] in (*rest.ROOTS, *nsdb.SERVICES, "port_groups"):
+        if len(parts) == 1 and parts[0] in (*rest.ROOTS, *nsdb.SERVICES):
             things[parts[0]] = rows
         elif len(parts) == 2 and parts[0] == "neutron":
             things["neutron"][parts[1]] = rows
@@ -45,8 +45,6 @@ def things_of(listings: dict[str, Any]) -> dict[str, Any]:
             things[kind] += [row | {parent: parts[1]} for row in rows]
         elif parts[::2] == ["bridges", "dhcp", "hosts"]:
             things["dhcp_hosts"] += [row | {"bridgeId": parts[1], "subnetPrefix": parts[3].partition("_")[0]} for row in rows]
-        elif parts[::2] == ["port_groups", "ports"]:
-            things["group_ports"] += [row | {"portGroupId": parts[1]} for row in rows]
     return things
 
 

@@ -161,7 +161,9 @@ def rules(api: rest.Api) -> str:
     found = client.rules(chains)
     found += client.rules(chain for chain in _references(found, "jumpChainId") if chain not in chains)
     client.each("/ip_addr_groups/ID/ip_addrs", _references(found, "ipAddrGroup"), "collection.IpAddrGroupAddr-v1")
-    client.each("/port_groups/ID/ports", _references(found, "portGroup", "inPortGroup", "outPortGroup"), "collection.PortGroupPort-v1")
+    stateful = _ids(client.each("/ID", ["port_groups"], "collection.PortGroup-v1"), "stateful")
+    groups = {*map(str, stateful), *_references(found, "portGroup", "inPortGroup", "outPortGroup")}
+    client.each("/port_groups/ID/ports", sorted(groups), "collection.PortGroupPort-v1")
     bridges = _ids(unseen.get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))
     client.each("/bridges/ID/arp_table", bridges, "collection.IP4Mac-v1")
     client.each("/bridges/ID/mac_table", bridges, "collection.MacPort-v2")

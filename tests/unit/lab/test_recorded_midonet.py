@@ -21,7 +21,7 @@ BASE = {"legacy": "http://127.0.0.1:8080/midonet-api", "v5": "http://127.0.0.1:8
 VERSION = re.compile(r"\.v(\d)")
 # What neither the lab nor the generator has.
 OTHERS = re.compile(
-    r"(health_monitors|ip_addr_groups|l2insertions|load_balancers|mirrors|neutron|pools|pool_members|port_groups|qos_policies|service_containers|"
+    r"(health_monitors|ip_addr_groups|l2insertions|load_balancers|mirrors|neutron|pools|pool_members|qos_policies|service_containers|"
     r"tenants|versions|vips|vteps|write_version)(__|\.)|.*__(dhcpV6|peer_ports|vxlan_ports)\."
 )
 

@@ -14,6 +14,7 @@ def of(topology, state):
     links = {host["id"]: state.interfaces(host["id"]) for host in topology["hosts"]}
     tenant = Tenant(topology)
     made = tenant.things()
+    group = _paired(router, topology["zone"]["id"])
     things = {
         **made,
         "hosts": [
@@ -33,6 +34,8 @@ def of(topology, state):
         "members": [{"tunnelZoneId": topology["zone"]["id"], "hostId": row["host_id"], "ipAddress": row["address"]} for row in topology["members"]],
         "routers": [{"id": router, "name": topology["router"]["name"], "asNumber": topology["router"]["asn"]}, *made["routers"]],
         "ports": [*_ports(topology, state, network, {port["id"] for port in tenant.filtered_ports()}), *made["ports"]],
+        "port_groups": [{"id": group, "name": "uplinks", "tenantId": "admin", "stateful": True}],
+        "group_ports": [{"portGroupId": group, "portId": uplink["port"]} for uplink in uplinks],
         "subnets": [{**subnet, "defaultGateway": GATEWAY, "serverAddr": "10.0.0.2", "dnsServerAddrs": [], "enabled": True}],
         "dhcp_hosts": [{**subnet, "macAddr": row["mac"], "ipAddr": row["address"]} for row in topology["vm_ports"]],
         "mac_ports": [
