@@ -241,7 +241,7 @@ checks:
   - id: topology.promises
     asserts: >-
       Running VMs reach their neighbours, floating IPs and the outside as their security groups allow, each public address is announced and
-      reached from each uplink, and the tables of a network agree.
+      reached from each uplink, gateways share their flow state, and the tables of a network agree.
     not_in_trace: true
     keeps: [key]
     subjects: fleet.topology_problems

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ..network.ip import contains, is_ipv4
 from .links import subnet_of
-from .model import BgpNetwork, Listing, Topology
+from .model import BgpNetwork, BgpPeer, Listing, Port, Route, Topology
 
 
 class Announcements:
@@ -62,3 +62,19 @@ class Announcements:
         sessions = self.port_sessions(edge)
         of_sessions = [peer.bgp_networks for peer in self._topology.port_bgp_peers.known if peer.id in sessions]
         return of_sessions or [self._topology.routers.resolve(edge).bgp_networks]
+
+
+def is_peer_of(uplink: Port, peer: BgpPeer) -> bool:
+    """Tell whether a BGP session runs over an uplink."""
+    if not is_ipv4(peer.address):
+        return False
+    if peer.port_id:
+        return peer.port_id == uplink.id
+    return peer.router_id == uplink.device_id and is_ipv4(uplink.network) and contains(str(uplink.network), peer.address)
+
+
+def is_established(uplink: Port, peer: BgpPeer, routes: list[Route]) -> bool:
+    """Tell by a learned route or by the daemon's status, which not every source has."""
+    has_route = any(route.learned is not False and (route.port_id, route.gateway) == (uplink.id, peer.address) for route in routes)
+    states = [session.state for session in uplink.bgp_sessions or () if session.address == peer.address]
+    return uplink.is_active and (has_route or "established" in states or "state = Established" in (peer.status or ""))

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from ...network.ip import contains, is_ipv4
 from ...texts import t
+from ..announcements import is_established, is_peer_of
 from ..explain import names
 from ..model import BgpPeer, Port, Route, Topology
 
@@ -63,23 +63,8 @@ def _sessions_down(topology: Topology) -> Iterator[tuple[Port, BgpPeer]]:
         if router not in topology.routers or not routes.is_whole:
             continue
         for uplink in uplinks:
-            peers = (peer for peer in topology.bgp_peers.known if _is_peer_of(uplink, peer))
-            yield from ((uplink, peer) for peer in peers if not _is_established(uplink, peer, routes.known))
-
-
-def _is_peer_of(uplink: Port, peer: BgpPeer) -> bool:
-    if not is_ipv4(peer.address):
-        return False
-    if peer.port_id:
-        return peer.port_id == uplink.id
-    return peer.router_id == uplink.device_id and is_ipv4(uplink.network) and contains(str(uplink.network), peer.address)
-
-
-def _is_established(uplink: Port, peer: BgpPeer, routes: list[Route]) -> bool:
-    """Tell by a learned route or by the daemon's status, which not every source has."""
-    has_route = any(route.learned is not False and (route.port_id, route.gateway) == (uplink.id, peer.address) for route in routes)
-    states = [session.state for session in uplink.bgp_sessions or () if session.address == peer.address]
-    return uplink.is_active and (has_route or "established" in states or "state = Established" in (peer.status or ""))
+            peers = (peer for peer in topology.bgp_peers.known if is_peer_of(uplink, peer))
+            yield from ((uplink, peer) for peer in peers if not is_established(uplink, peer, routes.known))
 
 
 def _add_default_route(topology: Topology, uplink: Port, peer: BgpPeer) -> None:

@@ -105,7 +105,8 @@ class Examiner:
             return next(map(Found, presence_edits(self.versions, str(passed[0].outcomes[0].steps[0].port))), None)
         if not passed or not failed:
             return None
-        found = self._receiver_edit(witness) or self._path_edit(passed, failed)
+        on_path = [trip for trip in failed if not trip.lacks_state]  # port groups are on no path
+        found = self._receiver_edit(witness) or self._path_edit(passed, on_path)
         return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _world(witness.example)))
 
     def _receiver_edit(self, witness: Witness) -> Found | None:

@@ -37,6 +37,8 @@ class Loss:
     @property
     def effect(self) -> str:
         """Such as "web1 gets no reply from db1 on tcp/5432"."""
+        if self.round_trip.lacks_state:
+            return "some connections to the outside fail: their replies return by a gateway that has no flow state for them"
         source, destination, service = self.question
         verb = "gets no reply from" if self.round_trip.reply else "cannot reach"
         dialled = "" if destination.dialled in (None, destination.address) else f" at {destination.dialled}"
@@ -49,7 +51,7 @@ class Loss:
         return next(specific, None) if self._goal.kind == "outside" else None
 
     def is_exempt(self, promise: Promise, grants: Grants) -> bool:
-        return (
+        return not self.round_trip.lacks_state and (
             self._is_disabled_on_a_host()
             or self._edge_has_no_way_out()
             or self._misses_member()

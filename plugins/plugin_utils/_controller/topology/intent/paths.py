@@ -158,7 +158,8 @@ class Paths:
             yield from self._explain_filtered(promise, reach, filtered)
         # Count only what fails whichever port SNAT picks. Port forwarding steals the replies to a single port, which nobody notices.
         by_every_snat_port = ~self._space.snat_port.forget(~missing)
-        yield from self._explain_lost(promise, by_every_snat_port - unknown - filtered)
+        filtered_with_state = self._space.return_path.given(filtered, 0)
+        yield from self._explain_lost(promise, by_every_snat_port - unknown - filtered - filtered_with_state)
 
     def _missing(self, promise: Promise, reach: Reach, among: Connections) -> Connections:
         """The part of `among` that fails, with the chances by which it does. If one VM is the destination, no other may answer."""

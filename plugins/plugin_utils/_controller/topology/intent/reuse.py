@@ -41,7 +41,9 @@ class Reuse:
     def __init__(self, engine: Engine, internet: Connections, earlier: Proofs) -> None:
         space = self._space = engine.space
         self._engine = engine
-        self._islands = Islands(engine.topology, repr(list(space.server.partition(internet).values())))
+        # No island holds the BGP sessions of 2015.06, on which return paths depend.
+        return_paths = [(path.uplink.id, path.prefixes) for paths in engine.flow_state.return_paths.values() for path in paths]
+        self._islands = Islands(engine.topology, repr([list(space.server.partition(internet).values()), return_paths]))
         self._addresses = dict(self._islands.by_key.values())
         self._earlier = earlier if earlier.shared <= self._addresses.keys() else Proofs()
 

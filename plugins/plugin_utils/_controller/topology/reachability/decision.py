@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
-from functools import cached_property
+from functools import cache, cached_property, partial
 
 from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, contains
@@ -14,9 +14,10 @@ from .. import audit
 from ..announcements import Announcements
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule, lost_chain, lost_group, lost_reply_rule
-from ..explain import drops, names, security_groups, wrong_nat, wrong_routes
+from ..explain import drops, names, port_groups, security_groups, wrong_nat, wrong_routes
 from ..explain.drops import Decision
 from ..explain.remedies import Command, midonet_cli, remedy
+from ..flow_state import FlowState
 from ..links import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..model import GroupRule, Rule, Topology
 from ..simulation import DropReason, Ending, Outcome, Step, StepKind
@@ -42,6 +43,8 @@ class Decider:
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
         self._wrong_routes = wrong_routes.WrongRoutes(topology)
+        self.flow_state = FlowState(topology)
+        self.explain_unshared_state = cache(partial(port_groups.unshared_state, topology))
 
     @cached_property
     def problems(self) -> list[Problem]:

@@ -18,12 +18,13 @@ from ..explain import changes, names
 from ..explain.drops import Decision
 from ..explain.names import Named
 from ..explain.remedies import remedy
+from ..flow_state import ReturnPath
 from ..links import device_of, nearest_uplinks, subnet_of
 from ..model import NotSimulated, Port, Topology
 from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
 from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
-from .decision import Decider
+from .decision import Decider, Undecided
 from .next_hop import next_hop
 from .question import Question, destination_address
 
@@ -43,6 +44,7 @@ class RoundTrip:
     reply      None if the request does not arrive, or if only its delivery counts (Service.is_one_way)
     arrival    where the request leaves the virtual topology, with its last headers
     decision   why it is blocked or unknown
+    lacks_state  it is blocked only because the reply enters at a gateway without the connection's flow state
     """
 
     verdict: Reachability
@@ -51,6 +53,7 @@ class RoundTrip:
     arrival: Ending | None = None
     decision: Decision | None = None
     conditions: tuple[str, ...] = ()
+    lacks_state: bool = False
 
     @property
     def outcomes(self) -> list[Outcome]:
@@ -91,9 +94,9 @@ def round_trips(topology: Topology, question: Question, decider: Decider, world:
 
 
 def worst(possible: Sequence[RoundTrip]) -> RoundTrip:
-    """A blocked one, or else an unknown one, or else the first."""
+    """Return a blocked one, or else an unknown one, or else the first. Any other obstacle comes before missing flow state."""
     order = (Reachability.BLOCKED, Reachability.UNKNOWN, Reachability.REACHES)
-    return min(possible, key=lambda round_trip: order.index(round_trip.verdict))
+    return min(possible, key=lambda round_trip: (order.index(round_trip.verdict), round_trip.lacks_state))
 
 
 def verdict_of(possible: Sequence[RoundTrip]) -> Reachability:
@@ -123,6 +126,8 @@ def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str
         return f"the virtual topology lets {source.label} reach {goal}"
     if verdict is Reachability.UNKNOWN:
         return f"whether {source.label} can reach {goal} was not simulated: {shown.decision.text}"
+    if shown.lacks_state:
+        return f"some connections from {source.label} to {goal} lose their replies, because {shown.decision.text}"
     leg = "the reply is lost, because " if shown.reply else ""
     if verdict is Reachability.DEPENDS:
         return f"{source.label} cannot reach {goal} if {' and '.join(shown.conditions)}: {leg}{shown.decision.text}"
@@ -336,7 +341,33 @@ class _Conversation:
         if decision:
             yield RoundTrip(Reachability.BLOCKED, request, None, arrival, decision, tuple(before))
             return
-        for reply in self._simulate(port.id, self._reply_packet(port, arrival.packet), request.state):
+        yield from self._reply_by(port, request, arrival, before, request.state)
+        client = arrival.packet.source
+        for path in self.decider.flow_state.return_paths.get(port.id, ()):
+            is_on_link = port.network is not None and contains(port.network, client)
+            if not is_on_link and any(contains(prefix, client) for prefix in path.prefixes):
+                yield from self._reply_by_other_uplink(path, request, arrival, before)
+
+    def _reply_by_other_uplink(self, path: ReturnPath, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[RoundTrip]:
+        """Send the reply with the state that this gateway has. Blame the port group only if the missing state would let it through."""
+        uplink = path.uplink
+        conditions = (*before, f"the reply returns by {names.port(self.topology, uplink.id)}")
+        with_state = list(self._reply_by(uplink, request, arrival, conditions, request.state))
+        if path.shares_state or uplink.host_id in self.decider.flow_state.gateways_informed_by(request.steps[0].port):
+            yield from with_state
+            return
+        would_reach = any(trip.verdict is Reachability.REACHES for trip in with_state)
+        no_state = replace(request.state, connections=frozenset(), bindings={})
+        for trip in replace(self, decider=Undecided(self.topology))._reply_by(uplink, request, arrival, conditions, no_state):
+            if trip.verdict is not Reachability.BLOCKED:
+                yield trip
+            elif would_reach:
+                yield replace(trip, decision=self.decider.explain_unshared_state(uplink.device_id), lacks_state=True)
+            else:
+                yield from with_state
+
+    def _reply_by(self, port: Port, request: Outcome, arrival: Ending, before: Sequence[str], state: State) -> Iterator[RoundTrip]:
+        for reply in self._simulate(port.id, self._reply_packet(port, arrival.packet), state):
             conditions = _joined(before, reply.conditions)
             if conditions is not None:
                 yield self._check_reply(request, reply, arrival, conditions)
@@ -367,7 +398,7 @@ class _Conversation:
         """A VM replies through its own next hop, which need not be the router that the request came from."""
         reply = request.reply()
         if port.kind == "router":
-            return replace(reply, source_mac=REMOTE_MAC)
+            return replace(reply, source_mac=REMOTE_MAC, destination_mac=str(port.mac))
         router_mac = self._router_mac(port, self._next_hop_back(port, request))
         return replace(reply, destination_mac=router_mac or reply.destination_mac)
 

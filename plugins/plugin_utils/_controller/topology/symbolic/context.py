@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from ...network.packet import ARP, ECHO_REPLY
 from ..announcements import Announcements
 from ..explain import drops
+from ..flow_state import FlowState
 from ..model import Device, NotSimulated, Port, Router, Rule, Topology
 from ..simulation import balancer
 from ..simulation.router import own_addresses
@@ -37,6 +38,7 @@ class Context:
         self.switched: set[tuple[str | None, Port]] = set()  # as in Engine
         self._routed_upstream = routed_upstream
         self._announcements = Announcements(topology)
+        self.flow_state = FlowState(topology)
         self.matcher = cache(partial(Matcher, topology, space))
         self.chain = cache(partial(compile_chain, topology, space, self.matcher))
         self.routing_table = cache(partial(RoutingTable, topology, space))

@@ -44,12 +44,14 @@ class Engine:
         self.space = space
         self._context = Context(topology, space, routed_upstream)
         self.switched = self._context.switched
+        self.flow_state = self._context.flow_state
         self._summary = cache(partial(summarise, self._context))
 
     def reach(self, guest: Guest, among: Connections | None = None) -> Reach:
         """The dispositions of a VM's connections from one address. among: follow only these. The sets do not mention Space.client."""
         self.space.collect_garbage()
-        request = self._context.request(guest.address, self.space.server, source_mac=guest.mac, first_port=guest.port_id)
+        informed = self.flow_state.gateways_informed_by(guest.port_id)
+        request = self._context.request(guest.address, self.space.server, source_mac=guest.mac, first_port=guest.port_id, informed=informed)
         requests = _Requests(self._context, request, guest.port_id, partial(self._summary, pings_routers=among is None))
         flow = Flow(self.space.everything if among is None else among, request)
         requests.attempt(partial(hosts.send_from_vm, requests), guest, flow)
@@ -151,7 +153,8 @@ class _Requests(RequestLeg):
 
     def enter_by_one_of(self, uplinks: list[Port], flow: Flow) -> None:
         for uplink, chosen in flow.split_by(self.space.uplink, uplinks):
-            self.attempt(partial(hosts.send_from_outside, self), uplink, chosen)
+            informed = self.context.flow_state.gateways_informed_by(uplink.id)
+            self.attempt(partial(hosts.send_from_outside, self), uplink, chosen.rewrite(informed=informed))
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
         """Use the device's shared summary where paths fan out (to many neighbours, or at an edge router), and forward the rest as usual."""

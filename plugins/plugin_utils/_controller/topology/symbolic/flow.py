@@ -48,6 +48,8 @@ class State(Struct, frozen=True):
 
     learned_port  where the answer to ARP for destination_mac came from; the bridge prefers that to its MAC table
     choices       how many of Space.choices are used up
+    informed      of a request, FlowState.gateways_informed_by() its sender
+    lacks_state   it is a reply that entered at a gateway without the connection's flow state
     """
 
     source: Address
@@ -68,6 +70,8 @@ class State(Struct, frozen=True):
     direction_was_asked: bool = False
     is_made_by_router: bool = False
     bindings: tuple[Binding, ...] = ()
+    informed: frozenset[str | None] = frozenset()
+    lacks_state: bool = False
     devices_entered: int = 0
     choices: int = 0
     vlan: None = None

@@ -96,13 +96,26 @@ def send_reply(leg: Leg, port: Port, request: Flow) -> None:
     """
     reply = Flow(request.connections, leg.context.reply_to(request.state))
     if port.kind == "router":
-        send_from_outside(leg, port, reply)
+        _reply_from_outside(leg, port, reply, request.state)
         return
     reply = reply.rewrite(first_port=port.id, source_mac=request.state.destination_mac, destination_mac=request.state.source_mac)
     routed = merge(list(_replies_via_gateways(leg, port, reply)))
     direct = reply.without(leg.space.union(flow.connections for flow in routed))
     for flow in (*routed, direct):
         leg.attempt(leg.enter, port, flow)
+
+
+def _reply_from_outside(leg: Leg, egress: Port, reply: Flow, request: State) -> None:
+    """Send replies into each uplink that attracts them, with the flow state that its gateway has."""
+    is_for = partial(leg.context.within_any, reply.state.destination)
+    for number, path in enumerate(leg.context.flow_state.return_paths.get(egress.id, ()), 1):
+        attracted = is_for(path.prefixes) - is_for([egress.network] if egress.network else [])
+        diverted = reply.only(attracted & leg.space.return_path.equal_to(number))
+        reply = reply.without(diverted.connections)
+        if not path.shares_state and path.uplink.host_id not in request.informed:
+            diverted = diverted.rewrite(is_return=False, bindings=(), lacks_state=True)
+        leg.attempt(partial(send_from_outside, leg), path.uplink, diverted)
+    send_from_outside(leg, egress, reply)
 
 
 def _replies_via_gateways(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:

@@ -110,7 +110,8 @@ class Leg(ABC):
         for reason, connections in result.unknown.items():
             self.record(Disposition.UNKNOWN, connections, reason)
         for rule, connections in result.dropped:
-            if not self.context.is_fixed_drop(rule):
+            # Nobody chose to filter a reply that only lacks its state.
+            if not self.context.is_fixed_drop(rule) and not flow.state.lacks_state:
                 self.record(Disposition.FILTERED, connections, rule.id)
         return result.passed
 

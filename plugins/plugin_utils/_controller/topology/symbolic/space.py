@@ -73,8 +73,9 @@ class Space:
     remote_ipv6   the far end, where only a port's filter is computed
     receiver      where a request arrives; only Reach.labelled() sets it
     server_port   of ICMP, its two bytes are icmp_type and icmp_code. No set mentions the ports of a packet that has none
-    snat_port, uplink, choices, agent_restarted
-                  chance: what the client cannot choose. choices[n] decides the n-th pick among routes, members or targets
+    snat_port, uplink, return_path, choices, agent_restarted
+                  chance: what the client cannot choose. choices[n] decides the n-th pick among routes, members or targets.
+                  With return_path 0, a reply enters by the uplink that its request left by
     valid         leaves out port 0, protocol 0, and DHCP, which agents take before any rule
     one_way       what gets no reply of its own: fragments, and ICMP other than pings. An ICMP error belongs to no known connection
     two_way       what agents track, so that its reply needs no rule: whole TCP and UDP packets, and pings
@@ -100,6 +101,7 @@ class Space:
         self.client_port = Variable(manager, manager.add_vars(16))
         self.snat_port = Variable(manager, manager.add_vars(16))
         self.uplink = Variable(manager, manager.add_vars(_CHOICE_BITS))
+        self.return_path = Variable(manager, manager.add_vars(_CHOICE_BITS))
         self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _choice in range(_MOST_CHOICES)]
         self.agent_restarted = Variable(manager, manager.add_vars(1)).equal_to(1)
         self._chance = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))

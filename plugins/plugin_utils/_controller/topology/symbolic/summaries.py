@@ -160,5 +160,5 @@ def as_reply_to(context: Context, request: State, reply: State) -> State:
         destination=mirrored.destination,
         source_port=mirrored.source_port,
         destination_port=mirrored.destination_port,
-        bindings=request.bindings,
+        bindings=() if reply.lacks_state else request.bindings,
     )

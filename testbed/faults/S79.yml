@@ -1,0 +1,9 @@
+---
+id: S79
+title: An uplink is outside the edge router's stateful port group
+# H keeps a second gateway free of other faults: one gateway alone needs no group.
+hosts: {G: gateway, H: gateway}
+expect: {causes: [topology.promises@*], never: [overlay.tunnel, bgp.session], cards: 1}
+simulator:
+  - {host: G, leave_port_group: true}
+lab: {impossible: the stand-in agents exchange no flow state; tests/recorded/gateways has a real record}
