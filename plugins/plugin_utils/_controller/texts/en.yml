@@ -622,6 +622,7 @@ trace_answer:
   not_delivered: Tunnel packets from {a} reach the interface of {y}, but are not delivered to {b}.
   not_reassembled: 'Tunnel packets from {a} are fragmented on the path to {y}, and are not delivered to {b}: they are too large for the path.'
   not_sent: The agent on {x} sends packets from {a} to {b} into the tunnel, but they never leave that host.
+  no_flow_state: '{x} drops the replies to connections that left through another gateway, so it lacks their flow state.'
   stuck: Packets from {a} to {b} are lost inside {x}, after they pass {tap}.
   bounced: Packets from {a} leave the cloud through {y}, and are turned back outside.
   replies_ignored: '{other_tap} on {y} passes the replies on, but {b} acts as if it had not received them.'
@@ -782,6 +783,7 @@ trace_fix:
     test loss and MTU.
   no_handshake: Check the firewall of {b}, and any firewall or router between it and {other_tap} on {y}.
   not_sent: Check the route from {x} to {y}, its ARP entry, the interface's queue, and the firewall rules for outgoing tunnel packets on {x}.
+  no_flow_state: Run troubleshoot. It checks that all uplinks are in one stateful port group, and that flow state reaches {x}.
   stuck: Add -e midonet_mm_trace=true to see what the agent on {x} decides. If it forwards them, check the routes, firewall and filters of {x}.
   not_reassembled: Raise the MTU between {x} and {y} so that tunnel packets fit, or lower the MTU of the VMs' networks.
   bounced: Check the routes, filters and MTU of the router or host that answers.

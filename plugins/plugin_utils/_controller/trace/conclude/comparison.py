@@ -57,7 +57,7 @@ def compare_with_topology(result: TraceResult, forward: Measurements) -> TraceRe
 
 def _prepend_topology_delivers(result: TraceResult, expected: Expectation) -> TraceResult:
     """Unless the path works anyway, open the answer with the news that the virtual topology is not at fault."""
-    if result.outcome == "works":
+    if result.outcome == "works" or result.reason is LossReason.NO_FLOW_STATE:  # the port groups may not have been read
         return result
     delivers = phrase("trace_answer.delivers", traffic=str(expected.traffic.simulated))
     return replace(result, answer=(delivers, result.answer))
@@ -85,6 +85,8 @@ def _is_same_fault(result: TraceResult, forward: Measurements, decision: Decisio
 
 def _packets_pass_despite_topology(result: TraceResult, forward: Measurements) -> bool:
     """Whether packets were seen beyond the point where the topology stops them."""
+    if forward.expected.answer.round_trip.lacks_state:
+        return False  # the connections that use one gateway both ways do pass
     every_hop_saw_them = result.reason is None and bool(result.observations) and all_seen(result.observations)
     if every_hop_saw_them:
         # The topology may stop only the reply, so it takes a whole round trip to contradict it.

@@ -21,6 +21,7 @@ from ..observe.flows import (
     MIN_PING_LOSS_SHARE,
     SMALL_BYTES,
     Flows,
+    count_bytes,
     count_min_packets,
     count_packets,
     flows_of_protocol,
@@ -220,22 +221,29 @@ def _find_lossy_tunnel(traces: _TracePair) -> Lost | None:
     if not _tunnel_counts_are_comparable(traces.requests, traces.replies):
         return None
     both = (traces.requests, traces.replies)
-    arriving_packet_share = prod(measured.arrived_packets / measured.sent_packets for measured in both)
-    arriving_byte_share = prod(measured.arrived_bytes / measured.sent_bytes for measured in both)
+    arriving_packet_share = prod(measured.arrived_packets / count_packets(_sent_to_receiver(measured)) for measured in both)
+    arriving_byte_share = prod(measured.arrived_bytes / count_bytes(_sent_to_receiver(measured)) for measured in both)
     worse = min(traces, key=_arriving_share)
     measured = worse.measured
-    lost_packets = (1 - arriving_packet_share) * measured.sent_packets
+    sent = _sent_to_receiver(measured)
+    lost_packets = (1 - arriving_packet_share) * count_packets(sent)
     if max(arriving_packet_share, arriving_byte_share) > 1 - MIN_LOSS_SHARE or lost_packets < MIN_LOST_PACKETS:
         return None
-    lost_are_large = measured.sent_bytes - measured.arrived_bytes >= SMALL_BYTES * lost_packets
+    lost_are_large = count_bytes(sent) - measured.arrived_bytes >= SMALL_BYTES * lost_packets
     large_pings_fail = measured.sender.underlay_drops_large_pings_to(measured.receiver)
     loss = Loss(
         LossReason.PATH_MTU_EXCEEDED if large_pings_fail else LossReason.SOME_LOST_IN_TUNNEL,
         is_large=lost_are_large and arriving_byte_share < arriving_packet_share / 2,
         percent=min(90, 10 * round(10 * (1 - arriving_packet_share))),
-        sample=measured.sent_packets,
+        sample=count_packets(sent),
     )
     return lost(worse, loss, _mark_tunnel_exit_missed(traces.observations, worse))
+
+
+def _sent_to_receiver(measured: Measurements) -> Flows:
+    """Return the sender's flows without those through other gateways."""
+    tunnelled = [flow for flow in measured.sent_flows if set(flow["tunnel_to"]).intersection(measured.receiver.tunnel_addresses)]
+    return tunnelled if tunnelled and measured.receiver.outside else measured.sent_flows
 
 
 def _tunnel_counts_are_comparable(requests: Measurements, replies: Measurements) -> bool:
@@ -247,13 +255,13 @@ def _tunnel_counts_are_comparable(requests: Measurements, replies: Measurements)
 
 
 def _was_counted_for_whole_interval(measured: Measurements) -> bool:
-    return bool(measured.sent_bytes and measured.arrived_bytes) and measured.counts_are_comparable
+    return bool(count_bytes(_sent_to_receiver(measured)) and measured.arrived_bytes) and measured.counts_are_comparable
 
 
 def _arriving_share(trace: Trace) -> float:
     """The packet rate on the receiver's host, as a share of that on the sender's."""
     measured = trace.measured
-    return measured.arrived_packets / measured.sent_packets * measured.sender.seconds / measured.receiver.seconds
+    return measured.arrived_packets / count_packets(_sent_to_receiver(measured)) * measured.sender.seconds / measured.receiver.seconds
 
 
 def _mark_tunnel_exit_missed(observations: Observations, lossy: Trace) -> Observations:

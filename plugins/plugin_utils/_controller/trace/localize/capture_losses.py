@@ -247,11 +247,24 @@ def _loss_from_capture_points(segment: _LossySegment, by_flows: Trace) -> Loss:
         forwarded_yet_all_lost = bool(measured.sent_flows) and not segment.sample.is_partial_loss
         return Loss(LossReason.RECEIVER_TAP_DROPS if forwarded_yet_all_lost else LossReason.LOST_IN_SENDER_HOST)
     if segment.points == (Point.SENDER_TAP, Point.TUNNEL_ENTRY):
+        if _loses_only_asymmetric_connections(segment.sample):
+            return Loss(LossReason.NO_FLOW_STATE)
         own_flow_forwards = bool(measured.sent_flows) and not measured.some_flowless_pings_arrive
         return Loss(LossReason.NOT_ON_WIRE if own_flow_forwards else LossReason.LOST_IN_SENDER_HOST)
     if segment.points == (Point.TUNNEL_EXIT, Point.RECEIVER_TAP):
         return Loss(LossReason.RECEIVER_TAP_DROPS if _flows_output_to_tap(by_flows) else LossReason.LOST_IN_RECEIVER_HOST)
     return Loss(LossReason.UNLOCATED)
+
+
+def _loses_only_asymmetric_connections(sample: PacketSample) -> bool:
+    """Tell whether a gateway loses all replies of connections that left by another uplink, and passes those of its own."""
+    measured = sample.measured
+    if measured.is_forward or not measured.sender.outside:
+        return False
+    symmetric = {packet.reverse_flow for packet in tap_capture_or_empty(measured, measured.sender).packets}
+    failed = {packet.flow for packet in sample.failed}
+    passed = {packet.flow for packet in sample.passed_of_same_service}
+    return bool(passed & symmetric) and failed.isdisjoint(symmetric | passed)
 
 
 def _classify_tunnel_loss(sample: PacketSample) -> Loss:

@@ -62,6 +62,7 @@ class LossReason(Enum):
     ARP_UNANSWERED = "no_answer_to_arp", AGENT_CHECKS
     SENDER_AGENT_DROPS = "dropped", ("overlay.zone", *AGENT_CHECKS)
     TUNNELLED_TO_WRONG_HOST = "wrong_host", AGENT_CHECKS
+    NO_FLOW_STATE = "no_flow_state", ()
     LOST_IN_SENDER_HOST = "stuck", ("underlay.firewall", "underlay.route", "underlay.link", *AGENT_CHECKS)
     DETOUR_VIA_GATEWAY = "detour", ()  # no fault: packets take a path that is not followed
 

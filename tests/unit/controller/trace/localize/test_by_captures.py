@@ -549,3 +549,10 @@ def test_silence_is_judged_by_the_senders_clock_and_capture():
     assert [reason(Seen([])), reason(Seen([arp(1)] * 2, 1), b_outside=True)] == ["VM_SENDS_NOTHING", "ARP_UNANSWERED"]
     assert reason(Seen([arp(1)] * 2, 1), a_outside=True, a_received=9, a_dropped_in=9) == "SENDER_TAP_DROPS"
     assert why(check_tap_queue_drops(forward(b_counters=[]), 5)) is None
+
+
+def test_a_gateway_lacks_flow_state_only_if_it_loses_just_the_replies_to_other_gateways():
+    working, requests_here, lost_replies = talk(segments(3)), Seen(segments(3, 4)), Seen(answers(segments(3, 4)), 1)
+    assert reason(working, lost_replies, b_outside=True) == "NO_FLOW_STATE"
+    assert reason(working, requests_here, lost_replies, b_outside=True) == "LOST_IN_SENDER_HOST"
+    assert reason(lost_replies, b_outside=True) == reason(working, lost_replies) == "LOST_IN_SENDER_HOST"

@@ -14,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ..scenes import (
     ANYONE,
     C1,
+    C3,
     DROP,
     HTTP,
     LARGE_PINGS_FAIL,
@@ -167,6 +168,12 @@ def test_a_tunnel_is_lossy_from_a_fifth_of_packets_and_bytes_and_five_packets():
     assert [lossy(100, 80, 80, 80), lossy(100, 81, 81, 81), lossy(10, 5, 5, 5), lossy(10, 6, 6, 6)] == [True, False, True, False]
     assert not lossy(100, 50, 50, 100)
     assert reason(sent(100, 100, protocol=UDP), arrived(50, 200, protocol=UDP), *replies(protocol=UDP)) is None
+
+
+def test_packets_through_another_gateway_are_not_lost_in_this_tunnel():
+    elsewhere = sent(100, protocol=UDP, tunnel_to=[C3])
+    found = [reason(*counts(100, arriving, 50, 50, protocol=UDP), elsewhere, b_outside=True) for arriving in (100, 50)]
+    assert found == [None, "SOME_LOST_IN_TUNNEL"]
 
 
 def test_the_loss_is_given_for_the_worse_direction():
