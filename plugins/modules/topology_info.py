@@ -180,7 +180,7 @@ topology:
               description: Option 121.
               type: list
               elements: dict
-              contains: &id004
+              contains: &id003
                 destination: {description: Destination network., type: str}
                 gateway: {description: Next hop., type: str}
             leases:
@@ -246,7 +246,7 @@ topology:
           description: Its BGP peers (5.x).
           type: list
           elements: dict
-          contains: &id003
+          contains: &id002
             id: {description: UUID., type: str}
             address: {description: The peer's address., type: str}
             router_id: {description: UUID of its router (5.x)., type: str}
@@ -274,7 +274,7 @@ topology:
       description: Chains of rules.
       type: list
       elements: dict
-      contains: &id006
+      contains: &id005
         id: {description: UUID., type: str}
         name: {description: Name., type: str}
         project: {description: 'Its project, if MidoNet stores one.', type: str}
@@ -335,19 +335,23 @@ topology:
       description: Address groups.
       type: list
       elements: dict
-      contains: &id002
+      contains:
         id: {description: UUID., type: str}
         members: {description: 'IP addresses, or UUIDs of ports.', type: list, elements: str}
     port_groups:
       description: Port groups.
       type: list
       elements: dict
-      contains: *id002
+      contains:
+        id: {description: UUID., type: str}
+        members: {description: UUIDs of ports., type: list, elements: str}
+        name: {description: Its name., type: str}
+        stateful: {description: Whether the hosts of its ports share their flow state; null if not read., type: bool}
     port_bgp_peers:
       description: The BGP peers of router ports (2015.06).
       type: list
       elements: dict
-      contains: *id003
+      contains: *id002
     balancers:
       description: Load balancers.
       type: list
@@ -420,7 +424,7 @@ topology:
     neutron:
       description: MidoNet's copy of what Neutron sent.
       type: dict
-      contains: &id005
+      contains: &id004
         networks:
           description: Networks.
           type: list
@@ -449,7 +453,7 @@ topology:
               description: Its host routes.
               type: list
               elements: dict
-              contains: *id004
+              contains: *id003
             dns_servers: {description: The name servers that DHCP gives., type: list, elements: str}
             pools: {description: Its allocation pools as FIRST-LAST; null if unknown., type: list, elements: str}
         routers:
@@ -468,7 +472,7 @@ topology:
               description: Its extra routes; null if not reported.
               type: list
               elements: dict
-              contains: *id004
+              contains: *id003
         ports:
           description: Ports.
           type: list
@@ -532,7 +536,7 @@ topology:
         objects:
           description: Neutron's own lists.
           type: dict
-          contains: *id005
+          contains: *id004
         error: {description: 'Why lists are missing: no openstacksdk, no credentials, or an error.', type: str}
         is_outage: {description: 'Whether the error is that Neutron did not answer, or answered with a server error.',
           type: bool}
@@ -572,7 +576,7 @@ topology:
       description: One for each connectivity test. No other list has a test's objects.
       type: list
       elements: dict
-      contains: *id006
+      contains: *id005
   sample:
     origin:
       source: nsdb

@@ -482,11 +482,12 @@ SCRIPT: str = (
     'ains collection.Chain-v1 | rest_ids)\nrules=$(printf \'\\\'\'%s\'\\\'\' "$chains" | rules_of)\nrules=$(printf \'\\\'\'%s\\n\'\\\'\' "$'
     'rules"; { references jumpChainId; printf \'\\\'\'%s\\n\'\\\'\' "$chains" "$chains"; } | sort | uniq -u | rules_of)\n[ -z "$rules" ] ||'
     ' printf \'\\\'\'%s\\n\'\\\'\' "$rules"\nreferences \'\\\'\'ipAddrGroup[SD][a-z]*\'\\\'\' | rest_in_time /ip_addr_groups/ID/ip_addrs co'
-    "llection.IpAddrGroupAddr-v1\nreferences '\\''[a-zP]*ortGroup'\\'' | rest_in_time /port_groups/ID/ports collection.PortGroupPort-v1\nbr"
-    'idges=$(list bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridg'
-    'es/ID/arp_table collection.IP4Mac-v1\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2'
-    "\nlist hosts collection.Host-v3 collection.Host-v2 | rest_ids | rest_in_time /hosts/ID/interfaces collection.Interface-v1 | rest_lean'"
-    '\n'
+    'llection.IpAddrGroupAddr-v1\ngroups=$(list port_groups collection.PortGroup-v1)\n[ -z "$groups" ] || printf \'\\\'\'%s\\n\'\\\'\' "$gr'
+    'oups"\n{ references \'\\\'\'[a-zP]*ortGroup\'\\\'\'; printf \'\\\'\'%s\\n\'\\\'\' "$groups" | rest_ids stateful; } | sort -u |\nrest_i'
+    'n_time /port_groups/ID/ports collection.PortGroupPort-v1\nbridges=$(list bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)'
+    '\nprintf \'\\\'\'%s\'\\\'\' "$bridges" | rest_in_time /bridges/ID/arp_table collection.IP4Mac-v1\nprintf \'\\\'\'%s\'\\\'\' "$bridges"'
+    ' | rest_in_time /bridges/ID/mac_table collection.MacPort-v2\nlist hosts collection.Host-v3 collection.Host-v2 | rest_ids | rest_in_tim'
+    "e /hosts/ID/interfaces collection.Interface-v1 | rest_lean'\n"
     'c_35=\'uname -a\nhostname\ncat /proc/uptime\necho "uid=$(id -u)"\ncat /etc/os-release /etc/redhat-release 2>/dev/null\'\n'
     "c_36='ip -s -s -d link show || ip link show'\n"
     "c_37='ip addr show'\n"
@@ -831,7 +832,7 @@ SCRIPT: str = (
     '*: *"" *, *//g\ns/, *"[A-Za-z0-9]*" *: *null//g\ns/, *"[A-Za-z0-9]*" *: *""//g\'\n}\n'
     'rest_ids() {\nawk -v RS=\'}\' -v fields="$*" \'BEGIN { n = split(fields, field, " ") }\n{\nif (match($0, /"id" *: *"[0-9a-fA-F-]+"/)) '
     '{\nid = substr($0, RSTART, RLENGTH)\nsub(/^"id" *: *"/, "", id)\nsub(/"$/, "", id)\nobject = ""\n}\nif (id == "") next\nobject = objec'
-    't $0\nfor (i = 1; i <= n; i++) if (object !~ "\\"" field[i] "\\" *: *(\\"[^\\"]|[1-9])") next\nprint id\nid = ""\n}\n\'\n}\n'
+    't $0\nfor (i = 1; i <= n; i++) if (object !~ "\\"" field[i] "\\" *: *(\\"[^\\"]|[1-9]|true)") next\nprint id\nid = ""\n}\n\'\n}\n'
     'rest_subnets() {\nawk \'/^### / {\nsplit($2, path, "/")\nnext\n}\n{\nwhile (match($0, /"subnetPrefix" *: *"[0-9.]+"/)) {\nprefix = sub'
     'str($0, RSTART, RLENGTH)\n$0 = substr($0, RSTART + RLENGTH)\nif (!match($0, /"subnetLength" *: *[0-9]+/)) break\nbits = substr($0, RST'
     'ART, RLENGTH)\ngsub(/[^0-9.]/, "", prefix)\ngsub(/[^0-9]/, "", bits)\nprint path[3] "/dhcp/" prefix "_" bits\n}\n}\n\'\n}\n'
