@@ -97,7 +97,7 @@ checks:
       stops_service: true
       rate: true
       proof:
-        run: echo ruok | nc -w 3 localhost 2181
+        module: zookeeper_info -a query=zookeeper.ruok
         look_for: no imok
         output: zookeeper.ruok
     causes:
@@ -144,8 +144,8 @@ checks:
       needed_for: [changes]
       redundant: true
       proof:
-        run: echo srvr | nc -w 3 localhost 2181
-        look_for: 'no line Mode: leader or Mode: follower'
+        module: zookeeper_info -a query=zookeeper.[serving,mode]
+        look_for: false, or a mode other than leader or follower
         line: not currently serving|^Mode
       picture: voters
     causes:
@@ -208,8 +208,8 @@ checks:
       label: separate ZooKeeper databases
       breaks: [changes]
       proof:
-        run: echo srvr | nc -w 3 localhost 2181
-        look_for: 'Mode: standalone'
+        module: zookeeper_info -a query=zookeeper.mode
+        look_for: standalone
         line: '^Mode: standalone'
     explains:
       - checks: [zookeeper.mode, zookeeper.clients_present, overlay.host.alive]
@@ -279,8 +279,8 @@ checks:
       label: quorum lost or at risk
       needed_for: [connections, changes]
       proof:
-        run: echo srvr | nc -w 3 localhost 2181
-        look_for: not currently serving requests
+        module: zookeeper_info -a query=zookeeper.[serving,mode]
+        look_for: false, on a server that is not serving
       picture: quorum
     causes:
       effect: true
@@ -478,8 +478,8 @@ checks:
       rate: true
       breaks: [changes]
       proof:
-        run: echo srvr | nc -w 3 localhost 2181
-        look_for: another Node count than on the other servers, at the same Zxid
+        module: zookeeper_info -a query=zookeeper.[nodes,ephemerals,zxid]
+        look_for: counts of nodes that differ from those of the other servers
         line: ^(Zxid|Node count)
     causes:
       circumstantial: true
@@ -514,8 +514,8 @@ checks:
       rate: true
       breaks: [changes]
       proof:
-        run: for sample in 1 2; do echo srvr | nc -w 3 localhost 2181; sleep 5; done
-        look_for: a Zxid that stays the same
+        module: zookeeper_info -a query=zookeeper.zxid
+        look_for: a zxid that stays the same when you repeat the command
         line: ^(Zxid|Outstanding)
     causes:
       effect: true
@@ -553,8 +553,8 @@ checks:
       label: ZooKeeper backlog
       rate: true
       proof:
-        run: echo srvr | nc -w 3 localhost 2181
-        look_for: Outstanding
+        module: zookeeper_info -a query=zookeeper.outstanding
+        look_for: the number of waiting requests
         line: ^Outstanding
     causes:
       effect: true
@@ -595,8 +595,8 @@ checks:
       label: ZooKeeper slow
       rate: true
       proof:
-        run: echo srvr | nc -w 3 localhost 2181
-        look_for: Latency
+        module: zookeeper_info -a query=zookeeper.current_latency_ms
+        look_for: the milliseconds that a request takes
         line: ^Latency
     causes:
       effect: true
@@ -638,7 +638,7 @@ checks:
     report:
       label: clients at the connection limit
       proof:
-        run: echo cons | nc -w 3 localhost 2181
+        module: zookeeper_info -a query=zookeeper.clients
         look_for: many connections from {key}
         output: zookeeper.cons
         line: '/{client}:'

@@ -33,7 +33,7 @@ lab:
       broken: '^maxClientCnxns=2$'
     # A further connection is closed without an answer.
     - on: compute2
-      run: for try in 1 2 3; do echo srvr | nc -w 2 172.16.1.11 2181; done
+      run: for try in 1 2 3; do printf srvr | nc -w 2 172.16.1.11 2181; done
       healthy: '^Zookeeper version'
   settle_seconds: 15
-  proof_shows: '/172\.16\.1\.42:[\s\S]*/172\.16\.1\.42:'
+  proof_shows: '"172\.16\.1\.42",\s+"connections": 2'

@@ -139,7 +139,7 @@ def test_the_graph_has_each_symptom_once_even_in_a_cycle() -> None:
         ([finding("underlay.link.carrier", "a", name="eth1; reboot")], ["ansible a -i x -m midonet.diagnostics.midonet_facts -v"]),
         ([finding("underlay.link.carrier", "a", name="-h")], ["ansible a -i x -m midonet.diagnostics.midonet_facts -v"]),
         ([finding("underlay.link.carrier", "a b", name="eth1")], []),
-        ([finding("zookeeper.quorum")], ["ansible zk1 -i x -m raw -a 'echo srvr | nc -w 3 localhost 2181'"]),
+        ([finding("zookeeper.quorum")], ["ansible zk1 -i x -m midonet.diagnostics.zookeeper_info -a 'query=zookeeper.[serving,mode]'"]),
         (
             [
                 finding(
