@@ -462,7 +462,7 @@ checks:
     subject: {kind: server}
     none_reason: the run has no ZooKeeper server
     skip_when: not comparable and not (sampled_twice and progress == 'ahead')
-    skip_reason: no other server was at the same transaction in both samples
+    skip_reason: no other server was seen at the same transaction
     fails_when: differs_in in ['nodes', 'ephemeral nodes'] or progress == 'ahead'
     # ZooKeeper calls this size approximate.
     warns_when: differs_in != ''
@@ -587,9 +587,14 @@ checks:
     subject: {kind: server}
     skip_when: not serving
     skip_reason: the server is not serving
-    fails_when: latency_ms.avg >= limit('zookeeper_latency_fail_ms')
-    warns_when: latency_ms.avg >= limit('zookeeper_latency_warn_ms')
-    message: "requests take {latency_ms.avg:g} ms on average"
+    fails_when: current_latency_ms >= limit('zookeeper_latency_fail_ms')
+    warns_when: current_latency_ms >= limit('zookeeper_latency_warn_ms')
+    # Every write waits for the leader.
+    fails_when_all:
+      and: current_latency_ms >= limit('zookeeper_latency_fail_ms') and len(fleet.ensemble_states) > 1
+      means: every ZooKeeper server is slow, so check the leader first
+    message: requests to ZooKeeper take {current_latency_ms} ms
+    unknown_reason: no request could be timed, and the average since the server's start does not show the current latency
     remedy: Check the transaction log disk (fsync warnings in the ZooKeeper log) and garbage collection on {host}.
     report:
       label: ZooKeeper slow
@@ -597,7 +602,7 @@ checks:
       proof:
         module: zookeeper_info -a query=zookeeper.current_latency_ms
         look_for: the milliseconds that a request takes
-        line: ^Latency
+        output: zookeeper.request
     causes:
       effect: true
     explains:

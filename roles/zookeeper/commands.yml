@@ -75,6 +75,18 @@ commands:
     cap: 16384
     redact: table
 
+  - id: zookeeper.request
+    label: the timed request to ZooKeeper
+    describes: How long the server takes to open a session. Opens and closes up to three, if the host has Python.
+    groups: [zookeeper]
+    command: |
+      find_python 2>/dev/null || exit 0
+      run_python "$(include time_request.py)" "$(zookeeper_at)"
+    priority: normal
+    timeout: 8
+    cap: 4096
+    redact: table
+
   - id: zookeeper.peers
     label: the connection test to election ports
     describes: Whether the other servers accept connections on their election ports.

@@ -475,6 +475,7 @@ def _zookeeper(world: World, host: Host, clients: list[Host], round: int = 1) ->
         ("zookeeper.isro", servers.isro(server, mode)),
         ("zookeeper.cons", servers.cons(server, mode, sessions, host.clock.now_s)),
         ("zookeeper.conf", servers.conf(server, mode)),
+        ("zookeeper.request", servers.timed_request(server, mode)),
         ("zookeeper.log", _ok(logs.zookeeper(host))),
     ]
 

@@ -16,6 +16,7 @@ import struct
 import subprocess
 import sys
 import threading
+import time
 import uuid
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
@@ -57,7 +58,8 @@ class Server(socketserver.ThreadingTCPServer):
     def __init__(self, tree: dict[str, dict[str, Any]], mode: str = "follower") -> None:
         super().__init__(("127.0.0.1", 0), _Session)
         self.mode = mode
-        self.latency_ms = 0
+        self.latency_ms = 0  # the average that it reports
+        self.session_delay_s = 0.0
         self.before: Callable[[str], int | None] = lambda _path: None
         self.requests: list[tuple[int, str, bool]] = []  # operation, path, and whether it sets a watch
         self.zxid = 0
@@ -109,6 +111,7 @@ class _Session(socketserver.StreamRequestHandler):
         self.rfile.read(int.from_bytes(start, "big"))
         if self.server.mode in ("", "read-only"):
             return
+        time.sleep(self.server.session_delay_s)
         self.wfile.write(_sized(struct.pack(">iiq", 0, 20000, 1) + _sized(bytes(16)) + b"\0"))
         with suppress(ConnectionError, struct.error):
             while self._reply():

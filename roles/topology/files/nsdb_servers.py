@@ -5,18 +5,56 @@
 import collections
 import random
 import re
+import socket
+import struct
+import time
 
-from zookeeper_client import connect
+from zookeeper_client import ZooKeeper, connect
 
-# The default limits of zookeeper.latency. Our many quick requests would lower a server's average, and hide it from the next run.
+# The default limits of zookeeper.latency.
 SLOW_MS = 100
 OVERLOADED_MS = 500
+TIMED_SESSIONS = 3
+TIMING_S = 3
 
 Server = collections.namedtuple("Server", "address mode latency_ms")
 
 
+def time_session(address):
+    """Return the milliseconds that opening a session takes, up to the timeout. Like any write, it needs a quorum and its disks."""
+    began = time.time()
+    try:
+        zookeeper = ZooKeeper(address, 0)
+    except socket.timeout:
+        zookeeper = None
+    elapsed_ms = int(1000 * (time.time() - began))
+    if zookeeper:
+        zookeeper.close()
+    return elapsed_ms
+
+
+def measure_latency(address):
+    """Return the median time of a few sessions in milliseconds, so that one pause does not count; None if the server refuses them."""
+    deadline = time.time() + TIMING_S
+    times_ms = []
+    try:
+        while len(times_ms) < TIMED_SESSIONS and time.time() < deadline:
+            times_ms.append(time_session(address))
+    except (EnvironmentError, struct.error):
+        return None
+    return sorted(times_ms)[(len(times_ms) - 1) // 2]
+
+
 def status_of(address):
-    """The mode is leader, follower, observer, standalone or read-only; "unknown" if it does not tell, "silent" if it does not answer."""
+    """Return the server's status. A high average may date from its start, so the latency is then measured."""
+    server = reported_status(address)
+    if server.latency_ms < SLOW_MS:
+        return server
+    return server._replace(latency_ms=measure_latency(address) or 0)
+
+
+def reported_status(address):
+    """Return the mode and the average latency from srvr. The mode is "unknown" if it is not reported, and "silent" without an answer."""
     try:
         connection = connect(address, 1)
         connection.sendall(b"srvr")
@@ -45,5 +83,5 @@ def by_preference(addresses):
 def why_unfit(server):
     """Empty if the server may be asked."""
     if server.latency_ms >= OVERLOADED_MS:
-        return "was not asked, because its requests take %d ms on average" % server.latency_ms
+        return "was not asked, because its requests take %d ms" % server.latency_ms
     return {"silent": "is unreachable", "read-only": "is read-only, so it has no quorum"}.get(server.mode, "")

@@ -1,8 +1,8 @@
 ---
 # Thresholds of the ZooKeeper checks. Set them in the inventory or with -e.
 
-# Average request latency in milliseconds. The ZooKeeper mixin warns at 100, and ZooKeeper's own monitoring scripts at 500. The
-# lifetime maximum is not checked.
+# Current request latency in milliseconds. The ZooKeeper mixin warns at 100, and ZooKeeper's own monitoring scripts at 500. The
+# average and maximum since the server's start are not checked.
 zookeeper_latency_warn_ms: 100
 zookeeper_latency_fail_ms: 500
 

@@ -88,6 +88,12 @@ def mntr(server: ZooKeeper, mode: str, connections: int, followers: tuple[int, i
     return "".join(f"zk_{name}\t{value}\n" for name, value in rows.items()), "", 0
 
 
+def timed_request(server: ZooKeeper, mode: str) -> Said:
+    """Print the time of a session, which is the server's average."""
+    grants_sessions = server.running and server.can_write and mode
+    return (f"{server.latency_ms[1]:.0f} ms\n" if grants_sessions else ""), "", 0
+
+
 def isro(server: ZooKeeper, mode: str) -> Said:
     if not server.running:
         return REFUSED

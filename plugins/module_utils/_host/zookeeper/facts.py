@@ -11,7 +11,7 @@ from ..evidence import Evidence, Parser, complete_lines, sections_by_name, subsy
 from ..parsing.parsed import blank
 from ..services import daemons, log_summary
 from ..services.programs import identify_program
-from . import four_letter_words, zoo_cfg, zookeeper_tree
+from . import four_letter_words, latency, zoo_cfg, zookeeper_tree
 from .four_letter_words import Connection, Latency, Limits, Ruok, Status
 from .zoo_cfg import Config
 from .zookeeper_tree import Node
@@ -48,6 +48,7 @@ class Zookeeper(Status):
     ]
     clients: Annotated[list[Client] | None, "Clients with a session, by address; null if not reported."]
     limits: Limits | None
+    current_latency_ms: Annotated[int | None, "How long a request takes now, in milliseconds; null if nothing shows it."]
     outstanding_again: Annotated[int | None, "Outstanding requests at the second sample (count); null without a second round."]
     samples: Annotated[list[Sample] | None, "Its data in both rounds; null unless it reported them twice."]
     peers: Annotated[
@@ -67,6 +68,7 @@ _MNTR = "zookeeper.mntr"
 _ISRO = "zookeeper.isro"
 _CONS = "zookeeper.cons"
 _CONF = "zookeeper.conf"
+_REQUEST = "zookeeper.request"
 _PEERS = "zookeeper.peers"
 _TREE = "zookeeper.tree"
 _LOG = "zookeeper.log"
@@ -77,7 +79,7 @@ _RECENT_S = 300
 _SERVING_MODES = ("leader", "follower", "observer", "standalone")
 
 
-@subsystem("zookeeper", [_CONFIG, _RUOK, _SRVR, _MNTR, _ISRO, _CONS, _CONF, _PEERS, _TREE, _LOG], groups=["zookeeper"])
+@subsystem("zookeeper", [_CONFIG, _RUOK, _SRVR, _MNTR, _ISRO, _CONS, _CONF, _REQUEST, _PEERS, _TREE, _LOG], groups=["zookeeper"])
 def build(evidence: Evidence) -> Zookeeper:
     """The server's configuration and its replies to the four-letter words."""
     running = daemons.is_running(evidence, "zookeeper")
@@ -100,6 +102,8 @@ def build(evidence: Evidence) -> Zookeeper:
     log = log_summary.build(evidence, _LOG)
 
     second_status = evidence.read_second_sample(_SRVR, four_letter_words.parse_srvr, accept=(0, 1))
+    connections = evidence.read_if_answered(_CONS, four_letter_words.parse_zookeeper_cons) or []
+    timed_ms = evidence.read_if_answered(_REQUEST, latency.parse_timed_request)
     server = Zookeeper(
         **status,
         running=running,
@@ -107,7 +111,8 @@ def build(evidence: Evidence) -> Zookeeper:
         tls_only=tls_only,
         requires_authentication=_requires_authentication(evidence, config, log),
         ruok=ruok or unanswered.get(_RUOK),
-        clients=_clients(evidence),
+        clients=_clients(connections),
+        current_latency_ms=latency.estimate(timed_ms, connections, srvr, second_status),
         limits=evidence.read_if_answered(_CONF, four_letter_words.parse_conf),
         outstanding_again=second_status["outstanding"] if second_status else None,
         samples=_samples(srvr, second_status, evidence.seconds_between(_SRVR)),
@@ -158,7 +163,7 @@ def _is_tls_only(config: Config | None, running: bool | None, has_replied: bool)
 def _requires_authentication(evidence: Evidence, config: Config | None, log: log_summary.Log | None) -> bool | None:
     """Whether clients must authenticate, according to the command line, recent refusals in the log, or zoo.cfg.
 
-    No four-letter word shows this, and a session of our own would spoil the average latency of a quiet server.
+    No four-letter word shows this, and the server grants a session before it refuses the first request.
     """
     processes = [process for process in daemons.read_processes(evidence) or () if identify_program(process["command"]) == "zookeeper"]
     arguments = {argument for process in processes for argument in process["command"].split()}
@@ -232,9 +237,8 @@ def _samples(first: Status | None, second: Status | None, seconds: float | None)
     return samples
 
 
-def _clients(evidence: Evidence) -> list[Client] | None:
+def _clients(connections: list[Connection]) -> list[Client] | None:
     """Connections by client address, excluding four-letter-word queries such as ours."""
-    connections = evidence.read_if_answered(_CONS, four_letter_words.parse_zookeeper_cons)
     if not connections:
         return None
     by_address: dict[str, list[Connection]] = {}

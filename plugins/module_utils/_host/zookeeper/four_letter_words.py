@@ -38,6 +38,7 @@ class Status(TypedDict):
     version: Annotated[str | None, "Version number."]
     zxid: Annotated[str | None, "Last transaction, hexadecimal."]
     latency_ms: Latency | None
+    received: Annotated[int | None, "Requests and four-letter words since startup or the last counter reset (count)."]
     outstanding: Annotated[int | None, "Requests waiting (count)."]
     connections: Annotated[int | None, "Open client connections, including ours (count)."]
     read_only: Annotated[bool | None, "It is in read-only mode."]
@@ -64,6 +65,7 @@ class Connection(TypedDict):
     session: str | None  # hexadecimal
     queued: int | None
     latency_max_ms: int | None
+    latency_last_ms: int | None
 
 
 _NOT_SERVING = re.compile(r"This ZooKeeper instance is not currently serving requests\.?")
@@ -77,13 +79,13 @@ _LATENCY = re.compile(r"Latency min/avg/max: *(-?[0-9.]{1,20})/(-?[0-9.E-]{1,20}
 _ZXID = re.compile(r"0x[0-9a-fA-F]{1,16}")
 # The clients that stat lists, and other lines that add nothing.
 _OTHER_SRVR = re.compile(
-    r"Clients:|/?\S{1,80}?\[[0-9]{1,9}\]\(.*\)|(?:Received|Sent):\s*-?[0-9]{1,20}"
+    r"Clients:|/?\S{1,80}?\[[0-9]{1,9}\]\(.*\)|Sent:\s*-?[0-9]{1,20}"
     r"|Proposal sizes last/min/max: -?[0-9]+/-?[0-9]+/-?[0-9]+|READ-ONLY mode; serving only read-only clients"
 )
 _CONNECTION = re.compile(r"\s?/?(\S{0,80}?):[0-9]{1,5}\[[0-9a-f]{1,9}\]\(([^()]{0,600})\)")
 _MODES: dict[str, Mode] = {mode: mode for mode in get_args(Mode)}
 # The fields of Status, by their names in the answers.
-_SRVR_COUNTS = {"Connections": "connections", "Outstanding": "outstanding", "Node count": "nodes"}
+_SRVR_COUNTS = {"Connections": "connections", "Outstanding": "outstanding", "Node count": "nodes", "Received": "received"}
 _MNTR_COUNTS = {
     "zk_outstanding_requests": "outstanding",
     "zk_num_alive_connections": "connections",
@@ -273,4 +275,5 @@ def _connection(address: str, statistics: str) -> Connection:
         session=fields.get("sid"),
         queued=maybe_integer(fields.get("queued", "")),
         latency_max_ms=maybe_integer(fields.get("maxlat", "")),
+        latency_last_ms=maybe_integer(fields.get("llat", "")),
     )

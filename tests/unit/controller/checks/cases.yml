@@ -553,8 +553,10 @@
 - {check: zookeeper.clients_present, host: [z1, z2], item: zookeeper.cons, at: c1, expect: unknown, note: of the third nobody knows, says: z3 did not list, regex: ['/172\.16\.0\.1[123]:', '/192.0.2.11:'],
    and: [{host: z3, item: zookeeper.cons}]}
 
-- {check: zookeeper.latency, host: z1, item: [zookeeper.srvr], expect: fail, replace: ["0/1/120", "0/700/900"]}
-- {check: zookeeper.latency, host: z1, item: [zookeeper.srvr], expect: warn, replace: ["0/1/120", "0/120/900"]}
+- {check: zookeeper.latency, host: z1, item: zookeeper.request, expect: fail, says: 700 ms, text: "700 ms\n"}
+- {check: zookeeper.latency, host: z1, item: zookeeper.request, expect: warn, text: "120 ms\n"}
+- {check: zookeeper.latency, host: z1, item: zookeeper.srvr, expect: pass, note: it was slow after its start, replace: ["0/1/120", "0/700/900"]}
+- {check: zookeeper.latency, host: z1, item: [zookeeper.request, zookeeper.cons], expect: unknown}
 - {check: zookeeper.latency, host: z1, item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro, zookeeper.ruok], expect: unknown}
 
 - {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: fail, says: 1 of its 1 allowed, replace: ["maxClientCnxns=60", "maxClientCnxns=1"]}

@@ -75,12 +75,20 @@ def test_a_follower_is_preferred(tree):
     assert leader.requests == []
 
 
-def test_the_average_of_a_slow_server_is_not_diluted(tree):
+def test_a_server_that_was_slow_after_its_start_is_read(tree):
+    with served(tree) as server:
+        server.latency_ms = 924
+        assert read(server).exit_code == 0
+
+
+@pytest.mark.slow
+def test_a_slow_server_is_spared(tree):
     with served(tree, "leader") as leader, served(tree) as follower:
         follower.latency_ms = 211
+        follower.session_delay_s = 0.11
         assert read(leader, follower).exit_code == 0
-        follower.latency_ms = 600
-        assert "was not asked, because its requests take 600 ms on average" in read(follower).stderr
+        follower.session_delay_s = 0.51
+        assert "was not asked, because its requests take" in read(follower).stderr
     assert follower.requests == []
 
 

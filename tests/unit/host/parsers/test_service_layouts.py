@@ -120,6 +120,7 @@ def test_cons(many: list[Model]) -> None:
     assert (parsed.state, parsed.unread) == ("ok", [])
     for read, one in zip(parsed.data, many, strict=True):
         latency = one["latency_max_ms"] if one["session"] else None
+        assert read.pop("latency_last_ms") == (0 if one["session"] else None)
         assert read == {"address": one["address"], "session": one["session"], "queued": one["queued"], "latency_max_ms": latency}
 
 

@@ -24,7 +24,7 @@ class Replica(HostEntry, kw_only=True):
     seconds: Annotated[float | None, "Time between its samples, in seconds."] = None
     progress: Annotated[Progress | None, "How it keeps up with the leader; for the leader, whether it commits while requests wait."] = None
     waiting: Annotated[int | None, "Requests that wait on all servers whose queue has not shrunk (count)."] = None
-    comparable: Annotated[bool | None, "In both samples, another server was seen at the same transaction."] = None
+    comparable: Annotated[bool | None, "Another server was seen at the same transaction."] = None
     differs_in: Annotated[str | None, "What it has more or less of than most such servers; empty if they agree."] = None
     amount: Annotated[int | None, "How many of those it has (count)."] = None
     usual_amount: Annotated[int | None, "How many the others have (count)."] = None
@@ -32,7 +32,7 @@ class Replica(HostEntry, kw_only=True):
 
 
 class _Member(NamedTuple):
-    """A server of the ensemble with its two samples. Its twins are the members that had the same zxid in both."""
+    """A server of the ensemble with its two samples."""
 
     host: Host
     first: Sample
@@ -50,9 +50,10 @@ class _Member(NamedTuple):
     def has_backlog(self) -> bool:
         return 0 < self.first["outstanding"] <= self.second["outstanding"]
 
-    @property
-    def zxids(self) -> tuple[int, int]:
-        return self.first["zxid"], self.second["zxid"]
+    def is_comparable_to(self, other: _Member) -> bool:
+        """Tell whether both should have had the same nodes in both samples. Our timed sessions advance the first zxid, but add no node."""
+        are_steady = all(member.first["nodes"] == member.second["nodes"] for member in (self, other))
+        return self.second["zxid"] == other.second["zxid"] and (are_steady or self.first["zxid"] == other.first["zxid"])
 
 
 class _Disagreement(NamedTuple):
@@ -92,7 +93,7 @@ def _not_compared(host: Host) -> Replica:
 
 
 def _replica(member: _Member, leader: _Member, members: Sequence[_Member]) -> Replica:
-    twins = [other for other in members if other is not member and other.zxids == member.zxids]
+    twins = [other for other in members if other is not member and other.is_comparable_to(member)]
     disagreements = _outvoted_by(member, twins)
     disagreement = next(iter(disagreements.values()), _Disagreement("", 0, 0))
     return Replica(
@@ -134,7 +135,7 @@ def _disagreement(member: _Member, twin: _Member) -> _Disagreement | None:
     if all(abs(gap) > tolerance for gap in gaps):
         return _Disagreement("nodes", member.second["nodes"], twin.second["nodes"])
     # mntr has no zxid. It is asked between the samples, so it belongs to theirs only if nothing was written meanwhile.
-    if not member.stands_still or any(gaps):
+    if not (member.stands_still and twin.stands_still) or any(gaps):
         return None
     if own["ephemerals"] is not None and other["ephemerals"] is not None and own["ephemerals"] != other["ephemerals"]:
         return _Disagreement("ephemeral nodes", own["ephemerals"], other["ephemerals"])

@@ -1,0 +1,19 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Print how many milliseconds a request to ZooKeeper takes, or nothing if it grants no session. The argument is "ADDRESS PORT"."""
+
+import sys
+
+from nsdb_servers import measure_latency, reported_status
+
+
+def main():
+    address = "[%s]:%s" % tuple(sys.argv[1].split())
+    if reported_status(address).mode in ("leader", "follower", "observer", "standalone"):
+        latency_ms = measure_latency(address)
+        if latency_ms is not None:
+            sys.stdout.write("%d ms\n" % latency_ms)
+
+
+if __name__ == "__main__":
+    main()
