@@ -613,7 +613,10 @@ checks:
     none_reason: no gateway has a BGP session
     skip_when: session.state != 'established'
     skip_reason: the session is not established
-    fails_when: drops >= 3 and drops * 3600 >= limit('bgp_session_drops_per_hour') * max(agent_uptime_s, 3600)
+    # Drops are counted since the daemon's start. A session that has outlasted the interval of that rate has stopped flapping.
+    fails_when: >-
+      drops >= 3 and drops * 3600 >= limit('bgp_session_drops_per_hour') * max(agent_uptime_s, 3600)
+      and session.uptime_s * limit('bgp_session_drops_per_hour') < 3600
     warns_when: session.uptime_s < limit('bgp_session_young_s') and agent_uptime_s > 3600
     # The daemon counts drops but not their times. One restart of the upstream router also makes all sessions young.
     fails_when_all:

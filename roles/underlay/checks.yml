@@ -1156,7 +1156,7 @@ checks:
         - when: verdict == 'undecidable'
           text: "the firewall stopped {new_packets} packets of {key} ({service:words}) during this run: {rule}"
         - "the firewall rejects {key} ({service:words}): {rule}"
-      warn: "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset: {rule}"
+      warn: "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset, and may or may not still do so: {rule}"
       info: "the firewall may block {key} ({service:words}), but the rules alone are not conclusive: {rule}"
     remedy:
       - when: service == 'metadata'

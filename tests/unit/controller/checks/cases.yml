@@ -892,10 +892,12 @@
 - {check: bgp.listen, host: g1, item: underlay.sockets, expect: unknown}
 - {check: bgp.listen, host: g1, item: bgp.namespaces, expect: skipped, regex: ['.*/quagga/bgpd .*\n', ""]}
 
-- {check: bgp.session.stable, host: g1, item: bgp.sessions, expect: fail, says: "lost 9 times", replace: ["established 1; dropped 0", "established 10; dropped 9"]}
+- {check: bgp.session.stable, host: g1, item: bgp.sessions, expect: fail, says: "lost 9 times", replace: ["established 1; dropped 0", "established 10; dropped 9"],
+   and: [{host: g1, item: bgp.summary, replace: ["01:55:33        2", "00:15:00        2"]}]}
+- {check: bgp.session.stable, host: g1, item: bgp.sessions, expect: pass, note: it flapped hours ago, replace: ["established 1; dropped 0", "established 10; dropped 9"]}
 - {check: bgp.session.stable, host: g1, item: bgp.summary, expect: warn, says: 5 min old, replace: ["01:55:33        2", "00:05:00        2"]}
 - {check: bgp.session.stable, host: g1, item: bgp.summary, expect: skipped, replace: ["01:55:33        2", "01:55:33        Active"]}
-- {check: bgp.session.stable, host: g1, item: bgp.sessions, expect: unknown}
+- {check: bgp.session.stable, host: g1, item: bgp.sessions, expect: unknown, and: [{host: g1, item: bgp.summary, replace: ["01:55:33        2", "00:15:00        2"]}]}
 
 - {check: bgp.routes.default, host: g1, item: bgp.routes, expect: warn, says: no default route, replace: ["*> 0.0.0.0          203.0.113.1              0             0 64512 i\n", ""]}
 - {check: bgp.routes.default, host: g1, item: bgp.routes, expect: warn, note: it is there and not in use, replace: ["*> 0.0.0.0 ", "*  0.0.0.0 "]}
