@@ -88,10 +88,12 @@ messages:
   - id: cassandra_unreachable
     pattern: [Connection to Cassandra key space, Unable to connect to cassandra]
     lost: *no_flow_state
+    refuted_by: local_flow_state
     remedy: Check the Cassandra servers in the agent's settings, and that they are reachable
   - id: cassandra_refuses
     exception: '(?:NoHostAvailable|InvalidQuery)Exception|UnavailableException: Not enough replica'
     lost: *no_flow_state
+    refuted_by: local_flow_state
     remedy: Check that Cassandra has MidoNet's keyspace, and enough nodes for its replication factor
 
   # A part of the process gives up, and says so only once.

@@ -1,5 +1,6 @@
 ---
-# Cassandra servers, where the cloud has them (MidoNet keeps flow state there up to 5.2).
+# Cassandra servers, where the cloud has them. Agents write flow state there up to 5.2.0, and later only with legacy_push_state.
+# If none does, no function needs these checks.
 report:
   proof: {module: cassandra_info, group: cassandra}
   impact: server
@@ -11,6 +12,9 @@ checks:
     subjects: facts.cassandra
     subject: {kind: server}
     fails_when: not running
+    fails_when_all:
+      and: len(fleet.cassandra_configs) > 1
+      means: every Cassandra node of this run is stopped
     log: cassandra
     message:
       - when: &heap_dump any(one.kind == 'heap_dump' and one.service == 'cassandra' and one.age_s < 86400 for one in facts.files.found)

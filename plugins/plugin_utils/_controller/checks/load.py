@@ -242,8 +242,8 @@ class _Compiler:
         rule = self.definition.fails_when_all
         if rule is None:
             return None
-        if not self.definition.warns_when:
-            raise self._error("fails_when_all", "must be used with warns_when")
+        if not (self.definition.warns_when or self.definition.fails_when):
+            raise self._error("fails_when_all", "must be used with warns_when or fails_when")
         return self._condition("fails_when_all.and", rule.condition)
 
     def _condition(self, key: str, text: str) -> Expression | None:

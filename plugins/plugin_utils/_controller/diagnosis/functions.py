@@ -135,7 +135,7 @@ class Functions:
 
     def _leaves_open(self, function: Function, undecided: Finding) -> bool:
         may_break = undecided.is_unsettled and function in self._details[undecided.check].broken_functions
-        return may_break or function in self._details[undecided.check].needed_for
+        return may_break or (undecided.check in self._inputs.needed and function in self._details[undecided.check].needed_for)
 
     def _needed(self, function: Function) -> dict[str, str]:
         """The role of each check that the function needs."""

@@ -16,6 +16,7 @@ from .. import COLLECTION
 from ..check_files import read_yaml
 from ..network.ip import host_of
 from ..schema import OneOrMore, Strict, Text, convert
+from .agent.software import writes_to_cassandra
 from .hosts import Host
 from .index import Fleet
 
@@ -137,6 +138,7 @@ def _reaches_zookeeper(fleet: Fleet, host: Host) -> bool:
 MEASUREMENTS: dict[str, Callable[[Fleet, Host], bool]] = {
     "bgp_sessions": _has_all_bgp_sessions,
     "disk_space": _has_disk_space,
+    "local_flow_state": lambda _fleet, host: writes_to_cassandra(host) is False,
     "minions_process": _has_started_minions,
     "nova_connection": _reaches_nova,
     "zookeeper_connection": _reaches_zookeeper,

@@ -10,6 +10,7 @@ from ..model import Function, RedundancyGroup
 from ..topology.explain import names
 from ..topology.model import NeutronObjects, Port, group_by
 from .agent import metadata
+from .agent.software import writes_to_cassandra
 from .bgp.daemons import are_sessions_known, count_working_sessions, daemons_of, has_peers
 from .cassandra.ring import build_ring
 from .index import Fleet
@@ -41,8 +42,7 @@ def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
         voters = {state.host: state.serving for state in states if state.mode != "observer"}
         yield _group("zookeeper", voters, ensemble.quorum_needed)
     nodes = {host.name: host.cassandra["native_answers"] for host in fleet.in_group("cassandra")}
-    # With three replicas, any two nodes may be the majority for some keys.
-    yield _group("cassandra", nodes, needed=len(nodes) - 1 if len(nodes) > 2 else len(nodes))
+    yield _group("cassandra", nodes, _needed_cassandra_nodes(fleet, len(nodes)))
     yield _group("api", {host.name: host.api["answers"] and host.api["reads_database"] is not False for host in fleet.in_group("api")})
 
     exits = _exits(fleet)
@@ -51,6 +51,13 @@ def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
     yield _group("gateway", {**without_exit, **plain_routers, **_gateway_states(fleet, exits)})
     for of_device in group_by(exits, lambda port: port.device_id).values():
         yield _group("gateway", _gateway_states(fleet, of_device))
+
+
+def _needed_cassandra_nodes(fleet: Fleet, node_count: int) -> int:
+    if set(map(writes_to_cassandra, fleet.agents)) - {None} == {False}:
+        return 0
+    # With three replicas, any two nodes may be the majority for some keys.
+    return node_count - 1 if node_count > 2 else node_count
 
 
 def _group(kind: str, serves: Mapping[str, bool | None], needed: int = 1) -> RedundancyGroup:

@@ -153,6 +153,15 @@ def _format_version(version: _Version | None) -> str | None:
     return f"{version.major}.{version.minor}.{version.patch}"
 
 
+def writes_to_cassandra(host: Host) -> bool | None:
+    """Tell whether the agent saves flow state in Cassandra. Before 5.2.1 it always does, whatever a newer cluster has configured."""
+    version = _package_version(host, _AGENT_PACKAGE)
+    if version and version.chronological_key() < _Version(5, 2, 1).chronological_key():
+        return True
+    settings = host.agent["settings"]
+    return settings["legacy_push_state"] if settings else None
+
+
 def installed_release(host: Host, service: str) -> str:
     """The version of the host's "agent" or "api" with three numbers, such as 2015.06.0; empty if it is unknown."""
     packages = _API_PACKAGES if service == "api" else (_AGENT_PACKAGE,)
