@@ -11,6 +11,7 @@ checks:
     subjects: facts.api
     subject: {kind: server}
     fails_when: not running
+    keeps: [session_lost]
     log: api
     message: the API server (midonet-cluster or Tomcat) is not running on {host}
     remedy:

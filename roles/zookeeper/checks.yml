@@ -242,7 +242,11 @@ checks:
       - checks: [nsdb.zookeeper.session, overlay.host.alive, zookeeper.clients_present, agent.bindings.port_active, nsdb.events.expired]
         join: all
         because: ZooKeeper refuses all agent sessions.
-      - checks: [agent.process.uptime, agent.process.midolman, bgp.session, bgp.session.stable, bgp.redundancy]
+      - checks: [agent.process.midolman]
+        join: all
+        because: Agents shut themselves down when the session does not come back.
+        when: [{effect: ended_by, not_in: [request], or_missing: true}]
+      - checks: [agent.process.uptime, bgp.session, bgp.session.stable, bgp.redundancy]
         join: all
         because: Agents shut themselves down when the session does not come back.
 
@@ -310,6 +314,10 @@ checks:
         when:
           - {cause: status, in: [fail]}
           - {any: [{effect: session_lost, in: [true]}, {effect: share, at_least: 0.5}]}
+      - checks: [api.process]
+        join: all
+        because: The cluster shuts itself down when the session does not come back.
+        when: [{cause: status, in: [fail]}, {effect: session_lost, in: [true]}]
       - checks: [api.http]
         join: all
         because: The API keeps everything in ZooKeeper.

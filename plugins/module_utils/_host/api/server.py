@@ -49,6 +49,7 @@ class Api(TypedDict):
     """The REST API on this host."""
 
     running: Annotated[bool | None, "Tomcat or the MidoNet cluster is running."]
+    session_lost: Annotated[bool | None, "Its log ends with a shutdown after losing ZooKeeper; null if it was not read."]
     kind: Annotated[ServerKind | None, "tomcat (up to 2015.06) or cluster (5.x)."]
     service: Annotated[str | None, "The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown."]
     answers: Annotated[bool | None, "It responds to HTTP requests."]
@@ -95,6 +96,7 @@ _SERVICE_LOG = re.compile(r"/var/log/(tomcat[0-9]{0,2}|midonet-cluster)/")
 _ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 # An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
+_SHUTDOWN_S = 120
 _SERVER_KINDS: tuple[ServerKind, ...] = ("cluster", "tomcat")
 KEYSTONE_UNREACHABLE = ("Connection to Keystone failed", "Could not connect to Keystone")
 # The API's login errors, by culprit. The first match wins.
@@ -120,6 +122,7 @@ def build(evidence: Evidence) -> Api:
 
     api = Api(
         running=server.running,
+        session_lost=None if log is None else _ends_with_session_loss(log),
         kind=server.kind,
         service=_service_name(evidence, log),
         answers=probe.answers,
@@ -400,6 +403,12 @@ def _waits_for_zookeeper(log: logs.Log | None) -> bool:
         return False
     times = [record["time_s"] for record in log["records"] if record["signature"] == "zookeeper_unreachable"]
     return any(time is not None and log["now_s"] - time < _RECENT_S for time in times)
+
+
+def _ends_with_session_loss(log: logs.Log) -> bool:
+    end_s = max((record["time_s"] or 0 for record in log["records"]), default=0)
+    last_records = (record for record in log["records"] if end_s - (record["time_s"] or 0) < _SHUTDOWN_S)
+    return any(record["signature"] == "zookeeper_session_lost" and "shutting down" in record["message"] for record in last_records)
 
 
 def _why_not_started(log: logs.Log | None) -> str | None:
