@@ -249,6 +249,15 @@ def test_a_role_alone(shop):
     assert "; fix: " in ended.output
 
 
+def test_a_role_prints_commands_with_the_login_of_its_play(shop):
+    play = {"hosts": "zk2", "gather_facts": False, "become": True, "remote_user": "ops", "roles": ["midonet.diagnostics.zookeeper"]}
+    (shop.path / "guard.yml").write_text(json.dumps([play]))
+    variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "inventories" / "demo-record")}
+    (shop.path / "servers.yml").write_text(json.dumps({"zookeeper": {"hosts": {"zk2": None}, "vars": variables}}))
+    ended = shop.run("ansible-playbook", "-i", "servers.yml", "guard.yml")
+    assert "ansible zk2 -i servers.yml --user ops --become -m" in ended.output, ended.output
+
+
 @pytest.mark.newest_only
 def test_a_guard_does_not_count_on_a_member_in_maintenance(shop):
     play = {"hosts": "zookeeper", "gather_facts": False, "roles": ["midonet.diagnostics.zookeeper"]}

@@ -84,7 +84,7 @@ def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[
         raise UserError(f"no virtual ports could be read ({facts['about']['topology']['reason']})")
     if arguments["questions"] is None:
         record = public.read_one("midonet_record", task_vars, action.template)
-        given = command_line_options(load_extra_vars(action.loader)) | ({"midonet_record": record} if record else {})
+        given = command_line_options(load_extra_vars(action.loader), action._task) | ({"midonet_record": record} if record else {})
         matrix = _whole_matrix(topology, arguments["dest"], facts["started"], given)
         return {"matrix": matrix, "about": _about(_caveats_of_matrix(matrix))}
     asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]

@@ -174,7 +174,7 @@ class ActionModule(FleetAction):
 
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
         """The manifest entries for the run's command line. is_tested: it has a connectivity test, which a recheck must repeat."""
-        given = command_line_options(settings.extra_vars)
+        given = command_line_options(settings.extra_vars, self._task)
         entries = {"given": given, "in_worker": is_in_worker()}  # of ansible-runner, as in AWX
         if not is_tested or self._task.check_mode:
             return entries

@@ -13,6 +13,8 @@ from typing import Any
 import yaml
 from ansible import constants as C
 from ansible import context
+from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE
+from ansible.playbook.task import Task
 from ansible.utils.vars import load_extra_vars
 
 from ..checks import load_limits, with_given
@@ -63,9 +65,14 @@ def is_in_worker() -> bool:
     return "AWX_ISOLATED_DATA_DIR" in os.environ
 
 
-def command_line_options(extra_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """The Ansible connection options and collection options that this run was started with."""
+def command_line_options(extra_vars: Mapping[str, Any], task: Task) -> dict[str, Any]:
+    """Return the connection and collection options of this run, including a login that the user's play or -e sets."""
     options = {name: context.CLIARGS.get(name) for name in ANSIBLE_OPTIONS}
+    variables = {**task.get_play().vars, **extra_vars}
+    # Our tasks on the controller turn become off, but their block inherits it from the play or role.
+    becomes = (options["become"], task.become, task._parent.become, variables.get("ansible_become"))
+    options["become"] = any(value and str(value).lower() not in BOOLEANS_FALSE for value in becomes)
+    options["remote_user"] = variables.get("ansible_user") or task.remote_user or options["remote_user"]
     options["inventory"] = _inventory_sources(options["inventory"])
     options |= {name: value for name, value in extra_vars.items() if name in public.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
     short_lived = ("inventory", "private_key_file", *public.OF_FILES) if is_in_worker() else ()
