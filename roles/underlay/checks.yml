@@ -319,8 +319,10 @@ checks:
     skip_when: not up
     skip_reason: the bond is down, which underlay.link.carrier reports if it is in use
     warns_when: >-
-      len(down_members) > 0 or new_failures > 1
-      or (failures >= 4 * limit('underlay_link_losses_warn') and failures * 3600 >= limit('underlay_link_losses_warn') * uptime_s)
+      len(down_members) > 0 or (known(new_failures) and new_failures > 1)
+      or ((not known(new_failures) or new_failures > 0)
+      and failures >= 4 * limit('underlay_link_losses_warn') and failures * 3600 >= limit('underlay_link_losses_warn') * uptime_s)
+    info_when: failures >= 4 * limit('underlay_link_losses_warn') and failures * 3600 >= limit('underlay_link_losses_warn') * uptime_s
     message:
       - when: len(down_members) > 0 and name == 'ovs-system'
         text: "Open vSwitch has cards without a link: {down_members}"
@@ -328,7 +330,8 @@ checks:
         text: "{name} is degraded: no link on {down_members}"
       - when: new_failures > 1
         text: "{name} keeps failing over: it counted {new_failures} link failures during this run"
-      - "{name} keeps failing over: it has counted {failures} link failures since the host booted {uptime_s:duration} ago"
+      - "{name} has counted {failures} link failures since the host booted {uptime_s:duration} ago, and {new_failures} during this run"
+      - "{name} has counted {failures} link failures since the host booted {uptime_s:duration} ago; one sample cannot show whether they continue"
     remedy:
       - when: len(down_members) > 0
         text: Check the cable, transceiver and switch port of {down_members} on {host}.

@@ -1252,6 +1252,10 @@
          append: "80: eth7: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq master team0 state UP\n81: eth8: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc mq master team0 state DOWN\n82: team0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP\n    link/ether 5a:10:00:00:00:1e brd ff:ff:ff:ff:ff:ff promiscuity 0\n    team\n"}
 - {check: underlay.link.bond, host: c1, item: underlay.ip_link, name: ovs-system, expect: warn, says: "cards without a link: eth8",
    regex: ['(?s)( eth1: [^\n]*\n[^\n]*\n)(.*)', '\1    openvswitch\n\g<2>80: eth7: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq master ovs-system state UP\n    link/ether 5a:10:00:00:00:1c brd ff:ff:ff:ff:ff:ff promiscuity 1\n    openvswitch_slave\n81: eth8: <NO-CARRIER,BROADCAST,MULTICAST,UP> mtu 1500 qdisc mq master ovs-system state DOWN\n    link/ether 5a:10:00:00:00:1d brd ff:ff:ff:ff:ff:ff promiscuity 1\n    openvswitch_slave\n82: ovs-system: <BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN\n']}
+- &old_failures {check: underlay.link.bond, host: c1, item: underlay.resources, expect: warn, says: one sample cannot show,
+                 replace: ["ens1f1\nMII Status: up", "ens1f1\nMII Status: up\nLink Failure Count: 90000"], and: [*bond]}
+- {check: underlay.link.bond, host: c1, item: underlay.activity, expect: info, says: and 0 during this run, append: "/sys/class/net/ens1f0/bonding_slave/link_failure_count:90000\n",
+   and: [*bond, *old_failures]}
 - {check: underlay.link.bond, host: c1, item: underlay.activity, round: 2, expect: warn, says: 4 link failures during this run, append: "/sys/class/net/ens1f0/bonding_slave/link_failure_count:7\n",
    and: [*bond, {host: c1, item: underlay.activity, round: 1, append: "/sys/class/net/ens1f0/bonding_slave/link_failure_count:3\n"}]}
 - &bond_in_use {check: underlay.link.failover, host: c1, item: underlay.resources, expect: pass, replace: ["### bond bond0", "### bond eth1"], and: [*bond]}

@@ -25,7 +25,7 @@ class Bundle(HostEntry, kw_only=True):
     dead_senders: Annotated[list[str] | None, "Members without a carrier over which the bond still sends."] = None
     min_links: Annotated[int | None, "The bond is down while fewer members than this have a link (count)."] = None
     failures: Annotated[int | None, "Link failures of its members since they joined (count)."] = None
-    new_failures: Annotated[int | None, "Those between the two samples (count)."] = None
+    new_failures: Annotated[int | None, "Those between the two samples (count); null with only one."] = None
     uptime_s: Annotated[float | None, "Seconds since the host booted."] = None
 
 
@@ -111,4 +111,5 @@ def _add_bond_status(bundle: Bundle, bond: Bond, host: Host) -> None:
     bundle.dead_senders = sorted(unnoticed.intersection(senders))
     bundle.min_links = bond["min_links"] or 0
     bundle.failures = sum(member["failures"] or 0 for member in bond["members"])
-    bundle.new_failures = sum(counter["delta"] or 0 for counter in host.stack["member_failures"] or () if counter["link"] in members)
+    deltas = [counter["delta"] for counter in host.stack["member_failures"] or () if counter["link"] in members]
+    bundle.new_failures = sum(filter(None, deltas)) if set(deltas) - {None} else None
