@@ -12,7 +12,7 @@ author:
 version_added: 1.0.0
 description:
   - Returns the server's status, its role in the ensemble, and its configuration, clients and limits.
-  - Sends cheap, read-only four-letter commands to the client port.
+  - Sends cheap, read-only four-letter commands to the client port, and times up to three empty sessions.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:

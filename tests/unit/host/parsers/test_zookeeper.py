@@ -26,6 +26,7 @@ def test_srvr_of_3_4() -> None:
         "mode": "leader",
         "zxid": "0x1a00000042",
         "latency_ms": {"min": 0, "avg": 1, "max": 234},
+        "received": 12345,
         "connections": 9,
         "outstanding": 2,
         "nodes": 1234,
