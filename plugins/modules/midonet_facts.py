@@ -729,6 +729,8 @@ ansible_facts:
                 max_bgp_peer_routes: {description: Route limit per BGP peer; null if not set., type: int}
                 cassandra_servers: {description: 'Cassandra servers as address:port; empty: none are used.', type: list,
                   elements: str}
+                legacy_push_state: {description: Whether flow state is also written to Cassandra (5.2.1 and newer); null
+                    if not set., type: bool}
                 metadata_enabled: {description: Whether the agent serves Nova's metadata to its VMs (5.0 and newer).,
                   type: bool}
                 nova_metadata_url: {description: Where it forwards their requests; null if not set or not recorded., type: str}
@@ -939,6 +941,8 @@ ansible_facts:
           type: dict
           contains:
             running: {description: Whether Tomcat or the MidoNet cluster is running., type: bool}
+            session_lost: {description: Whether its log ends with a shutdown after losing ZooKeeper; null if it was not
+                read., type: bool}
             kind: {description: tomcat (up to 2015.06) or cluster (5.x)., type: str}
             service: {description: 'The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown.', type: str}
             answers: {description: Whether it responds to HTTP requests., type: bool}

@@ -17,7 +17,8 @@ description:
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
   - Runs the commands C(agent.processes), C(zookeeper.conf), C(zookeeper.config), C(zookeeper.cons), C(zookeeper.isro),
-    C(zookeeper.log), C(zookeeper.mntr), C(zookeeper.peers), C(zookeeper.ruok), C(zookeeper.srvr), C(zookeeper.tree).
+    C(zookeeper.log), C(zookeeper.mntr), C(zookeeper.peers), C(zookeeper.request), C(zookeeper.ruok), C(zookeeper.srvr),
+    C(zookeeper.tree).
 seealso:
   - module: midonet.diagnostics.nsdb_info
   - module: midonet.diagnostics.midonet_facts
@@ -57,6 +58,7 @@ zookeeper:
         min: {description: 'Minimum, in milliseconds.', type: float}
         avg: {description: 'Mean, in milliseconds.', type: float}
         max: {description: 'Maximum, in milliseconds.', type: float}
+    received: {description: Number of requests and four-letter words since startup or the last counter reset., type: int}
     outstanding: {description: Number of requests waiting., type: int}
     connections: {description: 'Number of open client connections, including ours.', type: int}
     read_only: {description: Whether it is in read-only mode., type: bool}
@@ -109,6 +111,7 @@ zookeeper:
         max_client_connections: {description: Connection limit per address; 0 means unlimited., type: int}
         min_session_timeout_ms: {description: 'Shortest session timeout a client can have, in milliseconds.', type: int}
         max_session_timeout_ms: {description: 'Longest session timeout a client can have, in milliseconds.', type: int}
+    current_latency_ms: {description: 'How long a request takes now, in milliseconds; null if nothing shows it.', type: int}
     outstanding_again: {description: Number of outstanding requests at the second sample; null without a second round.,
       type: int}
     samples:
@@ -214,6 +217,7 @@ zookeeper:
     version: 3.8.0
     zxid: '0x10000041b'
     latency_ms: {min: 0, avg: 1.4588, max: 253}
+    received: 2732
     outstanding: 0
     connections: 6
     read_only: false
@@ -238,6 +242,7 @@ zookeeper:
     ruok: imok
     clients:
       - {address: 172.16.1.31, connections: 1, queued: 0, latency_max_ms: 253}
+    current_latency_ms: 1
     limits: {max_client_connections: 60, min_session_timeout_ms: 4000, max_session_timeout_ms: 40000}
     outstanding_again: null
     samples: null

@@ -19,13 +19,13 @@ argument_specs:
       zookeeper_latency_warn_ms:
         type: raw
         default: 100
-        description: Average request latency in milliseconds. The ZooKeeper mixin warns at 100, and ZooKeeper's own monitoring
-          scripts at 500. The lifetime maximum is not checked. Must be a number.
+        description: Current request latency in milliseconds. The ZooKeeper mixin warns at 100, and ZooKeeper's own monitoring
+          scripts at 500. The average and maximum since the server's start are not checked. Must be a number.
       zookeeper_latency_fail_ms:
         type: raw
         default: 500
-        description: Average request latency in milliseconds. The ZooKeeper mixin warns at 100, and ZooKeeper's own monitoring
-          scripts at 500. The lifetime maximum is not checked. Must be a number.
+        description: Current request latency in milliseconds. The ZooKeeper mixin warns at 100, and ZooKeeper's own monitoring
+          scripts at 500. The average and maximum since the server's start are not checked. Must be a number.
       zookeeper_disk_warn_ratio:
         type: raw
         default: 0.8

@@ -28,7 +28,7 @@ COMMANDS: list[dict[str, Any]] = [
      'redact': 'config',
      'scrub': ('config_secrets',),
      'settings': ('*loggers.root', 'max_flow_count', 'vxlan_*_udp_port', 'dhcp_mtu', 'max_bgp_peer_routes', 'servers',
-                  'nova_metadata_url')},
+                  'nova_metadata_url', 'legacy_push_state')},
     {'id': 'agent.files', 'timeout_s': 5, 'cap_bytes': 32768, 'redact': 'table', 'scrub': ()},
     {'id': 'agent.host_id', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'config', 'scrub': (), 'settings': ('host_uuid',)},
     {'id': 'agent.watchdog_log', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'log', 'scrub': ()},
@@ -107,6 +107,7 @@ COMMANDS: list[dict[str, Any]] = [
     {'id': 'zookeeper.isro', 'timeout_s': 5, 'cap_bytes': 4096, 'redact': 'table', 'scrub': ()},
     {'id': 'zookeeper.cons', 'timeout_s': 5, 'cap_bytes': 1048576, 'redact': 'table', 'scrub': ()},
     {'id': 'zookeeper.conf', 'timeout_s': 5, 'cap_bytes': 16384, 'redact': 'table', 'scrub': ()},
+    {'id': 'zookeeper.request', 'timeout_s': 8, 'cap_bytes': 4096, 'redact': 'table', 'scrub': ()},
     {'id': 'zookeeper.log', 'timeout_s': 8, 'cap_bytes': 98304, 'redact': 'log', 'scrub': ('ini_secrets',)},
 ]
 
@@ -615,7 +616,70 @@ SCRIPT: str = (
     "c_59='printf isro | say $(zookeeper_at)'\n"
     "c_60='printf cons | say $(zookeeper_at)'\n"
     "c_61='printf conf | say $(zookeeper_at)'\n"
-    "c_62='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service zookeeper\nlogs=$service_root/var/log/zookeeper\nlog_records 40000 '\\''Re"
+    "c_62='find_python 2>/dev/null || exit 0\nrun_python '\\''import sys\nimport collections\nimport random\nimport re\nimport socket\nimpo"
+    'rt struct\nimport time\nimport collections\nimport itertools\nimport os\nimport re\nimport socket\nimport struct\nimport time\nCONFIG_'
+    'FILES = ("~/.midonetrc", "/etc/midonet/midonet.conf", "/etc/midolman/midolman.conf", "/usr/share/midonet-api/WEB-INF/web.xml")\nOLD_RO'
+    'OT = "/midonet/v1"\nGET_DATA = 4\nGET_CHILDREN = 8\nCLOSE_SESSION = -11\nNO_NODE = -101\nAUTHENTICATION_REQUIRED = -124\nTHROTTLED = -'
+    '127\nWINDOW = 10\nSLOW_S = 0.1\nTIMEOUT_S = 2\nPATIENCE = 0.25\nLONGEST_WAIT_S = 15\nBURST = 200\nREST_PER_BURST = 1.25\nLONGEST_REST_'
+    'S = 0.1\nUNPACED_REQUESTS = 5000\nclass ZooKeeper(object):\n    def __init__(self, server, deadline):\n        self.deadline = deadlin'
+    'e\n        self.zxid = 0\n        self.requests = 0\n        self.rest_until = 0\n        self.connection = connect(server, TIMEOUT_S)'
+    '\n        self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)\n        self.replies = self.connection.makefile("rb")'
+    '\n        self.connection.sendall(framed(struct.pack(">iqiqi17x", 0, 0, 20000, 0, 16)))\n        self.session = struct.unpack_from(">q'
+    '", self.receive(), 8)[0]\n    def receive(self):\n        size = struct.unpack(">i", self.take(4))[0]\n        if not 0 < size < 1 << '
+    '28:\n            raise EnvironmentError("it does not speak ZooKeeper\'\\\'\'\\\'\\\'\'\'\\\'\'s protocol")\n        return self.take(s'
+    'ize)\n    def take(self, size):\n        data = self.replies.read(size)\n        if len(data) < size:\n            raise EnvironmentEr'
+    'ror("it closed the connection, as servers without a quorum do")\n        return data\n    def each(self, operation, paths):\n        p'
+    'aths = iter(paths)\n        while True:\n            burst = list(itertools.islice(paths, BURST))\n            if not burst:\n        '
+    '        return\n            for reply in self.paced(operation, burst):  # pylint: disable=use-yield-from\n                yield reply'
+    '\n    def paced(self, operation, paths):\n        self.requests += len(paths)\n        if self.requests > UNPACED_REQUESTS:\n         '
+    '   time.sleep(max(0, min(LONGEST_REST_S, self.rest_until - time.time())))\n        began = time.time()\n        replies = list(self.pi'
+    'pelined(operation, paths))\n        ended = time.time()\n        self.rest_until = ended + REST_PER_BURST * (ended - began)\n        r'
+    'eturn replies\n    def pipelined(self, operation, paths):\n        waiting = collections.deque(paths)\n        sent = collections.dequ'
+    'e()\n        while waiting or sent:\n            asked_at = time.time()\n            if asked_at > self.deadline:\n                rai'
+    'se ValueError("the time was up")\n            if waiting and len(sent) <= WINDOW // 2:\n                batch = [waiting.popleft() for'
+    ' _index in range(min(len(waiting), WINDOW - len(sent)))]\n                self.connection.settimeout(max(TIMEOUT_S, min(LONGEST_WAIT_S'
+    ', PATIENCE * (self.deadline - asked_at))))\n                self.connection.sendall(b"".join(request(operation, path) for path in batc'
+    'h))\n                sent.extend(batch)\n            reply = self.receive()\n            path = sent.popleft()\n            self.zxid,'
+    ' error = struct.unpack_from(">qi", reply, 4)\n            waited_s = time.time() - asked_at\n            if waited_s > SLOW_S or error'
+    ' == THROTTLED:\n                time.sleep(min(1, max(SLOW_S, waited_s)))\n            if error == THROTTLED:\n                waiting'
+    '.append(path)\n            elif error in (0, NO_NODE):\n                yield path, None if error else reply[16:]\n            elif er'
+    'ror == AUTHENTICATION_REQUIRED:\n                raise EnvironmentError("it requires clients to authenticate")\n            else:\n   '
+    '             raise ValueError("ZooKeeper answers error %d for %s" % (error, path))\n    def one(self, operation, path):\n        retur'
+    'n dict(self.each(operation, [path]))[path]\n    def close(self):\n        try:\n            self.connection.settimeout(TIMEOUT_S)\n   '
+    '         self.connection.sendall(framed(struct.pack(">ii", 1, CLOSE_SESSION)))\n            self.replies.read()\n        except Enviro'
+    'nmentError:\n            pass\ndef connect(server, timeout_s):\n    host, port = re.match(r"\\[?(.*?)\\]?(?::(\\d+))?\\Z", server).gro'
+    'ups()\n    return socket.create_connection((host, int(port or 2181)), timeout_s)\ndef framed(message):\n    return struct.pack(">i", l'
+    'en(message)) + message\ndef request(operation, path):\n    name = path.encode("utf-8")\n    return framed(struct.pack(">iii", 1, opera'
+    'tion, len(name)) + name + b"\\0")\ndef take_bytes(body, offset):\n    end = offset + 4 + max(0, struct.unpack_from(">i", body, offset)'
+    '[0])\n    return body[offset + 4 : end], end\ndef each_child(body):\n    offset = 4\n    for _index in range(struct.unpack_from(">i", '
+    'body)[0] if body else 0):\n        name, offset = take_bytes(body, offset)\n        yield name.decode("utf-8", "replace")\ndef service'
+    '_path(path):\n    if path.startswith("~"):\n        return os.path.expanduser(path)\n    return os.environ.get("service_root", "") + p'
+    'ath  # noqa: SIM112\ndef setting(name, files=CONFIG_FILES):\n    variable = os.environ.get("MIDO_ZOOKEEPER_" + name.split("zookeeper_"'
+    ')[-1].upper())\n    if variable:\n        return variable\n    for path in map(service_path, files):\n        if os.access(path, os.R_'
+    'OK):\n            with open(path, "rb") as stream:\n                text = re.sub(r"(?s)<!--.*?-->", "", stream.read().decode("latin-1'
+    '"))\n            match = re.search(r"(?m)(?:^[ \\t]*%s[ \\t]*[=:][ \\t]*|%s</param-name>\\s*<param-value>\\s*)([^<\\s][^<\\r\\n]*)" % '
+    '(name, name), text)\n            if match:\n                return match.group(1).strip().strip(\'\\\'\'\\\'\\\'\'\'\\\'\'"\'\\\'\'\\'
+    "'\\'''\\'')\n    return None\nSLOW_MS = 100\nOVERLOADED_MS = 500\nTIMED_SESSIONS = 3\nTIMING_S = 3\nServer = collections.namedtuple("
+    '"Server", "address mode latency_ms")\ndef time_session(address):\n    began = time.time()\n    try:\n        zookeeper = ZooKeeper(add'
+    'ress, 0)\n    except socket.timeout:\n        zookeeper = None\n    elapsed_ms = int(1000 * (time.time() - began))\n    if zookeeper:'
+    '\n        zookeeper.close()\n    return elapsed_ms\ndef measure_latency(address):\n    deadline = time.time() + TIMING_S\n    times_ms'
+    ' = []\n    try:\n        while len(times_ms) < TIMED_SESSIONS and time.time() < deadline:\n            times_ms.append(time_session(ad'
+    'dress))\n    except (EnvironmentError, struct.error):\n        return None\n    return sorted(times_ms)[(len(times_ms) - 1) // 2]\ndef'
+    ' status_of(address):\n    server = reported_status(address)\n    if server.latency_ms < SLOW_MS:\n        return server\n    return se'
+    'rver._replace(latency_ms=measure_latency(address) or 0)\ndef reported_status(address):\n    try:\n        connection = connect(address'
+    ', 1)\n        connection.sendall(b"srvr")\n        text = connection.makefile("rb").read(4096).decode("latin-1")\n    except (Environm'
+    'entError, OverflowError, ValueError):\n        return Server(address, "silent", 0)\n    mode = re.search(r"Mode: ([\\w-]+)", text)\n  '
+    '  latency = re.search(r"Latency min/avg/max: \\d+/(\\d+)", text)\n    return Server(address, mode.group(1) if mode else "unknown", int'
+    '(latency.group(1)) if latency else 0)\ndef by_preference(addresses):\n    others = []\n    for address in sorted(addresses, key=lambda'
+    ' _address: random.random()):\n        server = status_of(address)\n        if server.mode in ("follower", "observer") and server.laten'
+    'cy_ms < SLOW_MS:\n            yield server\n        else:\n            others.append(server)\n    others.sort(key=lambda server: (serv'
+    'er.latency_ms >= SLOW_MS, server.mode not in ("leader", "standalone")))\n    while others:\n        yield others.pop(0)\ndef why_unfit'
+    '(server):\n    if server.latency_ms >= OVERLOADED_MS:\n        return "was not asked, because its requests take %d ms" % server.latenc'
+    'y_ms\n    return {"silent": "is unreachable", "read-only": "is read-only, so it has no quorum"}.get(server.mode, "")\ndef main():\n   '
+    ' address = "[%s]:%s" % tuple(sys.argv[1].split())\n    if reported_status(address).mode in ("leader", "follower", "observer", "standal'
+    'one"):\n        latency_ms = measure_latency(address)\n        if latency_ms is not None:\n            sys.stdout.write("%d ms\\n" % l'
+    'atency_ms)\nif __name__ == "__main__":\n    main()\n\'\\\'\' "$(zookeeper_at)"\'\n'
+    "c_63='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service zookeeper\nlogs=$service_root/var/log/zookeeper\nlog_records 40000 '\\''Re"
     'fusing session\'\\\'\' "$logs"/zookeeper*.log "$logs"/zookeeper*.out\'\numask 077\nLC_ALL=C LANG=C LANGUAGE=C TERM=dumb PATH="${PATH:-'
     '/usr/bin:/bin}:/usr/local/sbin:/usr/sbin:/sbin"\nPYTHONIOENCODING=utf-8\nPYTHONDONTWRITEBYTECODE=1\nJAVA_AGENT="$JAVA_AGENT -Duser.hom'
     'e=/dev/null -XX:TieredStopAtLevel=1"\nexport LC_ALL LANG LANGUAGE TERM PATH PYTHONIOENCODING PYTHONDONTWRITEBYTECODE JAVA_AGENT\nunset'
@@ -967,21 +1031,21 @@ SCRIPT: str = (
     'c_digest=${c_digest##*= }\n'
     'c_digest=${c_digest%"${c_digest#????????}"}\ncase $c_digest in\n????????) case $c_digest in *[!0-9a-f]*) ;; *) c_name="***REDACTED(len'
     '=${#c_value},sha8=$c_digest)***" ;; esac ;;\nesac\n}\n\n'
-    'c_serial() {\nc_run 42 500 1025\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 16385\nc_run 2 500 6553'
-    '7 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments$nl$c_sed_xml_secrets"\'\nc_run 4 500 32769\nc_run 5 500 4097\nc_run 6 50'
-    '0 65537\nc_run 8 500 65537\nc_run 11 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_xml_secrets"\'\nc_run 12 800 131073 \'c_scrub'
-    ' "$c_sed_ini_secrets"\'\nc_run 13 500 65537\nc_run 14 500 262145\nc_run 15 500 262145\nc_run 16 500 65537\nc_run 22 500 262145 \'c_scr'
-    'ub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 23 500 65537\nc_run 27 500 131073\nc_run 29 1000 16385\nc_run 35 500 16'
-    '385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_run 44 500 1048577\nc'
-    '_run 45 500 262145\nc_run 46 500 524289\nc_run 47 500 524289\nc_run 52 500 524289\nc_run 53 500 524289\nc_run 55 500 65537 \'c_scrub "'
-    '$c_sed_config_secrets"\'\nc_run 56 500 4097\nc_run 57 500 65537\nc_run 58 500 131073\nc_run 59 500 4097\nc_run 60 500 1048577\nc_run 6'
-    '1 500 16385\n}\n'
+    'c_serial() {\nc_run 42 500 1025\nc_run 62 800 4097\nc_low\nc_run 0 500 524289 \'c_scrub "$c_sed_process_arguments"\'\nc_run 1 500 1638'
+    '5\nc_run 2 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments$nl$c_sed_xml_secrets"\'\nc_run 4 500 32769\nc_run 5 5'
+    '00 4097\nc_run 6 500 65537\nc_run 8 500 65537\nc_run 11 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_xml_secrets"\'\nc_run 12 8'
+    '00 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 13 500 65537\nc_run 14 500 262145\nc_run 15 500 262145\nc_run 16 500 65537\nc_run 22'
+    ' 500 262145 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 23 500 65537\nc_run 27 500 131073\nc_run 29 1000 163'
+    '85\nc_run 35 500 16385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_ru'
+    'n 44 500 1048577\nc_run 45 500 262145\nc_run 46 500 524289\nc_run 47 500 524289\nc_run 52 500 524289\nc_run 53 500 524289\nc_run 55 50'
+    '0 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 56 500 4097\nc_run 57 500 65537\nc_run 58 500 131073\nc_run 59 500 4097\nc_run 60 5'
+    '00 1048577\nc_run 61 500 16385\n}\n'
     'c_slow() {\nc_low\nc_run 9 1400 65537\nc_ended 9 0 10 && c_run 10 1600 65537\nc_ended 9 0 30 && c_run 30 2000 67108865\nc_ended 30 0 3'
     '1 && c_run 31 1000 8388609\nc_ended 30 0 32 && c_run 32 1500 33554433\nc_ended 30 0 33 && c_run 33 1500 8388609\nc_ended 30 0 34 && c_'
     'run 34 2000 33554433\nc_run 3 1000 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 7 800 196609 \'c_scrub "$c_sed_ini_secrets"\'\nc_r'
     'un 17 1000 262145\nc_run 18 1000 262145 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 19 1000 262145\nc_run 20 1500 262145\nc_run 21 800 '
     '98305 \'c_scrub "$c_sed_quagga_secrets"\'\nc_run 24 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\nc_room 25 && c_run 25 1500 262145\nc_r'
     'oom 26 && c_run 26 2000 131073\nc_run 28 2500 1048577\nc_run 40 500 65537\nc_run 43 500 16385\nc_run 48 500 262145\nc_run 49 500 26214'
-    '5\nc_run 50 500 131073\nc_run 51 500 16385\nc_run 54 2500 2097153\nc_run 62 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&'
+    '5\nc_run 50 500 131073\nc_run 51 500 16385\nc_run 54 2500 2097153\nc_run 63 800 98305 \'c_scrub "$c_sed_ini_secrets"\'\n}\n{\nexec 3>&'
     '1 </dev/null 2>/dev/null\nc_main\nexit 0\n}\n'
 )
