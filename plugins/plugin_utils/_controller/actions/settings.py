@@ -13,7 +13,7 @@ from typing import Any
 import yaml
 from ansible import constants as C
 from ansible import context
-from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE
+from ansible.module_utils.parsing.convert_bool import BOOLEANS_TRUE
 from ansible.playbook.task import Task
 from ansible.utils.vars import load_extra_vars
 
@@ -69,9 +69,9 @@ def command_line_options(extra_vars: Mapping[str, Any], task: Task) -> dict[str,
     """Return the connection and collection options of this run, including a login that the user's play or -e sets."""
     options = {name: context.CLIARGS.get(name) for name in ANSIBLE_OPTIONS}
     variables = {**task.get_play().vars, **extra_vars}
-    # Our tasks on the controller turn become off, but their block inherits it from the play or role.
-    becomes = (options["become"], task.become, task._parent.become, variables.get("ansible_become"))
-    options["become"] = any(value and str(value).lower() not in BOOLEANS_FALSE for value in becomes)
+    # Our tasks on the controller turn become off, so ask what they would inherit from the play or role.
+    becomes = (options["become"], task.become, task._get_parent_attribute("become", omit=True), variables.get("ansible_become"))
+    options["become"] = any(str(value).lower() in BOOLEANS_TRUE for value in becomes)
     options["remote_user"] = variables.get("ansible_user") or task.remote_user or options["remote_user"]
     options["inventory"] = _inventory_sources(options["inventory"])
     options |= {name: value for name, value in extra_vars.items() if name in public.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
