@@ -46,7 +46,7 @@ settings and load that no check has a limit for, shown by midonet_facts and the 
   - stack.reverse_path_filter
   - stack.sysctls
   - zookeeper.clients.*
-  - zookeeper.latency_ms.*
+  - zookeeper.latency_ms
   - zookeeper.limits.min_session_timeout_ms
 
 for midonet_facts and the info modules only:
