@@ -36,6 +36,7 @@ commands:
       "$python" -E -S probe.py peers "$test_patience" $test_peers || exit
       [ ! -s x.pid ] || "$python" -E -S probe.py outside "$test_patience" "$test_target"
     priority: normal
+    cap: 524288
     redact: table
 
   - id: connectivity.watch
@@ -68,7 +69,7 @@ commands:
       kill -0 "$(cat a.pid)" && kill -0 "$(cat b.pid)" && echo listened
       sh undo
     priority: normal
-    cap: 262144
+    cap: 2097152
     redact: table
 
   - id: connectivity.remove

@@ -41,6 +41,8 @@ SLOW_MS = 250
 # The flows of the first batch, and of the second, which is only sent after a loss and then replaces the first.
 BATCHES = (8, 16)
 DATAGRAMS_PER_FLOW = 3
+# Each takes up to 16 sockets and 10 threads, and a gateway has every host as a peer.
+PEERS_AT_ONCE = 64
 SEND_GAP_S = 0.004
 BURST = 4
 CATCH_UP_S = 0.5
@@ -290,7 +292,11 @@ def peers(seconds, own, *others):
     own_bridged, own_routed = own.split("@")
     PACE.follow_agent(own_bridged)
     report("probe", own_bridged, {"routed_udp_ms": round_trip_ms(seconds, udp, own_routed)})
-    addresses = [peer.split("@") for peer in others]
+    for first in range(0, len(others), PEERS_AT_ONCE):
+        probe_peers(seconds, [peer.split("@") for peer in others[first : first + PEERS_AT_ONCE]])
+
+
+def probe_peers(seconds, addresses):
     flows = together({bridged: (send_flows, seconds, routed) for bridged, routed in addresses})
     results = together({bridged: (probe_peer, seconds, bridged, routed) for bridged, routed in addresses})
     reached = [address for address in results if results[address]["udp_ms"] is not None]

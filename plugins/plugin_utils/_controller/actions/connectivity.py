@@ -47,6 +47,8 @@ _WAITS_PER_COMMAND = 6
 _SHORTEST_PATIENCE_S = 10
 _SECONDS_PER_PEER = 1
 _API_SECONDS_PER_HOST = 2
+# A host can send to no more peers in a second. The others watch it from their end.
+_MOST_WATCHED = 100
 
 
 class ActionModule(FleetAction):
@@ -92,6 +94,7 @@ class ActionModule(FleetAction):
             self._leave_out(host, obstacle)
         turn_s = 2 * self._command_timeout_s + record.run.watch_s
         lifetime_s = self._api_timeout_s(plan) + watch.turns(len(record.hosts()), self._host.variables) * turn_s
+        lifetime_s += _SECONDS_PER_PEER * len(plan.agents)  # a gateway has every host as a peer
         record.write_json(_PLAN_FILE, {"plan": asdict(plan), "lifetime_s": lifetime_s})
         self._tell(t("connectivity.expiry", seconds=lifetime_s))
         return {"api_host": plan.api_host}
@@ -163,11 +166,12 @@ class ActionModule(FleetAction):
         if not members:
             return {}
         agents = msgspec.convert(progress["plan"], Plan).agents
-        peers = choose_peers(member for member in members if pipeline.has_working_endpoints(self._record, member.host))
+        working = [member for member in members if pipeline.has_working_endpoints(self._record, member.host)]
+        peers = choose_peers(working, common.open_record(self.record_path()).hosts_in("gateway"))
         for host, others in peers.items():
             params = self._record.read_json(watch.test_params_file(host))
             params["test_peers"] = [agents[name].addresses for name in (host, *others)]
-            params["test_watched"] = [agents[name].address("a") for name in others]
+            params["test_watched"] = [agents[name].address("a") for name in others[:_MOST_WATCHED]]
             self._record.write_json(watch.test_params_file(host), params)
         pairs = sum(map(len, peers.values())) // 2
         self._tell(t("connectivity.sending", n=pairs))

@@ -8,7 +8,7 @@ import secrets
 from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import combinations
+from itertools import combinations, product
 from typing import NamedTuple
 
 from ..fleet.hosts import Host
@@ -20,7 +20,7 @@ from ..record.record import ANSWERED
 from ..texts import t
 from ..topology.model import Port, group_by
 
-# So that the only host of a small rack, such as a gateway, need not serve every host of a large one.
+# So that the only host of a small rack need not serve every host of a large one.
 _MOST_PEERS_PER_RACK = 4
 
 # As in roles/connectivity/files/objects.py.
@@ -173,15 +173,17 @@ class Member(NamedTuple):
     rack: str
 
 
-def choose_peers(members: Iterable[Member]) -> dict[str, list[str]]:
-    """The peers of each host: all in a small zone, and in a large one two in its own rack and one in each other rack.
+def choose_peers(members: Iterable[Member], gateways: Container[str] = ()) -> dict[str, list[str]]:
+    """Choose each host's peers: all in a small zone; in a large one every gateway, two in its own rack and one in each other rack.
 
     Both hosts of a pair send to each other.
     """
     distinct = sorted(set(members))
     peers: dict[str, set[str]] = {member.host: set() for member in distinct}
     for zone_members in group_by(distinct, lambda member: member.zone).values():
-        for one, other in _pairs(zone_members):
+        hosts = [member.host for member in zone_members]
+        to_gateways = product(hosts, [host for host in hosts if host in gateways])
+        for one, other in (*_pairs(zone_members), *to_gateways):
             peers[one].add(other)
             peers[other].add(one)
     return {host: sorted(others - {host}) for host, others in peers.items()}

@@ -38,3 +38,9 @@ def test_a_subnet_for_each_host_is_no_full_mesh() -> None:
 def test_hosts_meet_only_in_a_common_zone() -> None:
     members = [Member("a", "east", ""), Member("b", "west", ""), Member("gw", "east", ""), Member("gw", "west", ""), Member("c", "own", "")]
     assert choose_peers(members) == {"a": ["gw"], "b": ["gw"], "c": [], "gw": ["a", "b"]}
+
+
+def test_every_host_of_a_large_zone_meets_every_gateway_of_that_zone() -> None:
+    plan = choose_peers([*in_racks(50, 50), Member("far", "other", "")], gateways=["r0-3", "r1-17", "far"])
+    assert [len(plan[gateway]) for gateway in ("r0-3", "r1-17", "far")] == [99, 99, 0]
+    assert len(plan["r0-35"]) == 5
