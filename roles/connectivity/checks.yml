@@ -242,6 +242,10 @@ checks:
     causes:
       effect: true
       one_way: true
+    explains:
+      - checks: [connectivity.gateway.outside]
+        join: pair
+        because: A gateway drops the replies to a connection whose flow state it has not received.
 
   - id: connectivity.filter.refusal
     asserts: The agent drops what a filter refuses.
@@ -264,23 +268,107 @@ checks:
     asserts: A target outside the cloud answers a port on the external network.
     subjects: fleet.ways_out
     subject: {kind: host}
-    fails_when: not answered
+    fails_when: not answered or lost >= limit('connectivity_outside_lost_least')
     message:
       - when: not gateway_answers
         text: the edge router does not answer ARP from {address} on the external network (tested from {host})
+      - when: paths != ''
+        text: "{lost} of {opened} test connections from {host} to {target} failed; replies delivered, by gateway out/back: {paths}"
+      - when: answered
+        text: "{lost} of {opened} test connections from {host} to {target} failed"
       - "{target} does not answer {address} through the gateways (tested from {host})"
     remedy:
       - when: not gateway_answers
         text: Check that the external network, the edge router and the port between them are administratively up.
+      - when: answered or paths != ''
+        text: >-
+          If replies reach a gateway and are not delivered, check the edge router's filters and its stateful port group. If they reach none,
+          check each of the upstream routers' routes to {address}, and that {target} does not limit the rate of connections.
       - Check that {target} answers others, then the edge router's routes and filters, and that the upstream routers have a route to {address}.
     report:
       label: no way out
       needed_for: [outside]
       shows: {outside: test packets}
+      volatile: [lost, paths]
       proof: {module: topology_info, group: api}
       impact: outside
     causes:
       effect: true
+
+  - id: connectivity.gateway.uplink
+    asserts: The outside answers the test connections that leave by each uplink.
+    subjects: fleet.probed_uplinks
+    subject: {kind: link, name: interface}
+    none_reason: no uplink was observed
+    skip_when: all_replies == 0
+    skip_reason: no reply came back through any uplink
+    unknown_when: replies == 0 and requests > 0 and min(requests, all_replies) < limit('connectivity_outside_lost_least')
+    fails_when: replies == 0 and min(requests, all_replies) >= limit('connectivity_outside_lost_least')
+    info_when: requests == 0
+    message:
+      - when: requests == 0
+        text: the uplink {interface} on {host} was not tested, because MidoNet routed every test connection through others
+      - "traffic that leaves {host} by {interface} gets no reply: 0 of {requests} test connections, against {all_replies} through other uplinks"
+    remedy:
+      fail: >-
+        Check the forwarding table, filters and reverse path check of the upstream router behind {interface} on {host}. Until it is fixed, shut
+        that BGP session down or remove the static route, so that the other uplinks take over.
+      info: Unless this uplink is a standby, check the edge router's routes through it.
+    report:
+      label: uplinks without replies
+      needed_for: [outside]
+      impact: gateway
+      note: true
+      volatile: [requests, replies, all_replies]
+      proof:
+        run: timeout 60 tcpdump -ni {name} -c 20 ip and not port 179
+        look_for: requests that leave and are repeated, while the test runs again
+        output: connectivity.stop
+    causes:
+      effect: true
+    explains:
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: A share of the test connections uses this uplink.
+
+  - id: connectivity.gateway.replies
+    asserts: A reply is delivered when it returns through another gateway than its request left by.
+    subjects: fleet.gateway_pairs
+    subject: {kind: pair}
+    where: host != peer
+    none_reason: no reply came back through another gateway
+    skip_when: not peer_delivers or (delivered == 0 and replies < limit('connectivity_outside_lost_least'))
+    skip_reason: needs several replies, and a gateway that delivers others
+    fails_when: delivered == 0
+    message: "{peer} drops the replies to connections that left through {host}: it delivered 0 of {replies}, but delivers other replies"
+    remedy: >-
+      Put the uplinks of {host} and {peer} into the same stateful port group, so that both get each connection's flow state.
+      `midonet-cli -e port-group list` shows the groups.
+    report:
+      label: replies dropped by another gateway
+      breaks: [outside]
+      impact: outside
+      volatile: [replies, delivered]
+      proof: {module: topology_info, group: api, output: connectivity.stop}
+    causes:
+      effect: true
+    explains:
+      - checks: [connectivity.gateway.outside]
+        join: all
+        because: A share of the test connections returns through another gateway.
+
+  - id: connectivity.gateway.paths
+    asserts: The gateways that carried the test's requests and replies were noted.
+    subjects: fleet.ways_out
+    subject: {kind: host}
+    skip_when: paths == ''
+    skip_reason: no reply was seen on an uplink
+    info_when: paths != ''
+    message: "test replies delivered, by gateway out/back: {paths}"
+    report:
+      label: gateways tested
+      volatile: [paths]
+      note: true
 
   - id: connectivity.tunnel.delay
     asserts: The first packet of a flow is answered promptly.

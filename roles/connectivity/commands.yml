@@ -15,10 +15,10 @@ commands:
 
   - id: connectivity.start
     label: the connectivity test
-    describes: Starts a network namespace with a veth for each of the host's test ports, and tries ARP and DHCP from there.
+    describes: Starts a network namespace with a veth for each test port, tries ARP and DHCP from there, and listens for test packets on uplinks.
     groups: [compute, gateway]
     effect: changes
-    needs: [test_run, test_lifetime, test_patience, test_endpoints]
+    needs: [test_run, test_lifetime, test_patience, test_endpoints, test_uplinks, test_target]
     script: start.sh
     priority: normal
     redact: table
@@ -63,8 +63,8 @@ commands:
     needs: [test_run]
     command: |
       cd "/var/run/midonet-undo.$test_run.endpoints" || exit
-      touch b.seen
-      awk "$(include tags_by_sender.awk)" b.seen
+      touch b.seen uplinks.seen
+      awk "$(include tags_by_sender.awk)" b.seen uplinks.seen
       # An endpoint that died has missed packets that did arrive.
       kill -0 "$(cat a.pid)" && kill -0 "$(cat b.pid)" && echo listened
       sh undo

@@ -168,7 +168,7 @@ def create(api, run, seconds, external, *hosts):
         leases = "/bridges/%s/dhcp/%s_%d/hosts" % (object_id(run, "bridge", "a"), NETWORKS["a"], PREFIX_LENGTH)
         api.post(leases, "DhcpHost", macAddr=mac_of(run, address_a), ipAddr=address_a, name="endpoint%d" % number)
         if host_id == external_host:
-            create_external_port(api, run, external_bridge, host_id)
+            create_external_port(api, run, external_bridge, host_id, name + "replies")
         for zone, address in memberships[host_id]:
             print("member %s %s %s" % (host_id, zone, address))
 
@@ -233,9 +233,18 @@ def create_port(api, run, side, number, host_id, address):
     api.post("/hosts/%s/ports" % host_id, "HostInterfacePort", portId=port, interfaceName="mdt" + run + side)
 
 
-def create_external_port(api, run, bridge, host_id):
+def create_external_port(api, run, bridge, host_id, chain_name):
+    """Create a port that admits only replies, as a VM's does, so that the gateway of a reply needs the connection's flow state.
+
+    The inbound filter makes the agent track connections. Without it, all would share one flow, and so one gateway.
+    """
+    replies = object_id(run, "chain", number=1)
+    api.post("/chains", "Chain", id=replies, name=chain_name, tenantId=OWNER)
+    api.post("/chains/%s/rules" % replies, "Rule", position=1, type="accept", matchReturnFlow=True)
+    api.post("/chains/%s/rules" % replies, "Rule", position=2, type="drop", dlType=0x0800)
+    filters = {"inboundFilterId": object_id(run, "chain"), "outboundFilterId": replies}
     port = object_id(run, "external_port")
-    api.post("/bridges/%s/ports" % bridge, "Port", id=port, type="Bridge", adminStateUp=True)
+    api.post("/bridges/%s/ports" % bridge, "Port", id=port, type="Bridge", adminStateUp=True, **filters)
     api.post("/hosts/%s/ports" % host_id, "HostInterfacePort", portId=port, interfaceName="mdt" + run + "x")
 
 
@@ -260,6 +269,7 @@ def remove(api, run):
     if not api.get(chain, "Chain"):
         return
     api.delete("/ports/" + object_id(run, "external_port"))
+    api.delete("/chains/" + object_id(run, "chain", number=1))
     for side in "ab":
         remove_bridge(api, "/bridges/" + object_id(run, "bridge", side))
     api.delete("/routers/" + object_id(run, "router"))

@@ -3,7 +3,8 @@
 """Send the probes of the connectivity test from an endpoint (endpoint.py), in whose directory it runs. For Python 2.7 and 3.
 
     peers SECONDS PEER...      PEER is ADDRESS_A@ADDRESS_B; the first is the host itself. Prints "probe ADDRESS_A KEY=VALUE..." for each
-    outside SECONDS TARGET     TARGET is an address to ping, or ADDRESS:PORT to connect to. Prints "outside TARGET [answer_ms=N]"
+    outside SECONDS TARGET     TARGET is an address to ping, or ADDRESS:PORT to connect to. Prints "outside TARGET TAG... [answer_ms=N]",
+                               with answered.PORT or lost.PORT for each connection
     watch SECONDS ADDRESS...   a small and a full-size datagram a second to each. Prints what underlay/watch.py reads
 
 KEY_ms is the round trip of a probe; it is left out if no attempt was answered. Each attempt comes from a new port, because the agent keeps
@@ -43,6 +44,9 @@ BATCHES = (8, 16)
 DATAGRAMS_PER_FLOW = 3
 # Each takes up to 16 sockets and 10 threads, and a gateway has every host as a peer.
 PEERS_AT_ONCE = 64
+# An agent takes equal-cost routes in turn (5.0 and older), or by a weighted sum of addresses and ports. Consecutive ports use them all.
+OUTSIDE_CONNECTIONS = 48
+OUTSIDE_GAP_S = 0.1
 SEND_GAP_S = 0.004
 BURST = 4
 CATCH_UP_S = 0.5
@@ -169,8 +173,8 @@ def established_udp(seconds, address):
     return min(round_trips) if round_trips else None
 
 
-def ping(seconds, address):
-    identifier = next(PORTS)
+def ping(seconds, address, identifier=None):
+    identifier = identifier or next(PORTS)
     request = struct.pack("!4H16x", 0x0800, -(0x0800 + identifier) % 0xFFFF, identifier, 0)
 
     def exchange(sender):
@@ -192,9 +196,10 @@ def tcp(seconds, address, size=TAG_BYTES):
         return timed(exchange, connection)
 
 
-def handshake(seconds, address, port):
+def handshake(seconds, address, port, own_port=None):
     """A refusal has come back from outside too."""
     with closing(tcp_socket(seconds)) as connection:
+        connection.bind(("", own_port or next(PORTS)))
         return timed(lambda: connection.connect_ex((address, port)) in (0, errno.ECONNREFUSED))
 
 
@@ -305,11 +310,24 @@ def probe_peers(seconds, addresses):
         report("probe", address, dict(results[address], flows=flows[address], established_ms=established.get(address)))
 
 
+def connect_outside(delay_s, seconds, address, port, own_port):
+    """Time one connection. Its packets are repeated from the same port, so that they keep to their gateways."""
+    time.sleep(delay_s)
+    if port:
+        return handshake(seconds, address, int(port), own_port)
+    return round_trip_ms(seconds, ping, address, own_port)
+
+
 def outside(seconds, target):
     enter("x")
     address, _colon, port = target.partition(":")
     probe = (handshake, address, int(port)) if port else (ping, address)
-    report("outside", target, {"answer_ms": round_trip_ms(seconds, *probe)})
+    round_trip_ms(seconds / 2, *probe)  # until the agents have loaded the devices on the way
+    delays = {next(PORTS): number * OUTSIDE_GAP_S for number in range(OUTSIDE_CONNECTIONS)}
+    times = together({own_port: (connect_outside, delay_s, seconds, address, port, own_port) for own_port, delay_s in delays.items()})
+    tags = ["%s.%d" % ("lost" if times[own_port] is None else "answered", own_port) for own_port in sorted(times)]
+    answers = [elapsed_ms for elapsed_ms in times.values() if elapsed_ms is not None]
+    report("outside", " ".join([target] + tags), {"answer_ms": min(answers) if answers else None})
 
 
 def watch(seconds, *addresses):

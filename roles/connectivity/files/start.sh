@@ -10,10 +10,14 @@
 find_python || exit
 directory=/var/run/midonet-undo.$test_run.endpoints
 program="$(include endpoint.py)"
-export python program test_run test_patience test_endpoints
+observer="$(include uplink.py)"
+export python program observer test_run test_patience test_endpoints test_uplinks test_target
 # A TCP connection that is still closing keeps a namespace and its veth alive for minutes after its last process.
 undo="for link in /sys/class/net/mdt$test_run?; do [ ! -e \$link ] || ip link delete \${link##*/} || exit; done"
 undo_later "$directory" "$test_lifetime" "$undo" '
+  for uplink in $test_uplinks; do
+    [ "$uplink" = none ] || printf %s "$observer" | "$python" -E -S - "$uplink" "$test_target" &
+  done
   for endpoint in $test_endpoints; do
     side=${endpoint%%@*}
     printf %s "$program" | "$python" -E -S - "$test_run" "$test_patience" "$endpoint" 2>"$side.errors" ||

@@ -59,6 +59,14 @@ class Outside(TypedDict):
     target: Annotated[str | None, "What was probed; null if nothing was."]
     answer_ms: Annotated[float | None, "The round trip, in milliseconds; null without an answer."]
     error: Annotated[str | None, "Why the endpoint could not be set up."]
+    answered: Annotated[list[int], "The connections that were answered, by source port or ping identifier."]
+    lost: Annotated[list[int], "The connections that were not."]
+
+
+class ObservedUplink(TypedDict):
+    interface: Annotated[str, "Its name."]
+    requests: Annotated[list[int], "The test connections that left by it, by source port or ping identifier."]
+    replies: Annotated[list[int], "The test connections whose reply came in by it."]
 
 
 class Connectivity(TypedDict):
@@ -69,6 +77,7 @@ class Connectivity(TypedDict):
     batches: Annotated[list[Batch] | None, "What it received; null unless it listened to the end."]
     forbidden_from: Annotated[list[str], "The endpoints from which a datagram arrived that the filter must drop."]
     outside: Annotated[Outside | None, "The test of the gateways; null on hosts that had no part in it."]
+    uplinks: Annotated[list[ObservedUplink], "What the host's uplinks carried of that test."]
 
 
 START = "connectivity.start"
@@ -105,6 +114,7 @@ def build(evidence: Evidence) -> Connectivity:
         batches=[batch for line in senders for batch in _batches(line)] if _of_kind(received, "listened") else None,
         forbidden_from=[line.name for line in senders if "forbidden" in line.words],
         outside=_outside(sent, errors.get(_OUTSIDE_SIDE)) if tests_outside else None,
+        uplinks=list(map(_uplink, _of_kind(received, "uplink"))),
     )
 
 
@@ -168,14 +178,19 @@ def _batches(line: Line) -> list[Batch]:
 
 def _outside(sent: list[Line], error: str | None) -> Outside:
     for line in _of_kind(sent, "outside"):
-        return Outside(target=line.name, answer_ms=line.number("answer_ms"), error=None)
-    return Outside(target=None, answer_ms=None, error=error)
+        answered, lost = line.ports("answered"), line.ports("lost")
+        return Outside(target=line.name, answer_ms=line.number("answer_ms"), error=None, answered=answered, lost=lost)
+    return Outside(target=None, answer_ms=None, error=error, answered=[], lost=[])
+
+
+def _uplink(line: Line) -> ObservedUplink:
+    return ObservedUplink(interface=line.name, requests=line.ports("out"), replies=line.ports("in"))
 
 
 # --- the programs' output
 
 
-_LINE = re.compile(r"(endpoint|error|probe|outside|seen) (\S+)(.*)|(listened)")
+_LINE = re.compile(r"(endpoint|error|probe|outside|seen|uplink) (\S+)(.*)|(listened)")
 _NUMBER = re.compile(r"[0-9]{1,9}(?:\.[0-9]{1,9})?")
 
 
@@ -194,6 +209,10 @@ class Line(NamedTuple):
         text = self.value(key) or ""
         return float(text) if _NUMBER.fullmatch(text) else None
 
+    def ports(self, tag: str) -> list[int]:
+        """Return the numbers of the words TAG.PORT."""
+        return [int(match[1]) for word in self.words if (match := re.fullmatch(tag + r"\.([0-9]{1,5})", word))]
+
 
 def parse_connectivity(text: str) -> Parsed[list[Line]]:
     """Read what the programs of the connectivity test print (roles/connectivity/files).
@@ -201,7 +220,8 @@ def parse_connectivity(text: str) -> Parsed[list[Line]]:
     endpoint a 198.18.0.10 arp_ms=3 dhcp_ms=12 mtu=1450 offered=198.18.0.10 plugged_ms=240
     error b [Errno 1] Operation not permitted
     probe 198.18.0.11 flows=8 ping_ms=1.2 udp_ms=31.0
-    outside 203.0.113.9:443 answer_ms=18.5
+    outside 203.0.113.9:443 answered.20001 lost.20002 answer_ms=18.5
+    uplink eth1 out.20001 in.20001 out.20002
     seen 198.18.0.11 flow.8.0.0 flow.8.1.0 forbidden
     listened
 

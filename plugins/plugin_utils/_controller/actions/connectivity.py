@@ -124,7 +124,8 @@ class ActionModule(FleetAction):
         for host in plan.agents.keys() - bound:
             self._leave_out(host, t("connectivity.no_zone"))
         for host in bound:
-            self._record.write_json(watch.test_params_file(host), {**common_params, "test_endpoints": plan.endpoints_parameter(host)})
+            own_params = {"test_endpoints": plan.endpoints_parameter(host), "test_uplinks": plan.uplinks_parameter(host)}
+            self._record.write_json(watch.test_params_file(host), common_params | own_params)
         return {"changed": True}
 
     def _create_objects(self, plan: Plan, common_params: Mapping[str, Any]) -> tuple[Output, bool]:

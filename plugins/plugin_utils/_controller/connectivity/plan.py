@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from itertools import combinations, product
 from typing import NamedTuple
 
+from ....module_utils._host.collector.command import is_word
 from ..fleet.hosts import Host
 from ..fleet.index import Fleet
 from ..fleet.overlay.pings import FULL_MESH, sample
@@ -54,7 +55,7 @@ class Agent:
 
 @dataclass(frozen=True)
 class ExternalPort:
-    """The port on the external network, and the host that gets it."""
+    """The port on the external network, the host that gets it, and the interfaces of the router's uplinks by host ID."""
 
     host: str
     bridge: str
@@ -62,6 +63,7 @@ class ExternalPort:
     address: str
     prefix_length: int
     gateway: str
+    uplinks: dict[str, list[str]]
 
 
 @dataclass(frozen=True)
@@ -87,6 +89,12 @@ class Plan:
         if port and port.host == host:
             endpoints.append(f"x@{port.address}@{port.prefix_length}@{port.gateway}")
         return endpoints
+
+    def uplinks_parameter(self, host: str) -> list[str]:
+        """Return INTERFACE@EXTERNAL_ADDRESS for each uplink that the host observes."""
+        port = self.external
+        uplinks = [f"{interface}@{port.address}" for interface in port.uplinks.get(self.agents[host].host_id, ())] if port else []
+        return uplinks or [NONE]
 
 
 def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()) -> tuple[Plan, dict[str, str]]:
@@ -141,7 +149,16 @@ def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPo
     # Prefer a running agent, then a host that is not a gateway: from a gateway, packets would not cross a tunnel as those of VMs do.
     host = min(usable, key=lambda host: (not host.agent["running"], host.is_in("gateway")))
     prefix_length = ip.parse_network(str(gateway.network)).prefixlen
-    return ExternalPort(host.name, str(bridge), gateway.device_id, address, prefix_length, str(gateway.address))
+    uplinks = _uplinks_by_host(ports, gateway.device_id)
+    return ExternalPort(host.name, str(bridge), gateway.device_id, address, prefix_length, str(gateway.address), uplinks)
+
+
+def _uplinks_by_host(ports: list[Port], router: str) -> dict[str, list[str]]:
+    uplinks: dict[str, list[str]] = {}
+    for port in filter(_is_uplink, ports):
+        if port.device_id == router and port.interface and is_word(port.interface):
+            uplinks.setdefault(str(port.host_id), []).append(port.interface)
+    return uplinks
 
 
 def _external_gateway(ports: list[Port], bridge_ports: Container[str], address: str) -> Port:

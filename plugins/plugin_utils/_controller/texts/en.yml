@@ -432,7 +432,7 @@ connectivity:
   would: would create
   objects: "{verb} in MidoNet: a router, 2 bridges, a chain and {ports} bound ports (midonet-diagnostics-{run}-…)"
   endpoints: "{verb} on {hosts}: 2 network namespaces with a veth each (mdt{run}a, mdt{run}b)"
-  external: "{verb} on the external network {bridge}: a port for {address}, bound to a third namespace on {host}"
+  external: "{verb} on the external network {bridge}: a port with a chain for {address}, bound to a third namespace on {host}"
   expired: removed the objects of an expired test (midonet-diagnostics-{run}-…)
   kept: "could not remove the objects of an expired test (midonet-diagnostics-{run}-…): {why}"
   sending: sending packets between {n:host pair}

@@ -1382,6 +1382,32 @@
    text: "start 1790000000.5\nbgp - 0 900 9  203.0.113.1=4000\n"}
 - {check: bgp.watch.session, host: g1, item: underlay.watch, round: 2, expect: unknown, text: ""}
 
+# Connections from c1 to the outside. A port's first digit is the gateway of the request, and its second that of the reply.
+- check: connectivity.gateway.uplink
+  host: g2
+  expect: pass
+  and: &spread
+    - {host: c1, item: connectivity.start, round: 1, text: "endpoint a 198.18.0.2 arp_ms=3\nendpoint b 198.19.0.2 arp_ms=4\nendpoint x 198.51.100.9 arp_ms=5\n"}
+    - {host: c1, item: connectivity.probe, round: 1, text: "outside 203.0.113.9:80 answered.111 answered.112 answered.113 answered.121 answered.122 answered.123 answered.211 answered.212 answered.213 answered.221 answered.222 answered.223 answer_ms=12.0\n"}
+    - {host: g1, item: connectivity.start, round: 1, text: "endpoint a 198.18.0.3 arp_ms=3\nendpoint b 198.19.0.3 arp_ms=4\n"}
+    - {host: g1, item: connectivity.stop, round: 1, text: "uplink eth2 out.111 out.112 out.113 out.121 out.122 out.123 in.111 in.112 in.113 in.211 in.212 in.213\nlistened\n"}
+    - {host: g2, item: connectivity.start, round: 1, text: "endpoint a 198.18.0.4 arp_ms=3\nendpoint b 198.19.0.4 arp_ms=4\n"}
+    - {host: g2, item: connectivity.stop, round: 1, text: "uplink eth2 out.211 out.212 out.213 out.221 out.222 out.223 in.121 in.122 in.123 in.221 in.222 in.223\nlistened\n"}
+- {check: connectivity.gateway.uplink, and: *spread, host: [c1, g1, g2], at: g2, expect: fail, item: [connectivity.probe, connectivity.stop], regex: ['answered(?=\.2)|in(?=\.2)', lost], says: 0 of 6}
+- {check: connectivity.gateway.uplink, and: *spread, host: [g1, g2], at: g2, expect: pass, item: connectivity.stop, regex: [' in\.2\d+', ''], note: the endpoint got the replies}
+- {check: connectivity.gateway.uplink, and: *spread, host: [c1, g1, g2], at: g2, expect: info, item: [connectivity.probe, connectivity.stop], regex: [' \w+\.2\d\d', ''], says: was not tested}
+- {check: connectivity.gateway.uplink, and: *spread, host: [c1, g1, g2], at: g2, expect: skipped, item: [connectivity.probe, connectivity.stop], regex: ['answered|\bin\b', lost], note: the target is down}
+- {check: connectivity.gateway.uplink, and: *spread, host: g2, expect: unknown, item: connectivity.stop, regex: [' out.*', '']}
+- {check: connectivity.gateway.uplink, and: *spread, host: g2, at: c1, expect: unknown, item: connectivity.stop, says: could not be observed}
+- {check: connectivity.gateway.replies, and: *spread, host: g1, expect: pass}
+- {check: connectivity.gateway.replies, and: *spread, host: [g1, g2], at: "*", expect: unknown, item: connectivity.stop}
+- {check: connectivity.gateway.replies, and: *spread, host: c1, at: g1, expect: fail, item: connectivity.probe, regex: ['answered(?=\.12)', lost], says: g2 drops the replies}
+- {check: connectivity.gateway.replies, and: *spread, host: c1, at: g1, expect: skipped, item: connectivity.probe, regex: ['answered(?=\..2)', lost], note: g2 delivers nothing}
+- {check: connectivity.gateway.outside, and: *spread, host: c1, expect: fail, item: connectivity.probe, regex: ['answered(?=\..2)', lost], says: g2/g2 0 of 3}
+- {check: connectivity.gateway.outside, and: *spread, host: c1, expect: pass, item: connectivity.probe, replace: [answered.111, lost.111]}
+- {check: connectivity.gateway.paths, and: *spread, host: c1, expect: info, says: "g1/g1 3 of 3, g1/g2 3 of 3, g2/g1 3 of 3, g2/g2 3 of 3"}
+- {check: connectivity.gateway.paths, and: *spread, host: c1, expect: unknown, item: connectivity.probe}
+
 # A connectivity test between c1 and c2.
 - check: connectivity.agent.port
   host: c1

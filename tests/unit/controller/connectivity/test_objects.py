@@ -51,6 +51,15 @@ def test_other_checks_recognise_all_that_is_created() -> None:
     assert len(interfaces) == 3 and all(map(is_test_interface, interfaces))
 
 
+def test_the_filters_of_the_external_port_are_removed_after_it() -> None:
+    api = ListingApi(ZONES | {f"/chains/{chain(RUN, 2999)['id']}": chain(RUN, 2999)})
+    OBJECTS["create"](api, RUN, "60", "host1@bridge@router@203.0.113.5", HOST)
+    [port] = [body for _method, path, body in api.writes if path == "/bridges/bridge/ports"]
+    OBJECTS["remove"](api, RUN)
+    deleted = [path.rpartition("/")[2] for method, path, _body in api.writes if method == "DELETE"]
+    assert deleted.index(port["id"]) < deleted.index(port["outboundFilterId"]) < deleted.index(port["inboundFilterId"])
+
+
 def test_a_link_names_only_its_peer() -> None:
     api = ListingApi(ZONES)
     OBJECTS["create"](api, RUN, "60", "none", HOST)

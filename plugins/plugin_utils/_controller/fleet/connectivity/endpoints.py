@@ -20,6 +20,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from .gateways import NO_EXTERNAL_TEST, GatewayPair
 from .paths import NOT_RUN, ProbedPath, why_unfinished
 
 
@@ -39,6 +40,9 @@ class WayOut(HostEntry, kw_only=True):
     gateway_answers: Annotated[bool | None, "The edge router answered ARP."] = None
     answered: Annotated[bool | None, "The target answered."] = None
     answer_ms: Annotated[float | None, "The round trip, in milliseconds."] = None
+    opened: Annotated[int | None, "Connections that were spread over the gateways (count)."] = None
+    lost: Annotated[int | None, "Those that got no answer (count)."] = None
+    paths: Annotated[str | None, "The gateways of requests and replies, with the replies delivered: gw1/gw2 9 of 12."] = None
 
 
 @fleet_fact("probed_agents")
@@ -51,13 +55,13 @@ def build_probed_agents(fleet: Fleet) -> Built[list[ProbedAgent] | None]:
 
 
 @fleet_fact("ways_out")
-def build_ways_out(fleet: Fleet) -> Built[list[WayOut] | None]:
+def build_ways_out(fleet: Fleet, gateway_pairs: list[GatewayPair] | None) -> Built[list[WayOut] | None]:
     """The connectivity test's probe through the gateways; null without midonet_external_address."""
     for host in _hosts_in_test(fleet):
         test = host.facts["connectivity"]
         if test and test["outside"]:
-            return [_way_out(host, test, test["outside"])], about(evidence=[START, PROBE])
-    return None, about("not_applicable", "needs a connectivity test with midonet_external_address")
+            return [_way_out(host, test, test["outside"], gateway_pairs or [])], about(evidence=[START, PROBE])
+    return None, about("not_applicable", NO_EXTERNAL_TEST)
 
 
 def _hosts_in_test(fleet: Fleet) -> list[Host]:
@@ -86,7 +90,7 @@ def _probed_agent(host: Host) -> ProbedAgent:
     )
 
 
-def _way_out(host: Host, test: Connectivity, outside: Outside) -> WayOut:
+def _way_out(host: Host, test: Connectivity, outside: Outside, pairs: list[GatewayPair]) -> WayOut:
     if outside["target"] is None:
         return WayOut(host=host.name, reason=outside["error"] or why_unfinished(host))
     endpoint = test["endpoints"][-1]
@@ -97,6 +101,9 @@ def _way_out(host: Host, test: Connectivity, outside: Outside) -> WayOut:
         gateway_answers=endpoint["arp_ms"] is not None,
         answered=outside["answer_ms"] is not None,
         answer_ms=outside["answer_ms"],
+        opened=len(outside["answered"]) + len(outside["lost"]),
+        lost=len(outside["lost"]),
+        paths=", ".join(sorted(f"{pair.host}/{pair.peer} {pair.delivered} of {pair.replies}" for pair in pairs)),
     )
 
 
