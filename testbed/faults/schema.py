@@ -42,6 +42,7 @@ class Lab(Strict):
     generation: Literal["legacy", "v5", "any"] | UnsetType = UNSET
     tunnels: Literal["kernel", "openvswitch"] | UnsetType = UNSET
     expect: Expect | UnsetType = UNSET
+    connectivity: bool = False
     parts: OneOrMore[Text] = []
     inject: OneOrMore[Step] = []
     undo: OneOrMore[Step] = []

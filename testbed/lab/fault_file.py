@@ -97,6 +97,7 @@ class Fault:
     never: tuple[str, ...] = ()
     generation: str = ""
     tunnels: str = ""
+    connectivity: bool = False  # it is diagnosed with the connectivity test
     parts: tuple[str, ...] = ()
     proof_shows: tuple[str, ...] = ()  # patterns for the output of the printed proofs
     within_s: float = WITHIN_SECONDS
@@ -167,6 +168,7 @@ def _fault(path: Path, raw: Mapping[str, Any], above: tuple[str, ...]) -> Fault:
         never=(*_all(inherits, "never"), *expect.get("never", ())),
         generation="" if generation == "any" else generation,
         tunnels=lab.get("tunnels", "") or next((part.tunnels for part in parts if part.tunnels), ""),
+        connectivity=lab.get("connectivity", False) or any(part.connectivity for part in parts),
         parts=tuple(lab.get("parts", ())),
         proof_shows=(*_all(parts, "proof_shows"), *filter(None, [lab.get("proof_shows")])),
         within_s=float(max([lab.get("within_seconds", WITHIN_SECONDS), *(part.within_s for part in parts)])),

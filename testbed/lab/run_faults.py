@@ -129,9 +129,11 @@ def _or_meant(name: str) -> str:
 # ---- one run
 
 
-def troubleshoot(directory: Path) -> dict[str, Any]:
+def troubleshoot(directory: Path, connectivity: bool = False) -> dict[str, Any]:
     """One run over SSH from the lab's controller; its diagnosis. Raises LabError when the run itself fails."""
     options = ["-i", str(INVENTORY), "-e", f"midonet_record_dir={directory.resolve()}", "-e", f"midonet_host_deadline={HOST_SECONDS}"]
+    if connectivity:
+        options += ["-e", "midonet_connectivity=true midonet_external_address=198.51.100.250 midonet_external_target=192.0.2.9:80"]
     ran = on_controller(shlex.join(["ansible-playbook", "midonet.diagnostics.troubleshoot", *options]))
     found = sorted(directory.glob("*/diagnosis.json"))
     if ran.returncode not in (0, 2) or not found:
@@ -203,7 +205,7 @@ def attempt(fleet: Fleet, fault: Fault, options: Options) -> Result:
 
 
 def _diagnose(result: Result, fault: Fault | None, directory: Path) -> dict[str, Any]:
-    diagnosis = troubleshoot(directory)
+    diagnosis = troubleshoot(directory, bool(fault and fault.connectivity))
     result.named = sorted({label(one) for one in findings_of(diagnosis, "fail")})
     result.warned = sorted({label(one) for one in findings_of(diagnosis, "warn")})
     result.verdict, result.why = judge(fault, diagnosis) if fault else _nothing(diagnosis)
@@ -223,7 +225,7 @@ def _follow_advice(fleet: Fleet, result: Result, fault: Fault, diagnosis: dict[s
             one.fixed = try_fixes(fleet, cause, recheck)
         unfixed = [cause for one, cause in zip(result.advice, causes, strict=True) if not one.fixed.startswith("cured")]
         with _records(fault.id, None) as directory:
-            confirm_cures(result.advice, lambda: objection(troubleshoot(directory), unfixed))
+            confirm_cures(result.advice, lambda: objection(troubleshoot(directory, fault.connectivity), unfixed))
 
 
 def objection(diagnosis: dict[str, Any], unfixed: list[dict[str, Any]]) -> str:

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from formats import rest
 from lab.fleet import load
-from standin import created, frames, simulation
+from standin import created, edge, frames, simulation
 
 TOPOLOGY = load("small").topology()
 MAC = "02:00:00:00:00:02"
@@ -72,3 +72,14 @@ def test_an_object_is_deleted_with_its_parts_and_nothing_else() -> None:
 def test_wrong_requests_are_refused(path: str, name: str, status: int) -> None:
     with pytest.raises(created.Refused, match=str(status)):
         post(bridges("one"), path, name, id="one")
+
+
+def test_even_ports_take_one_uplink_as_on_real_agents() -> None:
+    flows = [frames.Flow(socket.IPPROTO_TCP, "203.0.113.21", "100.64.9.9", port, 80) for port in range(40000, 40008)]
+    chosen = [edge.choose_uplink(["gw1", "gw2"], flow) for flow in flows]
+    assert chosen in (["gw1", "gw2"] * 4, ["gw2", "gw1"] * 4)
+
+
+def test_an_uplink_outside_the_group_shares_no_state_in_either_direction() -> None:
+    uplinks = [{"host_id": "gw1"}, {"host_id": "gw2"}, {"host_id": "gw3", "group": "none"}]
+    assert [edge.state_receivers({"uplinks": uplinks}, uplink) for uplink in uplinks] == [{"gw1", "gw2"}, {"gw1", "gw2"}, {"gw3"}]

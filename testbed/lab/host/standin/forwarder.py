@@ -10,7 +10,7 @@ import subprocess
 import threading
 from contextlib import suppress
 
-from standin import frames, interfaces, simulation
+from standin import edge, frames, interfaces, simulation
 from standin.created import find, select
 from standin.policy import CREATED_GROUP, KEY_PREFIX, TUNNEL
 
@@ -22,6 +22,8 @@ FRAME_BYTES = 2**17
 # Before each frame, the kernel says which checksum and segmentation are still to be done.
 NO_OFFLOAD = bytes(10)
 LARGEST_MTU, TUNNEL_OVERHEAD = 1500, 50
+# The source MAC address of flow state, which stands for MidoNet's tunnel key 0xffffff.
+FLOW_STATE = f"{KEY_PREFIX}:00:ff:ff:ff"
 
 
 def key_of(port_id):
@@ -56,14 +58,21 @@ class Forwarder:
         self.there = set()
         # The active ports, by interface.
         self.ports = {}
-        # (port, flow) for the replies to what has been delivered to a port.
+        self.macs = {}
+        self.topology, self.external_ports, self.routed_uplinks = lab, [], []
+        # The host's own uplink, and the destination and source of the frames that leave by it.
+        self.uplink, self.uplink_macs = find(lab, "uplinks", host_id=host_id), None
+        # The flow state: the replies that are expected.
         self.replies = set()
         self.stopping = None
 
-    def update(self, objects, members):
-        """Follow the created objects, the tunnel zone and the host's links. Returns the IDs of the active ports."""
-        self.objects = objects
-        self.zone = {member["host_id"]: member["address"] for member in members}
+    def update(self, objects, topology, state):
+        """Follow the created objects, the topology, the routes and the host's links. Returns the IDs of the active ports."""
+        self.objects, self.topology = objects, topology
+        self.external_ports = edge.external_ports(topology, objects) if objects else []
+        if any(port["hostId"] == self.host_id for port in self.external_ports):
+            self.routed_uplinks = [uplink for uplink in topology["uplinks"] if state.learned(uplink["host_id"], uplink["port"])]
+        self.zone = {member["host_id"]: member["address"] for member in topology["members"]}
         bound = {port["interfaceName"]: port for port in select(objects, "ports", hostId=self.host_id)}
         there = {interface for interface in bound if interfaces.exists(interface)}
         keys = self._remote_keys() if there else {}
@@ -81,7 +90,10 @@ class Forwarder:
         if self.host_id not in self.zone:
             return {}
         peers = set(self.zone) - {self.host_id}
-        return {key_of(row["portId"]): self.zone[row["hostId"]] for row in self.objects["bindings"] if row["hostId"] in peers}
+        hosts = {row["portId"]: row["hostId"] for row in self.objects["bindings"]}
+        hosts |= {uplink["port"]: uplink["host_id"] for uplink in self.topology["uplinks"]}
+        hosts |= {peer: peer for peer in peers}
+        return {key_of(receiver): self.zone[host] for receiver, host in hosts.items() if host in peers}
 
     def _plug(self, there):
         commands = [f"link set {interface} group {CREATED_GROUP} master br-overlay\n" for interface in there - self.there]
@@ -112,15 +124,22 @@ class Forwarder:
             return
         if interface == TUNNEL:
             self._from_tunnel(wire, offload, frame)
+        elif interface == self.uplink.get("interface"):
+            self._from_uplink(wire, offload, frame)
         elif port := self.ports.get(interface):
-            self._from_port(wire, port, offload, frame)
+            self.macs[port["id"]] = frames.source(frame)
+            carry = self._from_external_port if port in self.external_ports else self._from_port
+            carry(wire, port, offload, frame)
 
     def _from_tunnel(self, wire, offload, frame):
-        for port in self.ports.values():
-            if key_of(port["id"]) != frames.destination(frame):
-                continue
-            if entry := find(self.objects, "mac_ports", portId=port["id"]):
-                self._deliver(wire, port, offload, frames.addressed(frame, entry["macAddr"]))
+        key = frames.destination(frame)
+        if key == key_of(self.host_id):
+            self.replies.add(frames.flow(frame).reverse())
+        if self.uplink_macs and key == key_of(self.uplink["port"]):
+            wire.sendto(offload + frames.addressed(frame, *self.uplink_macs), (self.uplink["interface"], frames.IPV4))
+        for interface, port in self.ports.items():
+            if key == key_of(port["id"]) and port["id"] in self.macs:
+                wire.sendto(offload + frames.addressed(frame, self.macs[port["id"]]), (interface, frames.IPV4))
 
     def _from_port(self, wire, port, offload, frame):
         if answer := simulation.answer(self.objects, port, frame, self._mtu):
@@ -128,20 +147,46 @@ class Forwarder:
             return
         if frames.ether_type(frame) != frames.IPV4:
             return
-        is_reply = (port["id"], frames.flow(frame)) in self.replies
-        forwarded = simulation.forward(self.objects, port, frame, is_reply)
-        if not forwarded:
+        if forwarded := simulation.forward(self.objects, port, frame, frames.flow(frame) in self.replies):
+            receiver, frame = forwarded
+            self._share_state(wire, [receiver["hostId"]], frame)
+            self._send(wire, receiver["id"], offload, frame)
+
+    def _from_external_port(self, wire, port, offload, frame):
+        if answer := edge.answer_arp(frame):
+            wire.sendto(NO_OFFLOAD + answer, (port["interfaceName"], frames.ARP))
+        elif frames.ether_type(frame) == frames.IPV4 and (uplinks := self.routed_uplinks):
+            uplink = edge.choose_uplink(uplinks, frames.flow(frame))
+            self._share_state(wire, edge.state_receivers(self.topology, uplink), frame)
+            self._send(wire, uplink["port"], offload, frame)
+
+    def _from_uplink(self, wire, offload, frame):
+        if frames.ether_type(frame) != frames.IPV4:
             return
-        receiver, frame = forwarded
-        key = key_of(receiver["id"])
+        flow = frames.flow(frame)
+        if flow.destination == self.uplink["address"]:  # BGP's keepalives stand in for ARP
+            self.uplink_macs = frames.source(frame), frames.destination(frame)
+            return
+        for port in self.external_ports:
+            if simulation.accepts(self.objects, port.get("outboundFilterId"), flow, flow in self.replies):
+                self._send(wire, port["id"], offload, frame)
+
+    def _share_state(self, wire, host_ids, frame):
+        """Send the headers of a connection's first packet to the hosts where its replies may enter."""
+        flow = frames.flow(frame)
+        if flow in self.replies or flow.reverse() in self.replies:
+            return
+        self.replies.add(flow.reverse())
+        for host_id in host_ids:
+            self._send(wire, host_id, NO_OFFLOAD, frames.addressed(frame[: frames.SMALLEST], FLOW_STATE, FLOW_STATE))
+
+    def _send(self, wire, receiver_id, offload, frame):
+        """Send a frame to a port or an agent, on this host or another."""
+        key = key_of(receiver_id)
         if key in self.keys:
             wire.sendto(offload + frames.addressed(frame, key), (TUNNEL, frames.IPV4))
-        elif receiver in self.ports.values():
-            self._deliver(wire, receiver, offload, frame)
-
-    def _deliver(self, wire, port, offload, frame):
-        self.replies.add((port["id"], frames.flow(frame).reverse()))
-        wire.sendto(offload + frame, (port["interfaceName"], frames.IPV4))
+        else:
+            self._from_tunnel(wire, offload, frames.addressed(frame, key))
 
     def _mtu(self):
         """What fits into a tunnel from the link that has the host's address in the zone."""

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 IPV4, ARP = 0x0800, 0x0806
 ARP_REQUEST, ARP_REPLY = b"\0\1", b"\0\2"
+ECHO_REQUEST = 8
 DHCP_SERVER, DHCP_CLIENT = 67, 68
 DHCP_COOKIE = b"\x63\x82\x53\x63"
 DHCP_TYPE, DHCP_OFFER, DHCP_MTU, DHCP_END = 53, 2, 26, 255
@@ -48,6 +49,9 @@ def addressed(frame, to, sender=None):
 def flow(frame):
     protocol = frame[23]
     ports = struct.unpack_from("!HH", frame, 34) if protocol in (socket.IPPROTO_TCP, socket.IPPROTO_UDP) else (0, 0)
+    if protocol == socket.IPPROTO_ICMP:  # a ping's identifier stands for the sender's port
+        kind, identifier = struct.unpack_from("!B3xH", frame, 34)
+        ports = (identifier, 0) if kind == ECHO_REQUEST else (0, identifier)
     return Flow(protocol, socket.inet_ntoa(frame[26:30]), socket.inet_ntoa(frame[30:34]), *ports)
 
 

@@ -34,7 +34,7 @@ def forward(objects, port, frame, is_reply):
     entry = find(objects, "mac_ports", bridgeId=bridge, macAddr=frames.destination(frame))
     receiver = find(objects, "ports", id=entry.get("portId"))
     chains = port.get("inboundFilterId"), receiver.get("outboundFilterId")
-    if "hostId" in receiver and all(_accepts(objects, chain, flow, is_reply) for chain in chains):
+    if "hostId" in receiver and all(accepts(objects, chain, flow, is_reply) for chain in chains):
         return receiver, frame
     return None
 
@@ -61,7 +61,7 @@ def _route(objects, router, address):
     return {}
 
 
-def _accepts(objects, chain, flow, is_reply):
+def accepts(objects, chain, flow, is_reply):
     for rule in sorted(select(objects, "rules", chainId=chain), key=lambda rule: rule.get("position", 1)):
         if _matches(rule, flow, is_reply):
             return rule["type"] == "accept"

@@ -11,7 +11,7 @@ PREFIX, GATEWAY = "10.0.0.0/16", "10.0.0.1"
 EXTERNAL_PREFIX, EXTERNAL_GATEWAY = "198.51.100.0/24", "198.51.100.1"
 # The hardware address of the device `router` on the first gateway, to which the VMs send.
 ROUTER_MAC = "fa:16:3e:00:00:1f"
-_GATEWAY_MAC, _EDGE_MAC = "fa:16:3e:ff:ff:fe", "fa:16:3e:ff:ff:01"
+_GATEWAY_MAC, EDGE_MAC = "fa:16:3e:ff:ff:fe", "fa:16:3e:ff:ff:01"
 
 
 class Link:
@@ -56,7 +56,7 @@ class Tenant:
         self.router, self.external = (policy.derived_id(self.network, name) for name in ("router", "external"))
         self.interface = Link(self.router, self.network, GATEWAY, PREFIX, ROUTER_MAC, "network:router_interface")
         self.gateway = Link(self.router, self.external, policy.SHARED_ADDRESS, EXTERNAL_PREFIX, _GATEWAY_MAC, "network:router_gateway")
-        self.edge = Link(topology["router"]["id"], self.external, EXTERNAL_GATEWAY, EXTERNAL_PREFIX, _EDGE_MAC, "network:router_interface")
+        self.edge = Link(topology["router"]["id"], self.external, EXTERNAL_GATEWAY, EXTERNAL_PREFIX, EDGE_MAC, "network:router_interface")
         self.links = (self.interface, self.gateway, self.edge)
         self.is_up = topology.get("network_state") != "down"
 
