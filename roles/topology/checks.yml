@@ -260,7 +260,7 @@ checks:
       volatile: [changed, kind]
       proof: {output: topology.rules, line: '{key}'}
     explains:
-      - checks: [bgp.uplink.replies, connectivity.gateway.outside]
+      - checks: [bgp.uplink.replies, connectivity.gateway.outside, connectivity.gateway.replies]
         join: all
         because: The virtual topology has no way out and back.
         when: [{cause: function, in: [outside]}]
