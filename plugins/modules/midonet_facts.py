@@ -1067,6 +1067,18 @@ ansible_facts:
                 target: {description: What was probed; null if nothing was., type: str}
                 answer_ms: {description: 'The round trip, in milliseconds; null without an answer.', type: float}
                 error: {description: Why the endpoint could not be set up., type: str}
+                answered: {description: 'The connections that were answered, by source port or ping identifier.', type: list,
+                  elements: int}
+                lost: {description: The connections that were not., type: list, elements: int}
+            uplinks:
+              description: What the host's uplinks carried of that test.
+              type: list
+              elements: dict
+              contains:
+                interface: {description: Its name., type: str}
+                requests: {description: 'The test connections that left by it, by source port or ping identifier.', type: list,
+                  elements: int}
+                replies: {description: The test connections whose reply came in by it., type: list, elements: int}
         watch:
           description: What the playbook watch sampled once a second.
           type: list

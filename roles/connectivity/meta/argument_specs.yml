@@ -36,3 +36,7 @@ argument_specs:
         default: 1000
         description: Milliseconds from which it is a fault, if later packets are as slow. After a second, TCP takes the first
           packet of a connection for lost (RFC 6298). Must be a number.
+      connectivity_outside_lost_least:
+        type: raw
+        default: 3
+        description: Test connections to the outside, out of 48, that must stay unanswered to make a fault. Must be a number.
