@@ -110,6 +110,7 @@ datapath:
             rx_errors: {description: Number of receive errors between the samples., type: int}
             rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
             tx_packets: {description: Number of packets sent between the samples., type: int}
+            tx_bytes: {description: Bytes sent between the samples., type: int}
             tx_errors: {description: Number of transmit errors between the samples., type: int}
             tx_dropped: {description: Number of transmit drops between the samples., type: int}
             error_ratio: {description: 'The share of packets with errors, in both directions (0 to 1).', type: float}

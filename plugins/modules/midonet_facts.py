@@ -163,6 +163,7 @@ ansible_facts:
                 rx_errors: {description: Number of receive errors between the samples., type: int}
                 rx_dropped: {description: Number of receive drops and misses between the samples., type: int}
                 tx_packets: {description: Number of packets sent between the samples., type: int}
+                tx_bytes: {description: Bytes sent between the samples., type: int}
                 tx_errors: {description: Number of transmit errors between the samples., type: int}
                 tx_dropped: {description: Number of transmit drops between the samples., type: int}
                 error_ratio: {description: 'The share of packets with errors, in both directions (0 to 1).', type: float}
@@ -874,6 +875,13 @@ ansible_facts:
                   contains: *id004
                 out_port: {description: Number of the local datapath port that gets it., type: int}
                 tunnel_to: {description: The tunnel address that gets it., type: str}
+                handshakes:
+                  description: The recent TCP handshakes of the flow's conversation; null if it has none, and in older
+                    records.
+                  type: dict
+                  contains:
+                    completed: {description: 'Number of those after which the sender went on, so it got an answer.', type: int}
+                    failed: {description: Number of those in which it only repeated its SYN., type: int}
         path_flows:
           description: Flows between two virtual machines, in both directions.
           type: dict

@@ -181,6 +181,8 @@ checks:
     subject: {kind: port, name: interface, key: key}
     keeps: [sample_hosts, sample_addresses]
     none_reason: needs an active uplink and a sample of flows
+    skip_when: not shares_state and failed > 0
+    skip_reason: the gateways do not share their flow state, which topology.promises reports
     fails_when: completed == 0 and p_value <= limit('bgp_uplink_significance')
     # An uplink may carry one direction only. It then gets nothing but keepalives, yet data leaves, which follows only on a handshake.
     unknown_when: >-

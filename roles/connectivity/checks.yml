@@ -138,6 +138,9 @@ checks:
       - checks: [overlay.tunnel.delivery, overlay.tunnel.large, overlay.tunnel.traffic, connectivity.gateway.outside]
         join: pair
         because: The tunnel loses all traffic as it loses the test packets.
+      - checks: [overlay.flow_state.delivery, bgp.uplink.delivery]
+        join: pair
+        because: Flow state and the traffic for an uplink travel through this tunnel.
       - checks: [overlay.tunnel.errors, overlay.tunnel.dropped]
         join: pair
         because: The tunnel port counts the test packets that it loses.
@@ -243,9 +246,9 @@ checks:
       effect: true
       one_way: true
     explains:
-      - checks: [connectivity.gateway.outside]
+      - checks: [connectivity.gateway.outside, overlay.flow_state.delivery]
         join: pair
-        because: A gateway drops the replies to a connection whose flow state it has not received.
+        because: A host drops the replies to a connection whose flow state it has not received.
 
   - id: connectivity.filter.refusal
     asserts: The agent drops what a filter refuses.
@@ -317,6 +320,7 @@ checks:
     report:
       label: uplinks without replies
       needed_for: [outside]
+      shows: {outside: test packets}
       impact: gateway
       note: true
       volatile: [requests, replies, all_replies]
@@ -327,6 +331,9 @@ checks:
     causes:
       effect: true
     explains:
+      - checks: [bgp.uplink.delivery]
+        join: same
+        because: The uplink loses the VMs' connections as it loses those of the test.
       - checks: [connectivity.gateway.outside]
         join: all
         because: A share of the test connections uses this uplink.

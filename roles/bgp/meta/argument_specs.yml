@@ -63,8 +63,13 @@ argument_specs:
       bgp_uplink_data_bytes:
         type: raw
         default: 300
-        description: Mean size in bytes from which the packets that come in by the uplinks count as data, and not as pings,
-          scans or keepalives. Must be a number.
+        description: Mean size in bytes from which the packets that leave by an uplink count as data, and not as attempts
+          to connect. Must be a number.
+      bgp_uplink_significance:
+        type: raw
+        default: 0.05
+        description: An uplink that gets no replies while others do is a fault if the chance of that being a coincidence is
+          at most this ratio. Must be a number.
       bgp_log_recent_s:
         type: raw
         default: 300

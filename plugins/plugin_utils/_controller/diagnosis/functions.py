@@ -149,7 +149,9 @@ class Functions:
         seen_on -= self._impact.failing_hosts[function]
         # Any gateway that attracts traffic may lose it, whatever the others do.
         gateways = {host for group in self._impact.groups if group.kind == "gateway" for host in group.serving}
-        if not seen_on or (function == "outside" and not seen_on.issuperset(gateways)):
+        is_seen = bool(seen_on) and (function != "outside" or seen_on.issuperset(gateways))
+        has_tested_all_routes = any(self._details[check].impact == "outside" for check in shown_by)
+        if not is_seen and not has_tested_all_routes:
             return None
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
         detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)

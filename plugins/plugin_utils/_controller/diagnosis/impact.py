@@ -241,8 +241,11 @@ class Impact:
 
     def losses_of(self, cause: Cause) -> list[Loss]:
         """Return what a cause and its symptoms break."""
-        findings = [*cause.findings, *(symptom.finding for symptom in cause.symptoms)]
-        return self.losses(findings, blamed_hosts(root.subject for root in cause.findings))
+        symptoms = [symptom.finding for symptom in cause.symptoms]
+        if all(_is_pair(root.subject) and "outside" in self._with_dependents(root) for root in cause.findings):
+            # A measurement from end to end cannot tell whose connections fail, but the broken tunnels can.
+            symptoms = [symptom for symptom in symptoms if "outside" not in self.details[symptom.check].shows]
+        return self.losses([*cause.findings, *symptoms], blamed_hosts(root.subject for root in cause.findings))
 
     def entry(self, cause: Cause) -> ImpactEntry:
         """Describe the impact of a cause for the diagnosis."""

@@ -44,10 +44,11 @@ class FlowState:
     def gateways_informed_by(self, sender: str | None) -> frozenset[str | None]:
         """Return the gateways that would lack state, but get it through the sender's port. Empty in a healthy cloud."""
         port = self._topology.ports.get(sender or "")
-        return self._uninformed & self._recipients(port) if port and self._uninformed else frozenset()
+        return self.uninformed & self._recipients(port) if port and self.uninformed else frozenset()
 
     @cached_property
-    def _uninformed(self) -> frozenset[str | None]:
+    def uninformed(self) -> frozenset[str | None]:
+        """Return the gateways at which replies may enter, although no port group sends them the state."""
         return frozenset(path.uplink.host_id for paths in self.return_paths.values() for path in paths if not path.shares_state)
 
     @cached_property

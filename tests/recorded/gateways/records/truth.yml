@@ -56,7 +56,9 @@ ha-uplink-not-in-group:
     gw2's uplink was taken out of the edge router's stateful port group (troubleshoot). New connections that worked: to the outside:
     web1 26 of 48, app1 19 of 48, db1 32 of 48; from the outside and between VMs all
   exit: 2
-  causes: [GROUP]
+  causes: [topology.promises]
+  affected: [app1, db1, shop1, web1]    # shop1 did not try to open a connection
+  says: [lacks uplink eth1 on gw2, some connections, add member port bddcd50f-ce22-402d-aef9-e363399072a3]
   functions: {outside: broken}
 ha-uplink-not-in-group-trace:
   truth: >-
@@ -65,7 +67,8 @@ ha-uplink-not-in-group-trace:
   playbook: trace
   vars: {midonet_from: 10.0.2.12, midonet_to: external, midonet_service: tcp/80}
   exit: 2
-  says: [port group]
+  says: [lacks their flow state, stateful port group]
+  never: [lost in the tunnel]
 ha-flow-state-blocked:
   truth: >-
     the switch drops all tunnel packets with the key 0xffffff (flow state) (troubleshoot). New connections that worked: to the outside:
@@ -86,19 +89,19 @@ ha-leader-killed:
     ZooKeeper's leader, 192.0.2.33, is killed 25 s after the start (troubleshoot; the tenant has deleted the rule that lets tcp/80 in to
     shop1). New connections that worked: 41 of 48 in the seconds after, then all (without shop1)
   exit: 2
-  causes: [LEADER]
+  causes: [zookeeper.process 192.0.2.33]
   affected: []
 ha-cassandra-down:
   truth: >-
     Cassandra is stopped on all three servers; the upstream router refuses gw2's announcement (troubleshoot; ZooKeeper on 192.0.2.33 was
     started 4 minutes before, and is quick again). New connections that worked: all
   exit: 2
-  causes: [RING]
+  causes: [cassandra.process 192.0.2.31, cassandra.process 192.0.2.32, cassandra.process 192.0.2.33]
   affected: []
 ha-quorum-lost:
   truth: >-
     ZooKeeper is stopped on 192.0.2.31 and .32; the agents and the cluster end themselves (troubleshoot with midonet_maintenance=gw2,
     which is off). New connections that worked: none; open ones between VMs go on
   exit: 2
-  causes: [QUORUM]
+  causes: [zookeeper.process 192.0.2.31, zookeeper.process 192.0.2.32]
   affected: [app1, db1, shop1, web1]

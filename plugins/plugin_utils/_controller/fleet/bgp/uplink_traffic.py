@@ -9,6 +9,7 @@ from math import prod
 from typing import Annotated
 
 from .....module_utils._host.underlay.links import Growth
+from ...topology.flow_state import FlowState
 from ...topology.model import Port, group_by
 from ..agent.conversations import Conversation, addresses_of, has_whole_sample
 from ..agent.flows import from_samples
@@ -29,6 +30,7 @@ class UplinkTraffic(HostEntry, kw_only=True):
     p_value: Annotated[float, "The chance that it gets no reply although it is as good as those, as a ratio."]
     sample_hosts: Annotated[list[str], "The hosts whose flows can tell more."]
     sample_addresses: Annotated[list[str], "The addresses of those flows."]
+    shares_state: Annotated[bool, "Every gateway at which its replies may enter is sent their flow state."] = True
     sent_one_way: Annotated[int, "Packets that left between the samples, if only keepalives came in and no flow has a reply (count)."] = 0
     sent_mean_bytes: Annotated[int, "Their mean size, in bytes."] = 0
 
@@ -43,13 +45,16 @@ def build_uplink_traffic(fleet: Fleet, conversations: list[Conversation]) -> Bui
     if not any(host.facts["flow_sample"] for host in fleet.agents):
         return from_samples(fleet, [])
     by_exit = group_by(conversations, lambda conversation: (conversation.egress, conversation.sent.source_mac))
+    return_paths = FlowState(fleet.topology).return_paths
     entries = []
     for uplinks in fleet.topology.uplinks.values():
         gateways = {port: host for port in uplinks if port.is_active and (host := fleet.member(port.host_id or ""))}
         traffic = {port: by_exit.get((host, port.mac or ""), []) for port, host in gateways.items()}
         for uplink, own in traffic.items():
             others = [conversation for port in traffic if port is not uplink for conversation in traffic[port]]
-            entries.append(_uplink_traffic(fleet, uplink, own, others, gateways.values()))
+            entry = _uplink_traffic(fleet, uplink, own, others, gateways.values())
+            entry.shares_state = all(path.shares_state for path in return_paths.get(uplink.id, ()))
+            entries.append(entry)
     return from_samples(fleet, entries)
 
 

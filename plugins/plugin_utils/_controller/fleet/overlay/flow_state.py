@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import Annotated
 
 from ...topology.explain import names
+from ...topology.flow_state import FlowState
 from ...topology.model import Topology, group_by
 from ...topology.simulation import Disposition, simulate
 from ..agent.conversations import Conversation, addresses_of, has_whole_sample
@@ -39,11 +40,13 @@ def build_flow_state(fleet: Fleet, conversations: list[Conversation]) -> Built[I
     """What each host does with the replies to the requests that another host has forwarded."""
     requests = [conversation for conversation in conversations if conversation.is_request]
     bindings = group_by(fleet.bindings, lambda binding: binding.host)
+    # These gateways drop replies because nobody sends them the state, which topology.promises reports.
+    uninformed = {fleet.member(host_id or "") for host_id in FlowState(fleet.topology).uninformed}
     entries = []
     for host, own in group_by(requests, lambda request: request.host).items():
         by_peer = defaultdict(list)
         for request in own:
-            for peer in {request.egress, *(reply.host.name for reply in request.replies)} - {host, ""}:
+            for peer in {request.egress, *(reply.host.name for reply in request.replies)} - {host, "", *uninformed}:
                 by_peer[peer].append(request)
         gets_no_replies = _gets_no_replies([request for request in own if request.egress != host])
         ports = [binding.port for binding in bindings[host]]
