@@ -219,6 +219,7 @@ checks:
         line: ' {interface}[:@]'
     causes:
       effect: true
+      ruled_out_by: [connectivity.gateway.uplink]
       explained_like: [overlay.tunnel.delivery]
 
   - id: bgp.namespace

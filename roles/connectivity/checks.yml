@@ -241,6 +241,7 @@ checks:
     report:
       label: flow state lost
       breaks: [connections]
+      shows: {connections: test packets}
       proof: *on_the_wire
     causes:
       effect: true

@@ -650,6 +650,7 @@ checks:
       tunnel_map: {fail: lost, pass: fine}
     causes:
       effect: true
+      ruled_out_by: [connectivity.tunnel.delivery]
       one_way: true
       needs_network: true
       per_path: true
@@ -693,6 +694,7 @@ checks:
         line: ' any .* drop'
     causes:
       effect: true
+      ruled_out_by: [connectivity.filter.replies]
       seen_directly: true
       one_way: true
       needs_network: true

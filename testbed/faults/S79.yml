@@ -6,4 +6,4 @@ hosts: {G: gateway, H: gateway}
 expect: {causes: [topology.promises@*], never: [overlay.tunnel, bgp.session], cards: 1}
 simulator:
   - {host: G, leave_port_group: true}
-lab: {impossible: the stand-in agents exchange no flow state; tests/recorded/gateways has a real record}
+lab: {impossible: it needs the connectivity test there; see G05}

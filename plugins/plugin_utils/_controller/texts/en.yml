@@ -861,6 +861,7 @@ drop:
 
 look:
   gone: "gone at a second look: {message}"
+  refuted: "ruled out by further traffic: {message}"
   overtaken: "changed after its host was asked: {message}"
   changing: "not confirmed, because it kept changing: {message}"
   unread: "not confirmed, because it could not be read again: {message}"

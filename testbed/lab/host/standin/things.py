@@ -2,7 +2,7 @@
 
 import ipaddress
 
-from standin import translation
+from standin import edge, translation
 from standin.tenant import GATEWAY, Tenant
 
 
@@ -35,7 +35,7 @@ def of(topology, state):
         "routers": [{"id": router, "name": topology["router"]["name"], "asNumber": topology["router"]["asn"]}, *made["routers"]],
         "ports": [*_ports(topology, state, network, {port["id"] for port in tenant.filtered_ports()}), *made["ports"]],
         "port_groups": [{"id": group, "name": "uplinks", "tenantId": "admin", "stateful": True}],
-        "group_ports": [{"portGroupId": group, "portId": uplink["port"]} for uplink in uplinks],
+        "group_ports": [{"portGroupId": group, "portId": uplink["port"]} for uplink in edge.group_members(topology)],
         "subnets": [{**subnet, "defaultGateway": GATEWAY, "serverAddr": "10.0.0.2", "dnsServerAddrs": [], "enabled": True}],
         "dhcp_hosts": [{**subnet, "macAddr": row["mac"], "ipAddr": row["address"]} for row in topology["vm_ports"]],
         "mac_ports": [
@@ -56,11 +56,24 @@ def of(topology, state):
         ]  # fmt: skip
         return things
     things["bgp_peers"] = [
-        {"id": peer["id"], "routerId": router, "address": peer["address"], "asNumber": peer["asn"], "keepAlive": 3, "holdTime": 9, "connectRetry": 10}
+        {
+            "id": peer["id"],
+            "routerId": router,
+            "address": peer["address"],
+            "asNumber": peer["asn"],
+            "keepAlive": 3,
+            "holdTime": 9,
+            "connectRetry": 10,
+        }
         for peer in topology["upstream"]
     ]
     things["bgp_networks"] = [
-        {"id": one["id"], "routerId": router, "subnetAddress": one["prefix"].split("/")[0], "subnetLength": int(one["prefix"].split("/")[1])}
+        {
+            "id": one["id"],
+            "routerId": router,
+            "subnetAddress": one["prefix"].split("/")[0],
+            "subnetLength": int(one["prefix"].split("/")[1]),
+        }
         for one in topology["networks"]
     ]
     return things
@@ -86,7 +99,12 @@ def _ports(topology, state, network, filtered):
     for port in dict.fromkeys([*uplinks, *others]):
         binding = bound.get(port)
         host = binding["host_id"] if binding else None
-        row = {"id": port, "hostId": host, "interfaceName": binding and binding["interface"], "active": host is not None and state.active(host, port)}
+        row = {
+            "id": port,
+            "hostId": host,
+            "interfaceName": binding and binding["interface"],
+            "active": host is not None and state.active(host, port),
+        }
         if port in uplinks:
             address = uplinks[port]["address"]
             row |= {

@@ -191,11 +191,16 @@ class Review:
         return review
 
     def plan_resampling(self, rules: Rules) -> None:
-        """Note the inconclusive findings that no failure explains."""
+        """Note the inconclusive findings that no failure explains, and that no test has ruled out."""
         results = self.results_so_far()
         findings = (finding for of_role in results.values() for finding in of_role.not_quiet() if finding.check not in self.rests_on)
-        unexplained = without_symptoms([finding for finding in findings if finding.is_inconclusive], results, rules)
-        self.resampling.open = {finding_key(finding): finding for finding in unexplained}
+        self.resampling.open = {}
+        for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, rules):
+            tests = product(results.values(), rules.edges.traits[finding.check].ruled_out_by)
+            if any((finding.subject.host, finding.subject.peer) in of_role.passed_pairs(test) for of_role, test in tests):
+                self.revised[finding_key(finding)] = _gone(finding, "refuted")
+            else:
+                self.resampling.open[finding_key(finding)] = finding
 
     @property
     def _is_busy(self) -> bool:
@@ -278,7 +283,7 @@ class Review:
         self._admit(by_topic, look, had_gap)
         self._add_new_failures(look)
         cleared = self.resampling.cleared_by(look.passed, look.facts.renewed)
-        self.revised |= {finding_key(finding): _gone(finding, "gone") for finding in cleared}
+        self.revised |= {finding_key(finding): _gone(finding, "refuted") for finding in cleared}
         self._update_vms(look)
         self.passes_with_changes += any(suspicion.obstacle == "overtaken" for suspicion in self.open.values())
         self.ports |= _port_states(topology)
@@ -434,8 +439,10 @@ def _is_failure(finding: Finding) -> bool:
 
 
 def _gone(finding: Finding, how: str) -> Finding:
-    """Downgrade a finding that no longer holds to "info". how: "gone" or "overtaken", which selects the message."""
+    """Downgrade a finding that no longer holds to "info". how: "gone", "refuted" or "overtaken", which selects the message."""
     message = t(f"look.{how}", message=finding.reason or finding.message)
+    if how == "refuted":  # nothing has changed, so there is no need to check again
+        return replace(finding, status="info", message=message, reason="", remedy="", values={})
     return replace(finding, status="info", message=message, reason="", remedy=t("look.again"), values={CONFIRMATION: how})
 
 
