@@ -6,6 +6,7 @@
     traps      what looks broken and is not
     inject     what a fault of ../faults changes in it
     simulate   what follows from the state of the model: who reaches whom, who serves, which agent restarts
+    connections   on request, TCP through the gateways, packet by packet
     devices    the ports of the datapath, and the links that the agent and the kernel add
     printers/  what the tools of a host would print, one module a tool
     write      the record

@@ -23,8 +23,9 @@ from typing import Any
 
 import faults
 
+from simulator import tenants
 from simulator.layout import centos, identity, mac, ubuntu
-from simulator.model import SEED_LETTERS, Denial, Fleet, Host, Link, Route, Rule, StaleHost, Zone
+from simulator.model import SEED_LETTERS, Denial, Fleet, Host, Link, Route, Rule, StaleHost, Traffic, Zone
 
 _MAKES: dict[str, Any] = {"routes": Route, "denials": Denial}
 
@@ -324,6 +325,20 @@ def _make_testable(fleet: Fleet, *hosts: Host) -> None:
             host.datapath.flows = min(host.datapath.flows, 3000)
 
 
+def _traffic(fleet: Fleet, _host: Host, settings: Any, _chance: random.Random) -> None:
+    """Simulate connections through the gateways, with these fields of Traffic. A fleet without tenants gets some."""
+    if not fleet.neutron:
+        tenants.populate(fleet, 20 + 8 * len(fleet.of("compute")))
+    fleet.traffic = Traffic(**settings)
+
+
+def _take_vms(fleet: Fleet, host: Host, count: Any, _chance: random.Random) -> None:
+    """Make a gateway a compute host too, and move so many VMs to it."""
+    donors = fleet.of("compute")
+    host.vms += [max(donors, key=lambda donor: len(donor.vms)).vms.pop() for _ in range(count)]
+    host.groups = tuple(sorted({*host.groups, "compute"}))
+
+
 def _mislead(fleet: Fleet, host: Host, hosts: Any, _chance: random.Random) -> None:
     """Send the host's traffic for one peer to another."""
     wanted, wrong = hosts
@@ -355,6 +370,8 @@ FLEET_WORDS: dict[str, Any] = {
     "bind_again": _bind_again,
     "drop_tunnels": _drop_tunnels,
     "drop_large_tunnels": partial(_drop_tunnels, least=1200),
+    "traffic": _traffic,
+    "take_vms": _take_vms,
     "mislead": _mislead,
     "loss_to": _loss_to,
     "routers_drop_pings": _routers_drop_pings,

@@ -12,7 +12,9 @@ import ipaddress
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import lru_cache
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
+
+from formats.flow_masks import Packet
 
 Generation = Literal["legacy", "v5"]
 # In the seeds of random numbers: with them a seed gives the same fleet as ever.
@@ -296,6 +298,42 @@ class Conversation:
 
 
 @dataclass
+class Traffic:
+    """The TCP connections between VMs and the outside (connections.py), and what the networks do to them. Hosts are given by name."""
+
+    active_vms: int | None = None  # None: all
+    every_s: int = 8  # each of them opens a connection so often, and each floating IP gets one
+    clients: int = 4  # outside
+    servers: int = 4  # outside
+    dead_servers: int = 0  # of those
+    upstream_prefers: str = ""  # the gateway that gets everything; empty: the upstream router hashes
+    upstream_drops_from: str = ""
+    upstream_drops_to: str = ""
+    flow_state_dropped_from: str = ""  # or "all"
+
+
+class Segment(NamedTuple):
+    """A TCP packet, so many seconds after the first sample."""
+
+    time: float
+    flags: int
+    size: int
+
+
+class Flow(NamedTuple):
+    """A flow that rewrites `received` to `sent`, or drops it. Without `received`, it takes all that `peer` tunnels to the port."""
+
+    received: Packet | None
+    sent: Packet | None = None
+    out_port: int = 0  # on the last host
+    peer: str = ""  # tunnel address
+
+    @property
+    def lifetime_s(self) -> int:
+        return 60 if self.received else 300
+
+
+@dataclass
 class Peer:
     """One BGP session: the local configuration and the peer's actual state."""
 
@@ -406,6 +444,7 @@ class Host:
     vms: list[Vm] = field(default_factory=list)
     libvirt_version: str = "7.0.0"
     conversations: list[Conversation] = field(default_factory=list)
+    segments: dict[Flow, list[Segment]] | None = None  # only with Fleet.traffic
     speakers: list[Speaker] = field(default_factory=list)
     zookeeper: ZooKeeper | None = None
     cassandra: Cassandra | None = None
@@ -522,6 +561,7 @@ class Fleet:
     dropped_tunnels: dict[tuple[str, str], int] = field(default_factory=dict)
     misled_tunnels: dict[tuple[str, str], str] = field(default_factory=dict)  # (from, to) hosts: the host that gets the packets instead
     loss_to: dict[str, float] = field(default_factory=dict)  # host: the share of packets that is lost on the way to it
+    traffic: Traffic | None = None  # replaces the drawn conversations
     routers_drop_pings: bool = False
     age_s: int = 600  # how long faults have been there
 

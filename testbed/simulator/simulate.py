@@ -11,9 +11,10 @@ from __future__ import annotations
 import ipaddress
 import math
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Literal
 
+from simulator import connections
 from simulator.model import Agent, Conversation, Fleet, Host, Link, Route, drawn_between, network_of
 
 Outcome = Literal["open", "refused", "timeout", "unreachable"]
@@ -227,7 +228,10 @@ def world(fleet: Fleet) -> World:
         # Sources of time are asked by way of the underlay.
         _logs(found, host)
         host.clock.reachable = (link := host.links[host.underlay]).works and bool(link.addresses)
-    _converse(found)
+    if fleet.traffic:
+        connections.simulate(fleet, fleet.traffic, partial(_delivers, found))
+    else:
+        _converse(found)
     return found
 
 
@@ -284,6 +288,10 @@ def _accepts(found: World, host: Host, to: Host, size: int) -> bool:
     stopped = found.stopped(to, *(("udp", 6677) if to.tunnel_type == "vxlan" else ("gre", 0)))
     ready = to.base_ports and to.datapath is not None and to.datapath.exists
     return ready and not stopped and host.agent.overlay_port == to.agent.overlay_port
+
+
+def _delivers(found: World, host: Host, to: Host, size: int) -> bool:
+    return found.way(host, to.address).fate == "arrives" and _accepts(found, host, to, size)
 
 
 def _without_module(host: Host) -> None:

@@ -38,6 +38,7 @@ from simulator.printers import (
     nsdb,
     ping,
     rest,
+    sampled_flows,
     security,
     servers,
     sockets,
@@ -180,7 +181,7 @@ def _first(world: World, host: Host, clients: list[Host], visits: list[str], of_
         *_agent(world, host, pids),
         *_underlay(world, host, pids, 1),
         *_sessions(world, host, pids, visits),
-        *_overlay(host),
+        *_overlay(world, host),
         *of_topology,
         *_bgp(world, host),
         *_zookeeper(world, host, clients),
@@ -342,17 +343,20 @@ def _sessions(world: World, host: Host, pids: dict[str, int], visits: list[str])
     return [*said, ("nsdb.sessions", _ok(servers.sessions(host.address, mine)))]
 
 
-def _overlay(host: Host) -> Answers:
+def _overlay(world: World, host: Host) -> Answers:
     found: Answers = []
     if host.datapath:
         found.append(("overlay.datapath", _datapath(host, host.datapath, 1)))
         found.append(("overlay.upcalls", _ok(_datapath_features(host, host.datapath))))
+    if host.segments is not None:
+        found.append(("overlay.flow_sample", _ok(sampled_flows.flow_sample(host, sampled_flows.size_for(len(world.fleet.hosts))))))
     return found
 
 
 def _datapath(host: Host, datapath: Datapath, round: int) -> Said:
     text, complaint, code = midonet.show(host, datapath, round)
-    return text + flows.tunnels(host, round), complaint, code
+    printer = flows if host.segments is None else sampled_flows
+    return text + printer.tunnels(host, round), complaint, code
 
 
 def _datapath_features(host: Host, datapath: Datapath) -> str:

@@ -1,0 +1,99 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Compare simulated connections with the real cloud of tests/recorded/gateways, healthy and under the same faults."""
+
+from __future__ import annotations
+
+import random
+import re
+from collections import defaultdict
+from functools import cache
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
+from real_records import real_records
+from simulator import inject, layout, simulate, write
+
+HOSTS = {"192.0.2.11": "compute1", "192.0.2.21": "gw1", "192.0.2.22": "gw2"}
+# By record: the settings of the traffic, and the two ends of a broken tunnel.
+FAULTS = {
+    "ha-healthy": ({}, ()),
+    "ha-uplink-black-hole": ({"upstream_drops_from": "gw2", "upstream_drops_to": "gw2"}, ()),
+    "ha-flow-state-blocked": ({"flow_state_dropped_from": "all"}, ()),
+    "ha-tunnel-to-one-gateway": ({}, ("compute1", "gw2")),
+    "ha-tunnel-between-gateways": ({}, ("gw1", "gw2")),
+}
+REQUEST = r"^in \d+ \w+ tcp [^>]+> \S+ 100\.64\.9\.9 (?:80|443) (drop|out|tunnel \S+)"
+REPLY = r"^in \d+ any tcp [^>]+ 100\.64\.9\.9 (?:80|443) > \S+ \S+ \d+ (drop|out|tunnel \S+)"
+
+
+class Evidence(NamedTuple):
+    """A host's output, with names in place of tunnel addresses."""
+
+    first_datapath: str
+    sample: str
+    second_datapath: str
+
+
+def evidence(outputs, names: dict[str, str]) -> Evidence:
+    texts = [output.stdout for output in outputs if output.item in ("overlay.datapath", "overlay.flow_sample")]
+    return Evidence(*(re.sub(r"[\d.]+", lambda match: names.get(match[0], match[0]), printed) for printed in texts))
+
+
+@cache
+def generated(record: str) -> dict[str, Evidence]:
+    settings, tunnel = FAULTS[record]
+    fleet = layout.build(9, "v5", 1)
+    for change in ({"traffic": {"servers": 1, "every_s": 2, **settings}}, {"take_vms": 3}):
+        inject.apply(fleet, {"host": "gw1", **change}, fleet.hosts, random.Random(1))
+    fleet.hosts["compute2"].vms = []
+    if tunnel:
+        fleet.dropped_tunnels = {tunnel: 0, tunnel[::-1]: 0}
+    names = {host.address: host.name for host in fleet.agents}
+    outputs = write.answers(simulate.world(fleet))
+    return {host: evidence(first + second, names) for host, (first, second) in outputs if host in HOSTS.values()}
+
+
+def behaviour(host: Evidence) -> dict[str, object]:
+    """Reduce a host's output to what does not depend on addresses or on the amount of traffic."""
+    now_ms = 10 * int(re.findall(r"flows at (\d+)", host.second_datapath)[0])
+    tunnels = re.findall(r"^(\w+ (?:from|to)) .* (\d+)$", host.second_datapath, re.MULTILINE)
+    uplink_bytes = [int(count) for count in re.findall(r"'eth\d' .*rxBytes=(\d+)", host.first_datapath + host.second_datapath)]
+    return {
+        "requests": set(re.findall(REQUEST, host.sample, re.MULTILINE)),
+        "replies": set(re.findall(REPLY, host.sample, re.MULTILINE)),
+        "tunnels in use": {tunnel for tunnel, used_ms in tunnels if now_ms - int(used_ms) < 30_000},
+        "uplink receives more than BGP": bool(uplink_bytes) and uplink_bytes[1] - uplink_bytes[0] > 2000,
+    }
+
+
+@pytest.mark.parametrize("record", FAULTS)
+def test_each_host_behaves_like_the_real_one(record: str, tmp_path: Path) -> None:
+    path = real_records()[record].unpack(tmp_path)
+    for host in HOSTS.values():
+        real = evidence(text.load((path / "hosts" / host / "overlay.evidence").read_text("utf-8")).outputs, HOSTS)
+        assert behaviour(generated(record)[host]) == behaviour(real), host
+
+
+def requests(record: str) -> list[list[str]]:
+    """Return the words of compute1's conversations with the outside server."""
+    return [line.split() for line in generated(record)["compute1"].sample.splitlines() if re.match(REQUEST + ".* completed", line)]
+
+
+def uses_snat(words: list[str]) -> bool:
+    return words[10] != words[19]  # the source port, before and after
+
+
+def test_a_floating_ip_reaches_a_server_by_one_gateway_and_snat_by_both() -> None:
+    gateways = defaultdict(set)
+    for words in requests("ha-healthy"):
+        gateways[words[1], uses_snat(words)].add(words[16])
+    assert {(snat, len(used)) for (_tap, snat), used in gateways.items()} == {(False, 1), (True, 2)}
+
+
+@pytest.mark.parametrize(("record", "real_share"), zip(FAULTS, (1, 9 / 48, 0, 8 / 48, 1), strict=True))
+def test_as_many_connections_work_through_snat_as_those_of_the_real_app1(record: str, real_share: float) -> None:
+    completed, failed = (sum(int(words[column]) for words in requests(record) if uses_snat(words)) for column in (-3, -1))
+    assert completed / (completed + failed) == pytest.approx(real_share, abs=0.15)
