@@ -254,7 +254,19 @@ def _differences(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
     if len(told["causes"]) > expect.get("most_causes", 99):
         wrong.append(f"{len(told['causes'])} causes, not {expect['most_causes']}")
     wrong += _wrong_harm(expect, told) + _wrong_summary(expect, told) + _wrong_words(expect, said)
+    wrong += _wrong_doubt(expect, told, causes)
     return wrong + ([said[:4000]] if wrong else [])
+
+
+def _wrong_doubt(expect: dict[str, Any], told: dict[str, Any], causes: set[str]) -> list[str]:
+    seen = {function["name"] for function in told["functions"] if function["state"] == "seen_working"}
+    wrong = [f"{name} is seen working" for name in expect.get("not_seen", ()) if name in seen]
+    wrong += [f"{name} is not seen working" for name in expect.get("seen", ()) if name not in seen]
+    if "incomplete_or" in expect and not _same(causes, expect["incomplete_or"]):
+        verdict = told["verdict"]
+        if causes or verdict["outcome"] != "incomplete" or "midonet.diagnostics.connectivity" not in json.dumps(verdict):
+            wrong.append(f"neither {expect['incomplete_or']} nor a referral to connectivity: {sorted(causes)}, {verdict}")
+    return wrong
 
 
 def _wrong_harm(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
