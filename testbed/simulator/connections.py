@@ -234,6 +234,7 @@ class _Cloud:
 def _set_datapath_counters(host: Host, received_packets: int) -> None:
     hits = (hit for _flow, _first, later in _installations(host, BETWEEN_ROUNDS) for hit in later)
     host.datapath.flows = len(flows_at(host, 0))
+    host.datapath.more_flows = len(flows_at(host, BETWEEN_ROUNDS)) - host.datapath.flows
     host.datapath.more_hits = sum(hit.time > 0 for hit in hits)
     host.datapath.more_misses = received_packets - host.datapath.more_hits
 

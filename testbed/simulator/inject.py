@@ -330,6 +330,7 @@ def _traffic(fleet: Fleet, _host: Host, settings: Any, _chance: random.Random) -
     if not fleet.neutron:
         tenants.populate(fleet, 20 + 8 * len(fleet.of("compute")))
     fleet.traffic = Traffic(**settings)
+    fleet.more_bindings.clear()  # the trap shared_device would leave open which port gets an uplink's packets
 
 
 def _take_vms(fleet: Fleet, host: Host, count: Any, _chance: random.Random) -> None:

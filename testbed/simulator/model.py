@@ -242,6 +242,7 @@ class Datapath:
     hits: int = 0
     misses: int = 0
     lost: int = 0
+    more_flows: int = 0
     more_hits: int = 0
     more_misses: int = 0
     more_lost: int = 0

@@ -33,7 +33,7 @@ def show(host: Host, datapath: Datapath, round: int) -> tuple[str, str, int]:
         loaded = host.kernel.ovs_loaded or host.kernel.ovs_built_in
         return "", mm_dpctl.error_b(mm_dpctl.NO_DATAPATH if loaded else mm_dpctl.NO_MODULE), 1
     late = round - 1
-    flows = datapath.flows
+    flows = datapath.flows + late * datapath.more_flows
     hits = datapath.hits + late * datapath.more_hits
     lost = datapath.lost + late * datapath.more_lost
     misses = datapath.misses + late * datapath.more_misses

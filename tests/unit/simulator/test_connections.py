@@ -14,8 +14,9 @@ from typing import NamedTuple
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 from real_records import real_records
-from simulator import inject, layout, simulate, write
+from simulator import inject, layout, simulate, tenants, write
 
+DATAPATH, SAMPLE = "overlay.datapath", "overlay.flow_sample"
 HOSTS = {"192.0.2.11": "compute1", "192.0.2.21": "gw1", "192.0.2.22": "gw2"}
 # By record: the settings of the traffic, and the two ends of a broken tunnel.
 FAULTS = {
@@ -37,9 +38,8 @@ class Evidence(NamedTuple):
     second_datapath: str
 
 
-def evidence(outputs, names: dict[str, str]) -> Evidence:
-    texts = [output.stdout for output in outputs if output.item in ("overlay.datapath", "overlay.flow_sample")]
-    return Evidence(*(re.sub(r"[\d.]+", lambda match: names.get(match[0], match[0]), printed) for printed in texts))
+def with_names(texts: list[str], names: dict[str, str]) -> Evidence:
+    return Evidence(*(re.sub(r"[\d.]+", lambda match: names.get(match[0], match[0]), stdout) for stdout in texts))
 
 
 @cache
@@ -49,11 +49,19 @@ def generated(record: str) -> dict[str, Evidence]:
     for change in ({"traffic": {"servers": 1, "every_s": 2, **settings}}, {"take_vms": 3}):
         inject.apply(fleet, {"host": "gw1", **change}, fleet.hosts, random.Random(1))
     fleet.hosts["compute2"].vms = []
+    for vm in fleet.hosts["gw1"].vms:
+        tenants.release_floating_ips(fleet, {"id": vm.port})  # the real one uses SNAT
     if tunnel:
         fleet.dropped_tunnels = {tunnel: 0, tunnel[::-1]: 0}
     names = {host.address: host.name for host in fleet.agents}
-    outputs = write.answers(simulate.world(fleet))
-    return {host: evidence(first + second, names) for host, (first, second) in outputs if host in HOSTS.values()}
+    world = simulate.world(fleet)
+    return {host: with_names(printed(world, host), names) for host in HOSTS.values()}
+
+
+def printed(world: simulate.World, name: str) -> list[str]:
+    host = world.fleet.hosts[name]
+    first, second = write.state_of(world, host), write.sample_of(world, host, 2)
+    return [stdout for stdout, _stderr, _code in (first[DATAPATH], first[SAMPLE], second[DATAPATH])]
 
 
 def behaviour(host: Evidence) -> dict[str, object]:
@@ -73,7 +81,8 @@ def behaviour(host: Evidence) -> dict[str, object]:
 def test_each_host_behaves_like_the_real_one(record: str, tmp_path: Path) -> None:
     path = real_records()[record].unpack(tmp_path)
     for host in HOSTS.values():
-        real = evidence(text.load((path / "hosts" / host / "overlay.evidence").read_text("utf-8")).outputs, HOSTS)
+        outputs = text.load((path / "hosts" / host / "overlay.evidence").read_text("utf-8")).outputs
+        real = with_names([output.stdout for output in outputs if output.item in (DATAPATH, SAMPLE)], HOSTS)
         assert behaviour(generated(record)[host]) == behaviour(real), host
 
 
@@ -93,7 +102,7 @@ def test_a_floating_ip_reaches_a_server_by_one_gateway_and_snat_by_both() -> Non
     assert {(snat, len(used)) for (_tap, snat), used in gateways.items()} == {(False, 1), (True, 2)}
 
 
-@pytest.mark.parametrize(("record", "real_share"), zip(FAULTS, (1, 9 / 48, 0, 8 / 48, 1), strict=True))
+@pytest.mark.parametrize(("record", "real_share"), list(zip(FAULTS, (1, 9 / 48, 0, 8 / 48, 1), strict=True)))
 def test_as_many_connections_work_through_snat_as_those_of_the_real_app1(record: str, real_share: float) -> None:
     completed, failed = (sum(int(words[column]) for words in requests(record) if uses_snat(words)) for column in (-3, -1))
     assert completed / (completed + failed) == pytest.approx(real_share, abs=0.15)
