@@ -156,6 +156,7 @@ checks:
     skip_reason: needs two samples of the counters of all uplinks
     # BGP keepalives, ARP and the announcements of switches still arrive.
     fails_when: sent >= limit('bgp_uplink_traffic_least') and received <= seconds and received * 20 < sent
+    info_when: sent > 10 * len(uplinks) and received * 4 < sent
     message: "{sent} packets left by the uplinks ({uplinks}) in {seconds:.0f} s, and only {received} came back"
     remedy: >-
       Check that the upstream routers have a route to the floating IP networks, accept the announced prefixes, and do not filter these
@@ -163,6 +164,7 @@ checks:
     report:
       label: no traffic from outside
       rate: true
+      note: true
       breaks: [outside]
       proof: {module: datapath_info, output: underlay.ip_link}
     causes:
@@ -213,7 +215,7 @@ checks:
       shows: {outside: answered connections}
       volatile: [completed, failed, p_value, sample_hosts, sample_addresses]
       proof:
-        run: timeout 20 tcpdump -ni {interface} -c 20 'tcp[tcpflags] & tcp-syn != 0'
+        run: timeout 20 tcpdump -ni {interface} -c 20 tcp[13]=2 or tcp[13]=18
         look_for: the same SYN leaving again and again
         output: underlay.ip_link
         line: ' {interface}[:@]'

@@ -687,7 +687,7 @@ checks:
       breaks: {connections: {}, outside: {at_uplink: [true]}}
       volatile: [accepted, dropped, example, sample_hosts, sample_addresses]
       proof:
-        run: timeout 20 tcpdump -ni any -c 10 'udp[12:4] = 0xffffff00 or (ip proto 47 and ip[24:4] = 0xffffff)'
+        run: timeout 20 tcpdump -ni any -c 9 udp[12:4]=0xffffff00 or ip[24:4]=0xffffff
         both_ends: true
         look_for: packets that leave {host} for {peer} and do not arrive, while VMs open connections
         output: overlay.flow_sample

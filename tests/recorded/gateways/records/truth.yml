@@ -35,6 +35,7 @@ ha-agent-stopped:
 ha-gateway-in-maintenance:
   truth: >-
     healthy (smoke with midonet_maintenance=gw2, whose agent was stopped). New connections that worked: all
+  vars: {midonet_maintenance: gw2}
   exit: 0
 ha-tunnel-between-gateways:
   truth: >-

@@ -12,4 +12,4 @@ dead-member-under-hash:
     bond does not exist
   exit: 2
   causes: [underlay.ping.peer compute1, underlay.ping.peer compute2, underlay.ping.peer gw1]
-  says: [one of several paths to and from compute1 is bad, bond0 keeps failing over]
+  says: [one of several paths to and from compute1 is bad, bond0 has counted 58 link failures]

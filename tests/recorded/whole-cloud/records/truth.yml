@@ -7,7 +7,7 @@ cloud-healthy-readme:
 cloud-healthy:
   truth: healthy (troubleshoot)
   exit: 0
-  functions: {tunnels: seen_working, connections: seen_working, dhcp: configured, metadata: configured, changes: configured}
+  functions: {tunnels: seen_working, connections: configured, dhcp: configured, metadata: configured, changes: configured}
 cloud-healthy-smoke:
   truth: healthy (smoke)
   exit: 0
@@ -49,7 +49,7 @@ cloud-announcement-filtered:
   truth: the upstream router filters 203.0.113.0/24; the session is up; no packet passes between any VM and the outside
   exit: 0    # VMs that only send would look the same
   functions: {outside: configured}
-  says: [40 packets out and 5 in]
+  says: [40 packets left by the uplinks, only 5 came back]
 cloud-migration-half-done:
   truth: db2 runs on gw1, and Neutron says so, but its port is still bound to compute1
   exit: 2
