@@ -264,9 +264,13 @@
 - {check: agent.flows.topology, host: c1, item: overlay.flow_sample, round: 1, expect: fail, says: it drops tcp,
    text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 drop\n"}
 - {check: agent.flows.topology, host: c1, item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
-- {check: agent.connections.replies, host: c1, item: overlay.flow_sample, round: 1, expect: info, says: none of 2,
+- &unanswered {check: agent.connections.replies, host: c1, item: overlay.flow_sample, round: 1, expect: info, says: none of 2,
    text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 tunnel 172.16.0.12 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 completed 0 failed 2\n"}
 - {check: agent.connections.replies, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
+- {<<: *unanswered, check: overlay.flow_state.delivery, expect: pass, says: "", note: the server is down}
+- {check: overlay.flow_state.delivery, host: c2, at: c1, item: overlay.flow_sample, round: 1, expect: fail, says: from c1 to c2,
+   and: [*unanswered, {host: a1, item: topology.nsdb, nodes: [{kind: Rule, id: 12f2c21f-0002-1, set: {type: LITERAL_RULE, action: DROP, condition: {dl_type: 2048}}}]}],
+   text: "1 of 50 flows\nin 6 any tcp tos 0 ttl 64 fa:16:3e:12:f2:c2 10.9.0.13 22 > fa:16:3e:11:f2:c2 10.9.0.12 40000 drop completed 0 failed 2\n"}
 - {check: overlay.flow_state.delivery, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
 - {check: bgp.uplink.delivery, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
 - {check: bgp.uplink.delivery, host: g1, item: overlay.flow_sample, round: 1, expect: info, text: "0 of 50 flows\n"}
