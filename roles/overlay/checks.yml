@@ -682,7 +682,7 @@ checks:
         {peer} that filters by VNI, GRE key or DSCP, and check that both agents have the same version.
       unknown: *test_tunnels
     report:
-      label: flow state lost
+      label: replies dropped without flow state
       rate: true
       breaks: {connections: {}, outside: {at_uplink: [true]}}
       volatile: [accepted, dropped, example, sample_hosts, sample_addresses]

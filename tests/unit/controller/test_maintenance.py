@@ -42,7 +42,7 @@ def test_an_empty_host_that_is_off_only_costs_capacity(drained):
     diagnosis = diagnosed(drained)
     [cause] = diagnosis["causes"]
     assert cause["title"].startswith("compute1 is down") and "no VM is affected" in screen(diagnosis)
-    assert {function["state"] for function in diagnosis["functions"]} == {"seen_working", "configured"}
+    assert {function["state"] for function in diagnosis["functions"]} == {"configured"}
     assert diagnosis["verdict"]["exceeded"]
 
 

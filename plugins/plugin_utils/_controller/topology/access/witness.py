@@ -105,7 +105,9 @@ class Examiner:
             return next(map(Found, presence_edits(self.versions, str(passed[0].outcomes[0].steps[0].port))), None)
         if not passed or not failed:
             return None
-        on_path = [trip for trip in failed if not trip.lacks_state]  # port groups are on no path
+        # Port groups are on no path. But if both versions lack the same state, an edit on the path has made the reply depend on it.
+        groups_differ = self.passing.undecided.flow_state.uninformed != self._decider.flow_state.uninformed
+        on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
         found = self._receiver_edit(witness) or self._path_edit(passed, on_path)
         return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _world(witness.example)))
 

@@ -15,6 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Condition,
     Group,
     NatTarget,
+    PortGroup,
     Route,
     Rule,
     Topology,
@@ -68,7 +69,7 @@ class Saboteur:
         return f"{self.random.choice(self.addresses)}/{self.random.choice([1, 16, 24, 30, 32, 32])}"
 
     def group(self, catalog, members) -> str:
-        group = Group(self.new_id())
+        group = PortGroup(self.new_id(), stateful=False) if catalog is self.topology.port_groups else Group(self.new_id())
         group.members.fill(members)
         catalog[group.id] = group
         return group.id
