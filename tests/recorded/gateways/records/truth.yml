@@ -106,3 +106,22 @@ ha-quorum-lost:
   exit: 2
   causes: [zookeeper.process 192.0.2.31, zookeeper.process 192.0.2.32]
   affected: [app1, db1, shop1, web1]
+ha2-black-hole:
+  truth: the upstream router keeps its session with gw2, but forwards nothing to or from it (troubleshoot, with one confirmation pass)
+  exit: 2
+  causes: [bgp.uplink.delivery gw2]
+  affected: [app1, db1, shop1, web1]
+  functions: {outside: broken}
+ha2-black-hole-connectivity:
+  truth: the same (connectivity, with 100.64.9.9:80 as the target)
+  exit: 2
+  causes: [connectivity.gateway.uplink gw2]
+ha2-flow-state-blocked:
+  truth: the switch drops all tunnel packets with the key 0xffffff (troubleshoot)
+  exit: 2
+  causes: [overlay.flow_state.delivery compute1]
+  functions: {connections: broken, outside: broken}
+ha2-healthy-one-way:
+  truth: healthy; the upstream router sends everything to gw1 (troubleshoot)
+  exit: 0
+  functions: {connections: seen_working, outside: seen_working}

@@ -239,6 +239,7 @@ class TestTwoSamples:
             "rx_errors": 0,
             "rx_dropped": 10,
             "tx_packets": 0,
+            "tx_bytes": 0,
             "tx_errors": 0,
             "tx_dropped": 0,
             "error_ratio": 0.0,
