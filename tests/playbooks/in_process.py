@@ -11,6 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible.playbook.block import Block
+from ansible.playbook.play import Play
+from ansible.playbook.task import Task
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import actions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import display, errors, settings
 
@@ -57,6 +60,7 @@ class InProcess:
         action_class = importlib.import_module(f"{actions.__name__}.{name}").ActionModule
         without_ansible = {"__init__": object.__init__, "loader": None, "say": self._printed.append, "template": staticmethod(_unchanged)}
         action = type("ActionModule", (action_class,), without_ansible)()
+        action._task = Task(block=Block(play=Play()))
         hosts = [host for members in GROUPS.values() for host in members]
         return action.act(arguments, {"groups": GROUPS, "ansible_play_hosts_all": hosts, **self._variables})
 

@@ -31,7 +31,7 @@ from .shop import ROOT
 pytestmark = pytest.mark.newest_only
 
 ONGOING = (65, 45, 25, 5)
-EXTENT = " (seen working: the way out and in; configured: traffic between hosts, new connections, DHCP, making changes)"
+EXTENT = " (configured: traffic between hosts, new connections, the way out and in, DHCP, making changes)"
 UNKNOWN = "Cannot update the table\njava.lang.RuntimeException: failed\nCaused by: java.lang.IllegalStateException: queue is closed"
 PACKET = "Exception while processing packet\n"
 NAT = PACKET + "org.midonet.midolman.state.NatLeaser$NoNatBindingException$: null"
