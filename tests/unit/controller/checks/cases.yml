@@ -265,7 +265,7 @@
    text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 drop\n"}
 - {check: agent.flows.topology, host: c1, item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
 - &unanswered {check: agent.connections.replies, host: c1, item: overlay.flow_sample, round: 1, expect: info, says: none of 2,
-   text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 tunnel 172.16.0.12 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 completed 0 failed 2\n"}
+               text: "1 of 50 flows\nin 6 new tcp tos 0 ttl 64 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 tunnel 172.16.0.12 fa:16:3e:11:f2:c2 10.9.0.12 40000 > fa:16:3e:12:f2:c2 10.9.0.13 22 completed 0 failed 2\n"}
 - {check: agent.connections.replies, host: [c1, c2, c3, g1, g2], item: overlay.flow_sample, round: 1, expect: unknown, text: ""}
 - {<<: *unanswered, check: overlay.flow_state.delivery, expect: pass, says: "", note: the server is down}
 - {check: overlay.flow_state.delivery, host: c2, at: c1, item: overlay.flow_sample, round: 1, expect: fail, says: from c1 to c2,
