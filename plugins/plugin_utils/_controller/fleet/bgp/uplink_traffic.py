@@ -65,6 +65,7 @@ def _uplink_traffic(
     link = host.link(str(uplink.interface))
     worst_first = sorted(own, key=lambda conversation: -conversation.failed)
     unanswered = list(filter(_is_lost_outside, own))
+    lost_requests = [conversation for conversation in unanswered if conversation.is_request]
     may_have_flows = bool(own) or not all(has_whole_sample(fleet, agent) for agent in fleet.agents)
     entry = UplinkTraffic(
         host=host.name,
@@ -72,8 +73,8 @@ def _uplink_traffic(
         key=uplink.id,
         completed=sum(conversation.completed for conversation in own),
         failed=sum(conversation.failed for conversation in own),
-        silent_servers=len({conversation.sent.destination for conversation in unanswered if conversation.is_request}),
-        failing_vms=len({conversation.port_id for conversation in unanswered if conversation.is_request}),
+        silent_servers=len({request.sent.destination for request in lost_requests}),
+        failing_vms=len({request.port_id for request in lost_requests}),
         loses_some=_loses_some(own, others),
         working=sorted({conversation.egress for conversation in others if conversation.completed}),
         p_value=min(_compare_addresses(unanswered, others), _compare_connections(unanswered, others)),
