@@ -137,7 +137,6 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     run = record.run
     suppression = _suppression(record, rules, overview, results)
     login, options = as_given(command_line(record))
-    unused_services = {group.kind for group in suppression.impact.groups if group.members and group.needed == 0}
     can_be_rechecked = not run.playbook.is_role and not run.in_worker
     return DiagnosisInput(
         run=run,
@@ -163,13 +162,19 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         last_known=overview.last_known,
         cut_off=frozenset(host for host in silent if run.is_interrupted and not record.failed_to_answer(host)),
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
-        needed={check.id: check.role for check in rules.checks if check.definition.report.needed_for and check.role not in unused_services},
+        needed=_needed_checks(rules, suppression.impact),
         scope=scope(run),
         login=login,
         options=options,
         record=record.path.name if can_be_rechecked else "",
         times=times(run.started, run.finished),
     )
+
+
+def _needed_checks(rules: Rules, impact: Impact) -> dict[str, str]:
+    """Return the role of each check that a function needs, leaving out the services that this cloud can do without."""
+    unused_services = {group.kind for group in impact.groups if group.members and group.needed == 0}
+    return {check.id: check.role for check in rules.checks if check.definition.report.needed_for and check.role not in unused_services}
 
 
 def _skipped_if_waived(finding: Finding) -> Finding:

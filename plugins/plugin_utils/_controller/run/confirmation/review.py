@@ -197,7 +197,7 @@ class Review:
         self.resampling.open = {}
         for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, rules):
             tests = product(results.values(), rules.edges.traits[finding.check].ruled_out_by)
-            if any((finding.subject.host, finding.subject.peer) in of_role.passed_pairs(test) for of_role, test in tests):
+            if any(_has_passed(of_role, test, finding) for of_role, test in tests):
                 self.revised[finding_key(finding)] = _gone(finding, "refuted")
             else:
                 self.resampling.open[finding_key(finding)] = finding
@@ -228,9 +228,6 @@ class Review:
         watched = [host for suspicion in chosen if suspicion.needs_watch for host in suspicion.hosts]
         needs_counters = self.of_slices or watched or samples or any(suspicion.kind == "pair" for suspicion in chosen)
         flows = [suspicion.findings[0] for suspicion in chosen if suspicion.kind == "flow"]
-        addresses = dict(samples)
-        for flow in flows:
-            addresses.setdefault(flow.subject.host, []).extend(flow.values.get(end, "") for end in ("source", "destination"))
         return Questions(
             suspicions=len(chosen) + len(self.resampling.open),
             hosts=hosts,
@@ -239,7 +236,7 @@ class Review:
             rounds=[1, 2] if needs_counters else [1],
             reads_topology=bool(samples) or not watched or len(watched) < len(chosen),
             watched=watched,
-            addresses=addresses,
+            addresses=_addresses_to_sample(samples, flows),
             outwaits_flows=bool(flows and self.looks_taken),
         )
 
@@ -282,11 +279,14 @@ class Review:
                 self.latest.vms[port] = look.vms.get(port)
         self._admit(by_topic, look, had_gap)
         self._add_new_failures(look)
-        cleared = self.resampling.cleared_by(look.passed, look.facts.renewed)
-        self.revised |= {finding_key(finding): _gone(finding, "refuted") for finding in cleared}
+        self._clear_resampled(look)
         self._update_vms(look)
         self.passes_with_changes += any(suspicion.obstacle == "overtaken" for suspicion in self.open.values())
         self.ports |= _port_states(topology)
+
+    def _clear_resampled(self, look: Look) -> None:
+        for finding in self.resampling.cleared_by(look.passed, look.facts.renewed):
+            self.revised[finding_key(finding)] = _gone(finding, "refuted")
 
     def _admit(self, by_topic: dict[str, list[Finding]], look: Look, had_gap: bool) -> None:
         """Open a suspicion for each disagreement that fails only now. After a gap, an object's warning may be new as well."""
@@ -436,6 +436,21 @@ class Review:
 
 def _is_failure(finding: Finding) -> bool:
     return finding.status == "fail"
+
+
+def _has_passed(results: CheckResults, test: str, finding: Finding) -> bool:
+    """Tell whether a test has passed on all paths of the finding's host or pair of hosts."""
+    ends = finding.subject.host, finding.subject.peer
+    untested = {(other.subject.host, other.subject.peer) for other in results.not_quiet() if other.check == test}
+    return ends in results.passed_pairs(test) and ends not in untested
+
+
+def _addresses_to_sample(samples: Mapping[str, list[str]], flows: Sequence[Finding]) -> dict[str, list[str]]:
+    """Add both ends of each suspected flow to the addresses of its host."""
+    addresses = {host: list(wanted) for host, wanted in samples.items()}
+    for flow in flows:
+        addresses.setdefault(flow.subject.host, []).extend(flow.values.get(end, "") for end in ("source", "destination"))
+    return addresses
 
 
 def _gone(finding: Finding, how: str) -> Finding:
