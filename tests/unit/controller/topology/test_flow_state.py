@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import sides_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.intent.reuse import Ledger, Proofs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, PortGroup, Rule
@@ -106,6 +107,10 @@ def test_without_a_stateful_group_the_fix_creates_one(cloud, exists, tmp_path):
     (tmp_path / "midonet-cli").chmod(0o755)
     calls = subprocess.check_output(["sh", "-c", fault.fix.split("`")[1]], env={"PATH": f"{tmp_path}:/usr/bin:/bin"}, text=True)
     assert calls.splitlines() == [f"-e port-group NEW add member port {port}" for port in (GW1, GW2)]
+
+
+def test_the_proof_shows_the_groups_of_both_uplinks(cloud):
+    assert sides_of(cloud, GW2)["midonet"]["stateful_groups"] == {"eth1 on gw1": [GROUP], "eth1 on gw2": ["none"]}
 
 
 def test_connections_from_outside_work(cloud):

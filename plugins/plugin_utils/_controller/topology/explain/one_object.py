@@ -53,6 +53,7 @@ def _in_midonet(topology: Topology, uuid: str) -> Any:
         "router_ports": [one for one in topology.router_ports if uuid in (one.device_id, one.peer and one.peer.device_id)],
         "route": topology.routes_by_id.get(uuid),
         "address_group": topology.address_groups.get(uuid),
+        "stateful_groups": _stateful_groups(topology, uuid) if topology.port_groups.is_intact else None,
         "pool_members": [member for member in topology.pool_members.values() if uuid in (member.id, member.pool_id)],
         "dhcp": subnet and topology.bridges.resolve(subnet.network_id).subnets,
         "bindings": _bindings(topology, uuid),
@@ -62,6 +63,15 @@ def _in_midonet(topology: Topology, uuid: str) -> Any:
         "chains": _chains(topology, uuid),
     }
     return _without_blanks({kind: as_data(value) for kind, value in found.items()})
+
+
+def _stateful_groups(topology: Topology, uuid: str) -> dict[str, list[str]]:
+    """Return the stateful groups of each uplink of the same router, if the object is an uplink."""
+    stateful = [group for group in topology.port_groups.values() if group.shares_state]
+    uplinks = next((ports for ports in topology.uplinks.values() if topology.ports.get(uuid) in ports), ())
+    return {
+        names.port(topology, port.id).name: [group.id for group in stateful if port.id in group.member_set] or ["none"] for port in uplinks
+    }
 
 
 def _rules_naming(topology: Topology, group: str) -> list[str]:
