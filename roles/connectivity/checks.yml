@@ -272,8 +272,11 @@ checks:
     asserts: A target outside the cloud answers a port on the external network.
     subjects: fleet.ways_out
     subject: {kind: host}
-    fails_when: not answered or lost >= limit('connectivity_outside_lost_least')
+    fails_when: not answered or (lost >= limit('connectivity_outside_lost_least') and not is_erratic)
+    unknown_when: is_erratic
     message:
+      - when: is_erratic
+        text: "{target} answers only some test connections from {host}, and not the same ones twice, so it may limit their rate"
       - when: not gateway_answers
         text: the edge router does not answer ARP from {address} on the external network (tested from {host})
       - when: paths != ''
@@ -282,12 +285,14 @@ checks:
         text: "{lost} of {opened} test connections from {host} to {target} failed"
       - "{target} does not answer {address} through the gateways (tested from {host})"
     remedy:
+      - when: is_erratic
+        text: repeat the test with another midonet_external_target; if that changes nothing, look for random loss on the way out
       - when: not gateway_answers
         text: Check that the external network, the edge router and the port between them are administratively up.
       - when: answered or paths != ''
         text: >-
           If replies reach a gateway and are not delivered, check the edge router's filters and its stateful port group. If they reach none,
-          check each of the upstream routers' routes to {address}, and that {target} does not limit the rate of connections.
+          check each of the upstream routers' routes to {address}.
       - Check that {target} answers others, then the edge router's routes and filters, and that the upstream routers have a route to {address}.
     report:
       label: no way out

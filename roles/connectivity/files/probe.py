@@ -318,16 +318,29 @@ def connect_outside(delay_s, seconds, address, port, own_port):
     return round_trip_ms(seconds, ping, address, own_port)
 
 
+def connect_all_outside(seconds, address, port, own_ports):
+    """Open one connection from each port, in this order. Return the times of those that were answered, by port."""
+    delays = {own_port: number * OUTSIDE_GAP_S for number, own_port in enumerate(own_ports)}
+    times = together({own_port: (connect_outside, delay_s, seconds, address, port, own_port) for own_port, delay_s in delays.items()})
+    return {own_port: elapsed_ms for own_port, elapsed_ms in times.items() if elapsed_ms is not None}
+
+
 def outside(seconds, target):
     enter("x")
     address, _colon, port = target.partition(":")
     probe = (handshake, address, int(port)) if port else (ping, address)
     round_trip_ms(seconds / 2, *probe)  # until the agents have loaded the devices on the way
-    delays = {next(PORTS): number * OUTSIDE_GAP_S for number in range(OUTSIDE_CONNECTIONS)}
-    times = together({own_port: (connect_outside, delay_s, seconds, address, port, own_port) for own_port, delay_s in delays.items()})
-    tags = ["%s.%d" % ("lost" if times[own_port] is None else "answered", own_port) for own_port in sorted(times)]
-    answers = [elapsed_ms for elapsed_ms in times.values() if elapsed_ms is not None]
-    report("outside", " ".join([target] + tags), {"answer_ms": min(answers) if answers else None})
+    own_ports = list(itertools.islice(PORTS, OUTSIDE_CONNECTIONS))
+    answers = connect_all_outside(seconds, address, port, own_ports)
+    measured = {"answer_ms": min(answers.values()) if answers else None}
+    if 0 < len(answers) < len(own_ports):
+        # A broken path loses the same connections again. A target with a rate limit answers those that come first, or none.
+        lost_first = sorted(own_ports, key=lambda own_port: own_port in answers)
+        repeated = connect_all_outside(seconds / 2, address, port, lost_first)
+        measured["changed"] = len(set(answers) ^ set(repeated))
+        answers.update(repeated)
+    tags = ["%s.%d" % ("answered" if own_port in answers else "lost", own_port) for own_port in own_ports]
+    report("outside", " ".join([target] + tags), measured)
 
 
 def watch(seconds, *addresses):

@@ -61,6 +61,7 @@ class Outside(TypedDict):
     error: Annotated[str | None, "Why the endpoint could not be set up."]
     answered: Annotated[list[int], "The connections that were answered, by source port or ping identifier."]
     lost: Annotated[list[int], "The connections that were not."]
+    is_erratic: Annotated[bool, "When the connections were repeated after a loss, many of them had the opposite result."]
 
 
 class ObservedUplink(TypedDict):
@@ -90,6 +91,7 @@ FIRST_BATCH = 8  # flows; a second batch follows only a loss
 # A side names an endpoint. Every host has one on each of the test's two bridges, and a host that tests the gateways has a third.
 _BRIDGE_SIDES = ("a", "b")
 _OUTSIDE_SIDE = "x"
+_ERRATIC_RATIO = 0.25  # of the connections that were answered at least once
 
 _FLOW_TAG = re.compile(r"flow\.([0-9]{1,2})\.([0-9]{1,2})\.([0-2])")
 
@@ -179,8 +181,11 @@ def _batches(line: Line) -> list[Batch]:
 def _outside(sent: list[Line], error: str | None) -> Outside:
     for line in _of_kind(sent, "outside"):
         answered, lost = line.ports("answered"), line.ports("lost")
-        return Outside(target=line.name, answer_ms=line.number("answer_ms"), error=None, answered=answered, lost=lost)
-    return Outside(target=None, answer_ms=None, error=error, answered=[], lost=[])
+        is_erratic = (line.number("changed") or 0) > _ERRATIC_RATIO * len(answered)
+        return Outside(
+            target=line.name, answer_ms=line.number("answer_ms"), error=None, answered=answered, lost=lost, is_erratic=is_erratic
+        )
+    return Outside(target=None, answer_ms=None, error=error, answered=[], lost=[], is_erratic=False)
 
 
 def _uplink(line: Line) -> ObservedUplink:

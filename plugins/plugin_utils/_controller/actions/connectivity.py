@@ -43,7 +43,7 @@ _TRY_THE_CONTROLLER = (_UNAVAILABLE, _NO_ACCESS)
 # Endpoints expire before their ports, or the end of a late test would look like lost packets.
 _EXPIRY_MARGIN_S = 15
 # A command on an agent's host takes at most this many times its patience, which is how long it waits for one thing.
-_WAITS_PER_COMMAND = 6
+_WAITS_PER_COMMAND = 7
 _SHORTEST_PATIENCE_S = 10
 _SECONDS_PER_PEER = 1
 _API_SECONDS_PER_HOST = 2

@@ -1409,6 +1409,9 @@
 - {check: connectivity.gateway.replies, and: *spread, host: c1, at: g1, expect: skipped, item: connectivity.probe, regex: ['answered(?=\..2)', lost], note: g2 delivers nothing}
 - {check: connectivity.gateway.outside, and: *spread, host: c1, expect: fail, item: connectivity.probe, regex: ['answered(?=\..2)', lost], says: g2/g2 0 of 3}
 - {check: connectivity.gateway.outside, and: *spread, host: c1, expect: pass, item: connectivity.probe, replace: [answered.111, lost.111]}
+- {check: connectivity.gateway.outside, and: *spread, host: c1, expect: unknown, item: connectivity.probe, regex: ['answered(?=\.2)', changed=6 lost], says: may limit their rate}
+- {check: connectivity.gateway.outside, and: *spread, host: c1, expect: fail, item: connectivity.probe, regex: ['answered(?=\.2)', changed=1 lost]}
+- {check: connectivity.gateway.uplink, and: *spread, host: [c1, g1, g2], at: g2, expect: unknown, item: [connectivity.probe, connectivity.stop], regex: ['answered(?=\.2)|in(?=\.2)', changed=6 lost]}
 - {check: connectivity.gateway.paths, and: *spread, host: c1, expect: info, says: "g1/g1 3 of 3, g1/g2 3 of 3, g2/g1 3 of 3, g2/g2 3 of 3"}
 - {check: connectivity.gateway.paths, and: *spread, host: c1, expect: unknown, item: connectivity.probe}
 

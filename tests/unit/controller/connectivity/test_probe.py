@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import itertools
 import runpy
 import socket
 import threading
 from pathlib import Path
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.connectivity import results
 
 PROBE = runpy.run_path(str(Path(__file__).parents[4] / "roles/connectivity/files/probe.py"))
 ENDPOINT = runpy.run_path(str(Path(__file__).parents[4] / "roles/connectivity/files/endpoint.py"))
@@ -42,3 +44,25 @@ def test_tcp_passes_only_if_the_endpoint_confirms_every_byte(monkeypatch: pytest
         threading.Thread(target=answer, args=(listener,), daemon=True).start()
         elapsed_ms = PROBE["tcp"](60, "127.0.0.1", size)
     assert (elapsed_ms is None) == bool(lost_bytes)
+
+
+@pytest.mark.parametrize(
+    ("answered", "lost", "is_erratic"),
+    [
+        (lambda ports, _round: ports, 0, False),
+        (lambda ports, _round: [port for port in ports if port % 2], 24, False),
+        (lambda ports, _round: ports[:10], 28, True),
+        (lambda ports, repeated: [] if repeated else ports[:6], 42, True),
+    ],
+    ids=["healthy", "a broken path", "a token bucket", "a ban"],
+)
+def test_a_rate_limit_is_told_from_a_broken_path(monkeypatch, capsys, answered, lost, is_erratic) -> None:
+    rounds = itertools.count()
+    script = PROBE["outside"].__globals__
+    monkeypatch.setitem(script, "enter", lambda _side: None)
+    monkeypatch.setitem(script, "round_trip_ms", lambda *_probe: 1.0)
+    monkeypatch.setitem(script, "connect_all_outside", lambda *given: dict.fromkeys(answered(given[-1], next(rounds)), 1.0))
+    PROBE["outside"](1, "203.0.113.9:80")
+    kind, target, *words = capsys.readouterr().out.split()
+    outside = results._outside([results.Line(kind, target, words)], None)
+    assert (len(outside["lost"]), outside["is_erratic"]) == (lost, is_erratic)

@@ -42,6 +42,7 @@ class WayOut(HostEntry, kw_only=True):
     answer_ms: Annotated[float | None, "The round trip, in milliseconds."] = None
     opened: Annotated[int | None, "Connections that were spread over the gateways (count)."] = None
     lost: Annotated[int | None, "Those that got no answer (count)."] = None
+    is_erratic: Annotated[bool | None, "Other connections were lost when the test was repeated."] = None
     paths: Annotated[str | None, "The gateways of requests and replies, with the replies delivered: gw1/gw2 9 of 12."] = None
 
 
@@ -103,6 +104,7 @@ def _way_out(host: Host, test: Connectivity, outside: Outside, pairs: list[Gatew
         answer_ms=outside["answer_ms"],
         opened=len(outside["answered"]) + len(outside["lost"]),
         lost=len(outside["lost"]),
+        is_erratic=outside["is_erratic"],
         paths=", ".join(sorted(f"{pair.host}/{pair.peer} {pair.delivered} of {pair.replies}" for pair in pairs)),
     )
 

@@ -24,6 +24,7 @@ class Connections(NamedTuple):
     lost: set[int]
     requests: dict[tuple[str, str], set[int]]
     replies: dict[str, set[int]]
+    is_erratic: bool
 
 
 class ProbedUplink(HostEntry, kw_only=True):
@@ -51,7 +52,7 @@ def build_external_connections(fleet: Fleet) -> Connections | None:
             replies[host].update(uplink["replies"])
     for host, test in tests.items():
         if (outside := test["outside"]) and (outside["answered"] or outside["lost"]):
-            return Connections(host, set(outside["answered"]), set(outside["lost"]), requests, replies)
+            return Connections(host, set(outside["answered"]), set(outside["lost"]), requests, replies, outside["is_erratic"])
     return None
 
 
@@ -73,7 +74,7 @@ def _uplinks(seen: Connections) -> Iterator[ProbedUplink]:
         uplink = ProbedUplink(host=host, interface=interface, all_replies=len(replied))
         own = opened & _only_through((host, interface), seen)
         is_unused = left == opened and not ports
-        if is_unused or own & replied or (own and not unobserved):
+        if is_unused or own & replied or (own and not unobserved and not seen.is_erratic):
             uplink.requests, uplink.replies = len(own), len(own & replied)
         else:
             uplink.reason = "no test connection could be followed through this uplink"
