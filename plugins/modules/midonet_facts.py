@@ -1078,6 +1078,8 @@ ansible_facts:
                 answered: {description: 'The connections that were answered, by source port or ping identifier.', type: list,
                   elements: int}
                 lost: {description: The connections that were not., type: list, elements: int}
+                is_erratic: {description: 'Whether when the connections were repeated after a loss, many of them had the
+                    opposite result.', type: bool}
             uplinks:
               description: What the host's uplinks carried of that test.
               type: list

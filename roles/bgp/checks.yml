@@ -185,25 +185,35 @@ checks:
     none_reason: needs an active uplink and a sample of flows
     skip_when: not shares_state and failed > 0
     skip_reason: the gateways do not share their flow state, which topology.promises reports
-    fails_when: completed == 0 and p_value <= limit('bgp_uplink_significance')
+    fails_when: >-
+      shows_dropped_replies and ((completed == 0 and failed >= 3 and p_value <= limit('bgp_uplink_significance')) or blocked_servers >= 3)
     # An uplink may carry one direction only. It then gets nothing but keepalives, yet data leaves, which follows only on a handshake.
     unknown_when: >-
-      loses_some or (completed == 0 and (silent_servers >= 3 or failing_vms >= 2 or (failed >= 3 and p_value < 0.5)
+      loses_some or is_worse or blocked_servers > 0 or (answered_requests == 0 and silent_servers >= 3)
+      or (completed == 0 and (silent_addresses >= 3 or failing_vms >= 2 or (failed >= 3 and p_value < 0.5)
       or (sent_one_way >= limit('bgp_uplink_traffic_least') and sent_mean_bytes < limit('bgp_uplink_data_bytes'))))
     info_when: completed == 0
     message:
-      fail: >-
-        connections that leave through {interface} on {host} get no reply, but those through {working} do; {failed} sampled connections
-        failed; a VM may lose some connections or all, depending on how its addresses are hashed
+      fail:
+        - when: completed > 0
+          text: some connections that leave through {interface} on {host} get no reply, although the same ones work through {working}
+        - >-
+          connections that leave through {interface} on {host} get no reply, but those through {working} do; {failed} sampled connections
+          failed; a VM may lose some connections or all, depending on how its addresses are hashed
       unknown:
         - when: completed > 0
-          text: some connections that leave through {interface} on {host} get no reply, although their servers answer others
+          text: some connections that leave through {interface} on {host} get no reply
         - "{interface} on {host} may lose what leaves through it: no sampled connection is known to get a reply"
       info: no connection through {interface} on {host} was seen to get a reply
     remedy:
-      fail: >-
-        Have the router upstream of {interface} on {host} checked for a filter, a reverse-path check or a forwarding fault. Meanwhile, run
-        `ip link set {interface} down` on {host}, so that the other uplinks take over.
+      fail:
+        - when: has_bgp
+          text: >-
+            Have the router upstream of {interface} on {host} checked for a filter, a reverse-path check or a forwarding fault. Meanwhile, run
+            `ip link set {interface} down` on {host}, so that the other uplinks take over. Bring it up again afterwards.
+        - >-
+          Have the router upstream of {interface} on {host} checked for a filter, a reverse-path check or a forwarding fault. Meanwhile,
+          remove the static routes through this uplink, both there and in MidoNet.
       unknown: >-
         run `ansible-playbook midonet.diagnostics.connectivity -e midonet_external_address=ADDRESS -e midonet_external_target=ADDRESS:PORT`
         with a free address of the external network and a server outside
@@ -213,7 +223,7 @@ checks:
       rate: true
       breaks: [outside]
       shows: {outside: answered connections}
-      volatile: [completed, failed, p_value, sample_hosts, sample_addresses]
+      volatile: [blocked_servers, completed, failed, p_value, sample_hosts, sample_addresses]
       proof:
         run: timeout 20 tcpdump -ni {interface} -c 20 tcp[13]=2 or tcp[13]=18
         look_for: the same SYN leaving again and again

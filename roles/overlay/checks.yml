@@ -677,15 +677,20 @@ checks:
           text: "flow state may be lost from {host} to {peer}, which drops the replies to some connections, such as {example}"
         - "flow state may be lost from {host} to {peer}: none of the sampled connections gets a reply"
     remedy:
-      fail: >-
-        Agents send flow state through the tunnel with the key 0xffffff, and by default with DSCP 46. Look for a device between {host} and
-        {peer} that filters by VNI, GRE key or DSCP, and check that both agents have the same version.
+      fail:
+        - when: tunnel_works
+          text: >-
+            Agents send flow state through the tunnel with the key 0xffffff, and by default with DSCP 46. Look for a device between {host}
+            and {peer} that filters by VNI, GRE key or DSCP, and check that both agents have the same version.
+        - >-
+          No other packet of {host} was seen to reach {peer}, so the whole tunnel may be broken. Look for a device between them that drops
+          UDP or GRE, or only the key 0xffffff or DSCP 46. `ansible-playbook midonet.diagnostics.connectivity` tells which.
       unknown: *test_tunnels
     report:
       label: replies dropped without flow state
       rate: true
       breaks: {connections: {}, outside: {at_uplink: [true]}}
-      volatile: [accepted, dropped, example, sample_hosts, sample_addresses]
+      volatile: [tunnel_works, accepted, dropped, example, sample_hosts, sample_addresses]
       proof:
         run: timeout 20 tcpdump -ni any -c 9 udp[12:4]=0xffffff00 or ip[24:4]=0xffffff
         both_ends: true

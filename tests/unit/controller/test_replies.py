@@ -40,6 +40,18 @@ def to_many(gateway: str, completed: int, failed: int, servers: range) -> list[L
     return [request("web1", gateway, completed, failed, f"100.64.8.{number}") for number in servers]
 
 
+def responses(gateway: str, completed: int, failed: int, clients: range) -> list[Line]:
+    port, source, router, _translated = VMS["web1"]
+    address, uplink, peer = GATEWAYS[gateway]
+    sockets = (f"100.64.7.{number} 50000" for number in clients)
+    flows = (f"{source} 80 > {router} {client} tunnel {address} {uplink} 203.0.113.21 80 > {peer} {client}" for client in sockets)
+    return [("compute1", f"in {port} any tcp tos 0 ttl 64 {flow} completed {completed} failed {failed}") for flow in flows]
+
+
+def from_both_vms(gateway: str, completed: int, failed: int) -> list[Line]:
+    return [request(vm, gateway, completed, failed) for vm in VMS]
+
+
 def samples(lines: list[Line], installed: int = 90) -> list[Edit]:
     def sample(host: str) -> Edit:
         own = [f"{text}\n" for owner, text in lines if owner == host]
@@ -59,6 +71,7 @@ def result(directory, *passes: list[Edit], name: str = "ha-healthy") -> tuple[st
 
 
 WORKING = [request("app1", "gw1", 4, 0), request("app1", "gw2", 4, 0)]
+SERVING = responses("gw1", 3, 0, range(1)) + responses("gw2", 3, 0, range(1, 2))
 THIN = [request("app1", "gw1", 1, 0), request("app1", "gw2", 0, 3)]
 LOST = [request("app1", "gw1", 4, 3), request("app1", "gw2", 0, 9)]
 SEEN, UNSEEN, INCOMPLETE = ("healthy", "seen_working"), ("healthy", "configured"), ("incomplete", "unknown")
@@ -76,6 +89,16 @@ CASES = {
     "a VM scans through both": ([*WORKING, *to_many("gw1", 0, 1, range(20)), *to_many("gw2", 0, 1, range(20, 40))], SEEN),
     "nothing else uses gw2": ([WORKING[0], *to_many("gw1", 0, 1, range(20)), *to_many("gw2", 0, 1, range(20, 40))], INCOMPLETE),
     "one way back is broken": ([request("app1", "gw1", 2, 2), request("app1", "gw2", 2, 2), request("web1", "gw2", 4, 4)], INCOMPLETE),
+    "gw2 began to lose everything ten seconds ago": (from_both_vms("gw1", 60, 0) + from_both_vms("gw2", 50, 10), INCOMPLETE),
+    "a server loses as much through either": (from_both_vms("gw1", 52, 8) + from_both_vms("gw2", 50, 10), SEEN),
+    "the VMs only serve": (SERVING, SEEN),
+    "they serve, but reach no server": (SERVING + to_many("gw1", 0, 5, range(9)) + to_many("gw2", 0, 5, range(9, 18)), INCOMPLETE),
+    "no client gets their responses": (responses("gw1", 0, 5, range(9)) + responses("gw2", 0, 5, range(9, 18)), INCOMPLETE),
+    "scanners ignore their responses": (WORKING + responses("gw1", 0, 1, range(9)) + responses("gw2", 0, 1, range(9, 18)), SEEN),
+    "only scanners use gw2": (to_many("gw1", 1, 0, range(9)) + responses("gw2", 0, 1, range(3)), INCOMPLETE),
+    "the only connection through gw2 fails": (to_many("gw1", 1, 0, range(25)) + to_many("gw2", 0, 1, range(30, 31)), UNSEEN),
+    "gw2 reaches only one server nearby": (WORKING + to_many("gw1", 5, 0, range(20)) + to_many("gw2", 0, 5, range(20, 40)), INCOMPLETE),
+    "one source address is filtered behind gw2": (WORKING + to_many("gw1", 5, 0, range(9)) + to_many("gw2", 0, 5, range(9)), BLACK_HOLE),
     "one VM has an overloaded server": ([*WORKING, request("web1", "gw2", 4, 9)], SEEN),
     "gw2 has no flow state": ([*LOST, dropped_reply("app1", "gw2", 9)], NO_STATE),
     "gw2 has forgotten idle connections": ([*WORKING, request("web1", "gw2", 3, 1), *(dropped_reply(vm, "gw2", 0) for vm in VMS)], SEEN),
@@ -126,3 +149,55 @@ def test_a_tunnel_whose_connections_get_replies_is_not_blamed_but_not_seen_eithe
     diagnosis = pipeline.diagnose(record_with(tmp_path, [answered], name="ha-tunnel-between-gateways"))
     assert diagnosis["causes"] == []
     assert diagnosis["functions"][0]["hosts"] == ["compute1"]
+
+
+def test_a_few_dropped_replies_in_a_partial_sample_are_no_fault(tmp_path):
+    lines = [request("app1", "gw1", 500, 0), request("app1", "gw2", 500, 2), dropped_reply("app1", "gw2", 2)]
+    assert result(tmp_path, samples(lines, installed=90_000)) == SEEN
+
+
+def test_many_dropped_replies_in_a_partial_sample_are_one(tmp_path):
+    assert result(tmp_path, samples([*LOST, dropped_reply("app1", "gw2", 9)], installed=90_000)) == NO_STATE
+
+
+@pytest.mark.parametrize(("passes", "expected"), [(1, INCOMPLETE), (2, BLACK_HOLE)])
+def test_an_uplink_is_blamed_only_after_a_search_for_dropped_replies(tmp_path, passes, expected):
+    assert result(tmp_path, *[samples(LOST, installed=90_000)] * passes) == expected
+
+
+def test_a_stray_drop_does_not_hide_a_black_hole(tmp_path):
+    host, reply = dropped_reply("app1", "gw2", 1)
+    assert result(tmp_path, samples([*LOST, (host, reply.replace("ttl 63", "ttl 1"))])) == BLACK_HOLE
+
+
+UNREAD_TUNNELS = rewritten("gw2", "overlay.datapath", lambda _text: "", rounds=(2,))
+
+
+@pytest.mark.parametrize(("tunnels", "advice"), [([], "filters by VNI"), ([UNREAD_TUNNELS], "the whole tunnel may be broken")])
+def test_only_a_working_tunnel_narrows_the_loss_down_to_flow_state(tmp_path, tunnels, advice):
+    edits = [*samples([*LOST, dropped_reply("app1", "gw2", 9)]), *tunnels]
+    [cause] = pipeline.diagnose(record_with(tmp_path, edits, name="ha-healthy"))["causes"]
+    assert advice in cause["remedy"]
+
+
+def answered_test(**ports_by_gateway: range) -> list[Edit]:
+    answered = " ".join(f"answered.{port}" for ports in ports_by_gateway.values() for port in ports)
+    edits = [replaced("compute1", "connectivity.probe", r"(?m)^outside .*", f"outside {SERVER}:80 {answered} answer_ms=3")]
+    for gateway, ports in ports_by_gateway.items():
+        seen = " ".join(f"out.{port} in.{port}" for port in ports)
+        edits.append(replaced(gateway, "connectivity.stop", r"(?m)^uplink eth1.*", f"uplink eth1 {seen}"))
+    return edits
+
+
+@pytest.mark.parametrize(("through_gw2", "expected"), [(range(30, 50), SEEN), (range(0), UNSEEN)])
+def test_the_connectivity_test_shows_only_the_gateways_that_it_used(tmp_path, through_gw2, expected):
+    edits = [*answered_test(gw1=range(10, 30), gw2=through_gw2), *samples([])]
+    assert result(tmp_path, edits, name="ha2-black-hole-connectivity") == expected
+
+
+@pytest.mark.parametrize(("other_uplink", "expected"), [("", "healthy"), ("uplink eth2\n", "incomplete")])
+def test_the_connectivity_test_ends_a_doubt_only_if_it_used_all_uplinks_of_the_gateway(tmp_path, other_uplink, expected):
+    """These real samples were taken seconds after the black hole began, so they still have completed handshakes."""
+    listed = rewritten("gw2", "connectivity.stop", lambda text: f"{other_uplink}\n{text}")
+    edits = [*answered_test(gw1=range(10, 30), gw2=range(30, 50)), listed]
+    assert result(tmp_path, edits, name="ha2-black-hole-connectivity")[0] == expected

@@ -8,7 +8,7 @@ PRIVATE to the collection: may change without notice.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ..model import FUNCTIONS, QUIET, Finding, Function, Vm
@@ -147,15 +147,22 @@ class Functions:
         shown_by = {check: means for check, means in self._witnesses(function).items() if self._inputs.passed_on.get(check)}
         seen_on = self._hosts[function].intersection(host for check in shown_by for host in self._seen_by(check))
         seen_on -= self._impact.failing_hosts[function]
-        # Any gateway that attracts traffic may lose it, whatever the others do.
-        gateways = {host for group in self._impact.groups if group.kind == "gateway" for host in group.serving}
-        is_seen = bool(seen_on) and (function != "outside" or seen_on.issuperset(gateways))
-        has_tested_all_routes = any(self._details[check].impact == "outside" for check in shown_by)
-        if not is_seen and not has_tested_all_routes:
+        is_seen = self._shows_every_gateway(shown_by) if function == "outside" else bool(seen_on)
+        if not is_seen:
             return None
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
         detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)
         return _Assessment("seen_working", detail, seen_on)
+
+    def _shows_every_gateway(self, checks: Collection[str]) -> bool:
+        """Tell whether the checks saw each gateway work. Any gateway that attracts traffic may lose it, whatever the others do."""
+        gateways = {host for group in self._impact.groups if group.kind == "gateway" for host in group.serving}
+        end_to_end = [check for check in checks if self._details[check].impact == "outside"]
+        if end_to_end and len(gateways) <= 1:
+            return True
+        seen_on = {host for check in checks if check not in end_to_end for host in self._seen_by(check)}
+        seen_on -= self._impact.failing_hosts["outside"]
+        return bool(seen_on) and seen_on >= gateways
 
     def _seen_by(self, check: str) -> set[str]:
         """Return the hosts on which a check has passed, and has left no uplink or tunnel undecided."""

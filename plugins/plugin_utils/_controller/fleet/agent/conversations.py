@@ -69,6 +69,11 @@ def has_whole_sample(fleet: Fleet, host: Host) -> bool:
     return not is_full and sample["installed"] <= _FLOWS_READ
 
 
+def is_searched(fleet: Fleet, host: Host) -> bool:
+    """Tell whether the host's sample would show the flows in question, because it is whole or was taken for them."""
+    return has_whole_sample(fleet, host) or (host.is_asked_again and host.is_complete("flow_sample"))
+
+
 def addresses_of(conversations: Iterable[Conversation]) -> list[str]:
     """Return the addresses by which another sample finds these conversations and their replies."""
     packets = (packet for conversation in conversations for packet in (conversation.replay.flow.received, conversation.sent))

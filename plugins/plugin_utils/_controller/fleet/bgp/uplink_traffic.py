@@ -5,16 +5,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from math import prod
-from typing import Annotated
+from itertools import filterfalse
+from math import exp, lgamma, prod
+from typing import Annotated, NamedTuple
 
-from .....module_utils._host.underlay.links import Growth
+from ...topology.announcements import is_peer_of
 from ...topology.flow_state import FlowState
 from ...topology.model import Port, group_by
-from ..agent.conversations import Conversation, addresses_of, has_whole_sample
+from ..agent.conversations import Conversation, addresses_of, has_whole_sample, is_searched
 from ..agent.flows import from_samples
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
+from ..hosts import Host
 from ..index import Fleet
 
 
@@ -23,20 +25,33 @@ class UplinkTraffic(HostEntry, kw_only=True):
     key: Annotated[str, "Id of the virtual port."]
     completed: Annotated[int, "Sampled TCP connections that left through it and got a reply (count)."]
     failed: Annotated[int, "Those that got none (count)."]
-    silent_servers: Annotated[int, "Addresses that answer no connection that a VM opened through it (count)."]
-    failing_vms: Annotated[int, "VMs that opened such connections (count)."]
-    loses_some: Annotated[bool, "Several VMs lose many of their connections to servers that answer their other ones."]
+    answered_requests: Annotated[int, "The completed connections that a VM opened (count)."]
+    silent_addresses: Annotated[int, "Addresses outside with which all connections through it failed (count)."]
+    silent_servers: Annotated[int, "The same for the connections that a VM opened (count)."]
+    failing_vms: Annotated[int, "VMs that opened a connection through it that failed (count)."]
+    blocked_servers: Annotated[int, "Servers that a VM reaches only through other uplinks; 0 if that may be chance (count)."]
+    is_worse: Annotated[bool, "It loses far more connections than the other uplinks, and one VM's own behaviour cannot explain that."]
+    shows_dropped_replies: Annotated[bool, "The samples of all gateways would show the replies that they drop."]
+    loses_some: Annotated[bool, "Several VMs lose many of their connections with addresses that answer their other ones."]
     working: Annotated[list[str], "The gateways whose other uplinks of this router get replies."]
-    p_value: Annotated[float, "The chance that it gets no reply although it is as good as those, as a ratio."]
+    p_value: Annotated[float, "The chance of so many failures if it were as good as those, as a ratio."]
     sample_hosts: Annotated[list[str], "The hosts whose flows can tell more."]
     sample_addresses: Annotated[list[str], "The addresses of those flows."]
     shares_state: Annotated[bool, "Every gateway at which its replies may enter is sent their flow state."] = True
+    has_bgp: Annotated[bool, "It has a BGP session, so the upstream router notices when it is shut down."] = False
     sent_one_way: Annotated[int, "Packets that left between the samples, if only keepalives came in and no flow has a reply (count)."] = 0
     sent_mean_bytes: Annotated[int, "Their mean size, in bytes."] = 0
 
 
+class _Results(NamedTuple):
+    successes: int
+    failures: int
+
+
 _LEAST_LOST = 3  # connections
 _LOSSY_RATIO = 0.25
+# Healthy uplinks have some failures in every run, so chance must be far less likely than for a total loss.
+_PARTIAL_LOSS_SIGNIFICANCE = 0.001
 
 
 @fleet_fact("uplink_traffic")
@@ -52,90 +67,147 @@ def build_uplink_traffic(fleet: Fleet, conversations: list[Conversation]) -> Bui
         traffic = {port: by_exit.get((host, port.mac or ""), []) for port, host in gateways.items()}
         for uplink, own in traffic.items():
             others = [conversation for port in traffic if port is not uplink for conversation in traffic[port]]
-            entry = _uplink_traffic(fleet, uplink, own, others, gateways.values())
+            entry = _uplink_traffic(fleet, uplink, own, others, list(gateways.values()))
             entry.shares_state = all(path.shares_state for path in return_paths.get(uplink.id, ()))
+            entry.has_bgp = _has_bgp(fleet, uplink)
             entries.append(entry)
     return from_samples(fleet, entries)
 
 
+def _has_bgp(fleet: Fleet, uplink: Port) -> bool:
+    return any(is_peer_of(uplink, peer) for peer in fleet.topology.bgp_peers.known)
+
+
 def _uplink_traffic(
-    fleet: Fleet, uplink: Port, own: Sequence[Conversation], others: Sequence[Conversation], gateways: Iterable[str]
+    fleet: Fleet, uplink: Port, own: Sequence[Conversation], others: Sequence[Conversation], gateways: Sequence[str]
 ) -> UplinkTraffic:
     host = fleet.by_name[fleet.member(uplink.host_id or "")]
-    link = host.link(str(uplink.interface))
     worst_first = sorted(own, key=lambda conversation: -conversation.failed)
-    unanswered = list(filter(_is_lost_outside, own))
-    lost_requests = [conversation for conversation in unanswered if conversation.is_request]
-    may_have_flows = bool(own) or not all(has_whole_sample(fleet, agent) for agent in fleet.agents)
+    comparable = list(filterfalse(_is_dropped_on_return, own))
+    requests, _responses = _by_direction(comparable)
+    failing_vms = {request.port_id for request in requests if request.failed}
+    succeeding = [conversation for conversation in others if conversation.completed]
+    has_control = len(failing_vms) > 1 or any(conversation.port_id in failing_vms for conversation in succeeding)
+    p_value = min(_compare_addresses(comparable, others), _compare_connections(comparable, others))
     entry = UplinkTraffic(
         host=host.name,
         interface=str(uplink.interface),
         key=uplink.id,
-        completed=sum(conversation.completed for conversation in own),
-        failed=sum(conversation.failed for conversation in own),
-        silent_servers=len({request.sent.destination for request in lost_requests}),
-        failing_vms=len({request.port_id for request in lost_requests}),
+        completed=_count_connections(own).successes,
+        failed=_count_connections(own).failures,
+        answered_requests=_count_connections(requests).successes,
+        silent_addresses=_count_addresses(comparable).failures,
+        silent_servers=_count_addresses(requests).failures,
+        failing_vms=len(failing_vms),
+        blocked_servers=_blocked_servers(requests, others),
+        is_worse=has_control and p_value <= _PARTIAL_LOSS_SIGNIFICANCE,
+        shows_dropped_replies=all(is_searched(fleet, fleet.by_name[gateway]) for gateway in gateways),
         loses_some=_loses_some(own, others),
-        working=sorted({conversation.egress for conversation in others if conversation.completed}),
-        p_value=min(_compare_addresses(unanswered, others), _compare_connections(unanswered, others)),
+        working=sorted({conversation.egress for conversation in succeeding}),
+        p_value=p_value,
         sample_hosts=list(dict.fromkeys([*gateways, *(conversation.host for conversation in worst_first)])),
         sample_addresses=addresses_of(worst_first),
     )
-    if link and link["delta"] and may_have_flows and not _has_reply(own):
-        _add_one_way_traffic(entry, link["delta"])
+    if _may_lack_replies(fleet, own):
+        _add_one_way_traffic(entry, host)
     return entry
 
 
-def _add_one_way_traffic(entry: UplinkTraffic, growth: Growth) -> None:
+def _add_one_way_traffic(entry: UplinkTraffic, host: Host) -> None:
+    link = host.link(entry.interface)
+    if not link or not (growth := link["delta"]):
+        return
     gets_only_keepalives = growth["rx_packets"] is not None and growth["rx_packets"] <= growth["seconds"]
     if gets_only_keepalives and growth["tx_packets"]:
         entry.sent_one_way = growth["tx_packets"]
         entry.sent_mean_bytes = (growth["tx_bytes"] or 0) // growth["tx_packets"]
 
 
-def _service(conversation: Conversation) -> tuple[str, str, int]:
-    return conversation.port_id, conversation.sent.destination, conversation.sent.destination_port
+def _service(conversation: Conversation) -> tuple[str, str, bool, int]:
+    """Identify a conversation regardless of its uplink: the VM, the address outside, the direction and the server's port."""
+    sent = conversation.sent
+    server_port = sent.destination_port if conversation.is_request else sent.source_port
+    return conversation.port_id, sent.destination, conversation.is_request, server_port
 
 
-def _has_reply(own: Sequence[Conversation]) -> bool:
-    """Tell whether it carries only older connections, and a gateway has a flow for their other direction."""
-    return any(conversation.replies for conversation in own) and not any(
-        conversation.is_request or conversation.failed for conversation in own
-    )
+def _may_lack_replies(fleet: Fleet, own: Sequence[Conversation]) -> bool:
+    """Tell whether the sampled flows leave it open that the packets on an uplink are unanswered requests."""
+    if not own:
+        return not all(has_whole_sample(fleet, agent) for agent in fleet.agents)
+    has_handshakes = any(conversation.is_request or conversation.failed for conversation in own)
+    return has_handshakes or not any(conversation.replies for conversation in own)
 
 
-def _is_lost_outside(conversation: Conversation) -> bool:
-    """Tell whether it has failed, and not because a gateway drops its replies."""
-    return conversation.is_unanswered and not any(reply.handshakes and reply.flow.sent is None for reply in conversation.replies)
+def _is_dropped_on_return(conversation: Conversation) -> bool:
+    """Tell whether the replies that gateways drop account for its failures. The hosts count at slightly different times."""
+    dropped = sum(reply.handshakes["failed"] for reply in conversation.replies if reply.handshakes and reply.flow.sent is None)
+    return 0 < conversation.failed <= 2 * dropped
 
 
 def _loses_some(own: Sequence[Conversation], others: Sequence[Conversation]) -> bool:
-    """Tell whether connections fail that could have worked, as they do if only the way back through some uplink is broken."""
-    alive = {_service(conversation) for conversation in (*own, *others) if conversation.is_request and conversation.completed}
-    requests = [conversation for conversation in own if _service(conversation) in alive]
-    lost = sum(request.failed for request in requests)
-    opened = lost + sum(request.completed for request in requests)
-    losers = {request.port_id for request in requests if request.failed}
-    return len(losers) > 1 and lost >= max(_LEAST_LOST, _LOSSY_RATIO * opened)
+    """Tell whether connections fail that could have worked, as they do if a fault is new, or affects only one way back."""
+    alive = {_service(conversation) for conversation in (*own, *others) if conversation.completed}
+    viable = [conversation for conversation in own if _service(conversation) in alive]
+    results = _count_connections(viable)
+    losers = {conversation.port_id for conversation in viable if conversation.failed}
+    return len(losers) > 1 and results.failures >= max(_LEAST_LOST, _LOSSY_RATIO * sum(results))
 
 
-def _compare_addresses(unanswered: Sequence[Conversation], others: Sequence[Conversation]) -> float:
+def _blocked_servers(requests: Sequence[Conversation], others: Sequence[Conversation]) -> int:
+    """Count the servers that answer a VM through another uplink but never through this one, as with a filter on some addresses."""
+    shared = set(map(_service, requests)).intersection(map(_service, others))
+    here = [request for request in requests if _service(request) in shared]
+    there = [request for request in others if _service(request) in shared]
+    if _fisher_exact(_count_connections(here), _count_connections(there)) > _PARTIAL_LOSS_SIGNIFICANCE:
+        return 0
+    alive = {_service(request) for request in there if request.completed}
+    return len({request.sent.destination for request in here if request.is_unanswered and _service(request) in alive})
+
+
+def _by_direction(conversations: Sequence[Conversation]) -> tuple[list[Conversation], list[Conversation]]:
+    """Separate the VMs' requests from their responses, which scanners often leave unanswered."""
+    groups = group_by(conversations, lambda conversation: conversation.is_request)
+    return groups.get(True, []), groups.get(False, [])
+
+
+def _count_connections(conversations: Sequence[Conversation]) -> _Results:
+    completed = sum(conversation.completed for conversation in conversations)
+    return _Results(completed, sum(conversation.failed for conversation in conversations))
+
+
+def _count_addresses(conversations: Sequence[Conversation]) -> _Results:
+    answering = {conversation.sent.destination for conversation in conversations if conversation.completed}
+    silent = {conversation.sent.destination for conversation in conversations if conversation.failed} - answering
+    return _Results(len(answering), len(silent))
+
+
+def _compare_addresses(own: Sequence[Conversation], others: Sequence[Conversation]) -> float:
     """Count each address outside once, because all connections to a dead server may be hashed to one uplink."""
-    answering = {conversation.sent.destination for conversation in others if conversation.completed}
-    silent = {conversation.sent.destination for conversation in others if conversation.failed} - answering
-    return _fisher_exact(len({conversation.sent.destination for conversation in unanswered}), len(answering), len(silent))
+    directions = zip(_by_direction(own), _by_direction(others), strict=True)
+    return prod(_fisher_exact(_count_addresses(here), _count_addresses(there)) for here, there in directions)
 
 
-def _compare_connections(unanswered: Sequence[Conversation], others: Sequence[Conversation]) -> float:
-    """Count each connection with the addresses that some VM reaches through another uplink, but not through this one."""
+def _compare_connections(own: Sequence[Conversation], others: Sequence[Conversation]) -> float:
+    """Count each connection with the addresses that one VM uses through this uplink, and reaches through another."""
     alive = {_service(conversation) for conversation in others if conversation.completed}
-    addresses = {conversation.sent.destination for conversation in unanswered if _service(conversation) in alive}
-    lost = sum(conversation.failed for conversation in unanswered if conversation.sent.destination in addresses)
-    controls = [conversation for conversation in others if conversation.sent.destination in addresses]
-    return _fisher_exact(lost, sum(control.completed for control in controls), sum(control.failed for control in controls))
+    addresses = {conversation.sent.destination for conversation in own if _service(conversation) in alive}
+    here = [conversation for conversation in own if conversation.sent.destination in addresses]
+    there = [conversation for conversation in others if conversation.sent.destination in addresses]
+    return _fisher_exact(_count_connections(here), _count_connections(there))
 
 
-def _fisher_exact(failures: int, other_successes: int, other_failures: int) -> float:
-    """Return the chance that a group has only failures, if all results were dealt out to it and another group at random."""
-    others = other_successes + other_failures
-    return prod((others - dealt) / (others + failures - dealt) for dealt in range(other_successes))
+def _fisher_exact(own: _Results, others: _Results) -> float:
+    """Return the chance that a group has at least as many failures as it does, if all results were dealt out at random."""
+    successes = own.successes + others.successes
+    failures = own.failures + others.failures
+    size = sum(own)
+    all_deals = _log_combinations(successes + failures, size)
+    chance = sum(
+        exp(_log_combinations(failures, dealt) + _log_combinations(successes, size - dealt) - all_deals)
+        for dealt in range(own.failures, min(size, failures) + 1)
+    )
+    return round(chance, 9)  # or rounding errors would put an exact 1/20 above 0.05
+
+
+def _log_combinations(total: int, chosen: int) -> float:
+    return lgamma(total + 1) - lgamma(chosen + 1) - lgamma(total - chosen + 1)

@@ -13,13 +13,14 @@ from ...topology.explain import names
 from ...topology.flow_state import FlowState
 from ...topology.model import Topology, group_by
 from ...topology.simulation import Disposition, simulate
-from ..agent.conversations import Conversation, addresses_of, has_whole_sample
+from ..agent.conversations import Conversation, addresses_of, is_searched
 from ..agent.flows import Replay, from_samples
 from ..agent.processing import current_metrics
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet
+from .tunnel_traffic import TunnelTraffic
 
 
 class FlowStateDelivery(HostEntry, kw_only=True):
@@ -33,10 +34,13 @@ class FlowStateDelivery(HostEntry, kw_only=True):
     vm_ports: Annotated[list[str], "UUIDs of the ports on the host, and of those whose replies are dropped."]
     sample_hosts: Annotated[list[str], "The hosts whose flows can tell more."]
     sample_addresses: Annotated[list[str], "The addresses of those flows."]
+    tunnel_works: Annotated[bool, "Other packets of the host were seen to reach the peer."] = False
 
 
 @fleet_fact("flow_state")
-def build_flow_state(fleet: Fleet, conversations: list[Conversation]) -> Built[Iterable[FlowStateDelivery] | None]:
+def build_flow_state(
+    fleet: Fleet, conversations: list[Conversation], tunnel_traffic: Iterable[TunnelTraffic] | None
+) -> Built[Iterable[FlowStateDelivery] | None]:
     """What each host does with the replies to the requests that another host has forwarded."""
     requests = [conversation for conversation in conversations if conversation.is_request]
     bindings = group_by(fleet.bindings, lambda binding: binding.host)
@@ -51,6 +55,9 @@ def build_flow_state(fleet: Fleet, conversations: list[Conversation]) -> Built[I
         gets_no_replies = _gets_no_replies([request for request in own if request.egress != host])
         ports = [binding.port for binding in bindings[host]]
         entries += [_delivery(fleet, fleet.by_name[peer], by_peer[peer], gets_no_replies, ports) for peer in sorted(by_peer)]
+    working = {(tunnel.host, tunnel.peer) for tunnel in tunnel_traffic or () if tunnel.arrived}
+    for entry in entries:
+        entry.tunnel_works = (entry.host, entry.peer) in working
     return from_samples(fleet, entries)
 
 
@@ -64,17 +71,19 @@ def _delivery(fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_n
     ends = {reply.flow.port_id for reply in dropped} | {request.port_id for request in requests}
     metrics = current_metrics(peer)
     gets_no_state = metrics is not None and metrics["flow_state"] == 0
-    is_searched = peer.is_asked_again or has_whole_sample(fleet, peer)
+    is_partial = not is_searched(fleet, peer)
+    # A partial sample favours failures, so only the sender knows how many connections work.
+    completed = sum(request.completed for request in requests) if is_partial and dropped else 0
     is_unanswered = all(request.is_unanswered for request in requests)
     return FlowStateDelivery(
         host=requests[0].host,
         peer=peer.name,
-        accepted=sum(map(_connections, accepted)),
+        accepted=max(completed, sum(map(_connections, accepted))),
         dropped=sum(map(_connections, dropped)),
         example=names.headers(dropped[0].flow.received) if dropped else "",
         at_uplink=any(fleet.topology.port(port_id).is_uplink for port_id in ends),
         gets_no_state=gets_no_state,
-        may_hide_drops=is_unanswered and (gets_no_state or gets_no_replies) and not is_searched,
+        may_hide_drops=is_unanswered and (gets_no_state or gets_no_replies) and is_partial,
         vm_ports=sorted(ends.union(ports)),
         sample_hosts=[requests[0].host, peer.name],
         sample_addresses=addresses_of(sorted(requests, key=lambda request: request.completed)),
