@@ -186,10 +186,10 @@ checks:
     skip_when: not shares_state and failed > 0
     skip_reason: the gateways do not share their flow state, which topology.promises reports
     fails_when: >-
-      shows_dropped_replies and ((completed == 0 and failed >= 3 and p_value <= limit('bgp_uplink_significance')) or blocked_servers >= 3)
+      shows_dropped_replies and ((completed == 0 and failed >= 3 and p_value <= limit('bgp_uplink_significance')) or lossy_servers >= 3)
     # An uplink may carry one direction only. It then gets nothing but keepalives, yet data leaves, which follows only on a handshake.
     unknown_when: >-
-      loses_some or is_worse or blocked_servers > 0 or (answered_requests == 0 and silent_servers >= 3)
+      loses_some or is_worse or lossy_servers > 0 or (answered_requests == 0 and silent_servers >= 3)
       or (completed == 0 and (silent_addresses >= 3 or failing_vms >= 2 or (failed >= 3 and p_value < 0.5)
       or (sent_one_way >= limit('bgp_uplink_traffic_least') and sent_mean_bytes < limit('bgp_uplink_data_bytes'))))
     info_when: completed == 0
@@ -207,6 +207,10 @@ checks:
       info: no connection through {interface} on {host} was seen to get a reply
     remedy:
       fail:
+        - when: completed > 0
+          text: >-
+            Have the router upstream of {interface} on {host} checked for a filter on some addresses, or one bad link of a bundle.
+            `ansible-playbook midonet.diagnostics.connectivity` shows whether the tunnels to {host} lose them instead.
         - when: has_bgp
           text: >-
             Have the router upstream of {interface} on {host} checked for a filter, a reverse-path check or a forwarding fault. Meanwhile, run
@@ -223,7 +227,7 @@ checks:
       rate: true
       breaks: [outside]
       shows: {outside: answered connections}
-      volatile: [blocked_servers, completed, failed, p_value, sample_hosts, sample_addresses]
+      volatile: [lossy_servers, completed, failed, p_value, sample_hosts, sample_addresses]
       proof:
         run: timeout 20 tcpdump -ni {interface} -c 20 tcp[13]=2 or tcp[13]=18
         look_for: the same SYN leaving again and again

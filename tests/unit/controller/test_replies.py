@@ -99,6 +99,8 @@ CASES = {
     "the only connection through gw2 fails": (to_many("gw1", 1, 0, range(25)) + to_many("gw2", 0, 1, range(30, 31)), UNSEEN),
     "gw2 reaches only one server nearby": (WORKING + to_many("gw1", 5, 0, range(20)) + to_many("gw2", 0, 5, range(20, 40)), INCOMPLETE),
     "one source address is filtered behind gw2": (WORKING + to_many("gw1", 5, 0, range(9)) + to_many("gw2", 0, 5, range(9)), BLACK_HOLE),
+    "one server is overloaded": ([WORKING[0], *from_both_vms("gw2", 4, 4), *to_many("gw2", 4, 0, range(3))], SEEN),
+    "one other connection does not show that": ([WORKING[0], *from_both_vms("gw2", 4, 4), *to_many("gw2", 1, 0, range(1))], INCOMPLETE),
     "one VM has an overloaded server": ([*WORKING, request("web1", "gw2", 4, 9)], SEEN),
     "gw2 has no flow state": ([*LOST, dropped_reply("app1", "gw2", 9)], NO_STATE),
     "gw2 has forgotten idle connections": ([*WORKING, request("web1", "gw2", 3, 1), *(dropped_reply(vm, "gw2", 0) for vm in VMS)], SEEN),

@@ -29,8 +29,8 @@ class UplinkTraffic(HostEntry, kw_only=True):
     silent_addresses: Annotated[int, "Addresses outside with which all connections through it failed (count)."]
     silent_servers: Annotated[int, "The same for the connections that a VM opened (count)."]
     failing_vms: Annotated[int, "VMs that opened a connection through it that failed (count)."]
-    blocked_servers: Annotated[int, "Servers that a VM reaches only through other uplinks; 0 if that may be chance (count)."]
-    is_worse: Annotated[bool, "It loses far more connections than the other uplinks, and one VM's own behaviour cannot explain that."]
+    lossy_servers: Annotated[int, "Servers that the same VMs reach more often through other uplinks; 0 if that may be chance (count)."]
+    is_worse: Annotated[bool, "Far more addresses are silent than through other uplinks, and one VM's own behaviour cannot explain that."]
     shows_dropped_replies: Annotated[bool, "The samples of all gateways would show the replies that they drop."]
     loses_some: Annotated[bool, "Several VMs lose many of their connections with addresses that answer their other ones."]
     working: Annotated[list[str], "The gateways whose other uplinks of this router get replies."]
@@ -50,6 +50,7 @@ class _Results(NamedTuple):
 
 _LEAST_LOST = 3  # connections
 _LOSSY_RATIO = 0.25
+_LEAST_CONTROLS = 10  # a path that loses every second connection passes so many once in a thousand times
 # Healthy uplinks have some failures in every run, so chance must be far less likely than for a total loss.
 _PARTIAL_LOSS_SIGNIFICANCE = 0.001
 
@@ -88,7 +89,7 @@ def _uplink_traffic(
     failing_vms = {request.port_id for request in requests if request.failed}
     succeeding = [conversation for conversation in others if conversation.completed]
     has_control = len(failing_vms) > 1 or any(conversation.port_id in failing_vms for conversation in succeeding)
-    p_value = min(_compare_addresses(comparable, others), _compare_connections(comparable, others))
+    by_address = _compare_addresses(comparable, others)
     entry = UplinkTraffic(
         host=host.name,
         interface=str(uplink.interface),
@@ -99,12 +100,12 @@ def _uplink_traffic(
         silent_addresses=_count_addresses(comparable).failures,
         silent_servers=_count_addresses(requests).failures,
         failing_vms=len(failing_vms),
-        blocked_servers=_blocked_servers(requests, others),
-        is_worse=has_control and p_value <= _PARTIAL_LOSS_SIGNIFICANCE,
+        lossy_servers=_lossy_servers(requests, others),
+        is_worse=has_control and by_address <= _PARTIAL_LOSS_SIGNIFICANCE,
         shows_dropped_replies=all(is_searched(fleet, fleet.by_name[gateway]) for gateway in gateways),
         loses_some=_loses_some(own, others),
         working=sorted({conversation.egress for conversation in succeeding}),
-        p_value=p_value,
+        p_value=min(by_address, _compare_connections(comparable, others)),
         sample_hosts=list(dict.fromkeys([*gateways, *(conversation.host for conversation in worst_first)])),
         sample_addresses=addresses_of(worst_first),
     )
@@ -150,24 +151,33 @@ def _loses_some(own: Sequence[Conversation], others: Sequence[Conversation]) -> 
     viable = [conversation for conversation in own if _service(conversation) in alive]
     results = _count_connections(viable)
     losers = {conversation.port_id for conversation in viable if conversation.failed}
-    return len(losers) > 1 and results.failures >= max(_LEAST_LOST, _LOSSY_RATIO * sum(results))
+    is_lossy = len(losers) > 1 and results.failures >= max(_LEAST_LOST, _LOSSY_RATIO * sum(results))
+    return is_lossy and not _is_one_servers_fault(viable)
 
 
-def _blocked_servers(requests: Sequence[Conversation], others: Sequence[Conversation]) -> int:
-    """Count the servers that answer a VM through another uplink but never through this one, as with a filter on some addresses."""
+def _is_one_servers_fault(conversations: Sequence[Conversation]) -> bool:
+    """Tell whether all failures are with one address, while enough connections with others succeed."""
+    failing = {conversation.sent.destination for conversation in conversations if conversation.failed}
+    controls = sum(conversation.completed for conversation in conversations if conversation.sent.destination not in failing)
+    return len(failing) == 1 and controls >= _LEAST_CONTROLS
+
+
+def _lossy_servers(requests: Sequence[Conversation], others: Sequence[Conversation]) -> int:
+    """Count the servers that the same VMs reach less often through this uplink, as with a filter or a broken link of a bundle."""
     shared = set(map(_service, requests)).intersection(map(_service, others))
     here = [request for request in requests if _service(request) in shared]
     there = [request for request in others if _service(request) in shared]
     if _fisher_exact(_count_connections(here), _count_connections(there)) > _PARTIAL_LOSS_SIGNIFICANCE:
         return 0
     alive = {_service(request) for request in there if request.completed}
-    return len({request.sent.destination for request in here if request.is_unanswered and _service(request) in alive})
+    return len({request.sent.destination for request in here if request.failed and _service(request) in alive})
 
 
 def _by_direction(conversations: Sequence[Conversation]) -> tuple[list[Conversation], list[Conversation]]:
     """Separate the VMs' requests from their responses, which scanners often leave unanswered."""
-    groups = group_by(conversations, lambda conversation: conversation.is_request)
-    return groups.get(True, []), groups.get(False, [])
+    requests = [conversation for conversation in conversations if conversation.is_request]
+    responses = [conversation for conversation in conversations if not conversation.is_request]
+    return requests, responses
 
 
 def _count_connections(conversations: Sequence[Conversation]) -> _Results:
