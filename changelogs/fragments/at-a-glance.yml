@@ -1,6 +1,5 @@
 ---
 minor_changes:
-  - In a cloud of 200 ports or more, a run reuses the proofs of the run before for VMs that no change can have touched, and says for how many.
   - A cause has a short title with names or short IDs. Logs, history and VMs are in ``details``, and the former title is in ``description``.
   - trace and locate print their answer once, and the path in short. ``-v`` and the report have every step.
   - The quiet callback prints task results from ``-vv`` on.

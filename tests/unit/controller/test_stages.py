@@ -29,7 +29,7 @@ def screen_with_verifications(monkeypatch) -> list[str]:
     lines: list[str] = []
     problems = intent.problems
     monkeypatch.setattr(promises, "LARGE_CLOUD_PORTS", 0)
-    monkeypatch.setattr(intent, "problems", lambda *given: lines.append(VERIFYING) or problems(*given))
+    monkeypatch.setattr(intent, "problems", lambda topology: lines.append(VERIFYING) or problems(topology))
     return lines
 
 
@@ -197,22 +197,3 @@ def test_a_silent_host_is_shown_after_round_1_only_if_it_is_dead(is_off, tmp_pat
         record.forget_outputs(host, ["underlay.ping", "underlay.ping_full_size"])
     pipeline.plan(record, say=screen.append)
     assert [" is down" in line for line in screen] == [True] * is_off
-
-
-@pytest.mark.parametrize("earlier_is", ["intact", "damaged", "foreign", "of other code"])
-def test_a_run_reuses_only_its_own_intact_proofs_and_says_so(earlier_is, tmp_path, screen, monkeypatch):
-    def diagnosed(day: int, *faults) -> tuple[Record, str]:
-        record = Record.open(record_with(tmp_path, list(faults)).path.rename(tmp_path / f"2027-01-0{day}T00-00-00"))
-        return record, " ".join(pipeline.diagnose(record)["history"])
-
-    earlier, notes = diagnosed(1)
-    assert not notes
-    if earlier_is == "damaged":
-        earlier.write_text("findings/proofs.json", earlier.read_text("findings/proofs.json").replace('"failed":[]', '"failed":[ ]'))
-    elif earlier_is == "foreign":
-        shutil.copytree(earlier.path.rename(tmp_path / "elsewhere"), earlier.path)
-    elif earlier_is == "of other code":
-        monkeypatch.setattr(promises.stamps, "code_version", lambda: "other")
-    later, notes = diagnosed(2, WRONG_NAT)
-    assert result_of(later) == "topology.translation"
-    assert ("1 of 4 VMs are unchanged" in notes) == (earlier_is == "intact")

@@ -19,7 +19,6 @@ from ..model import EVALUATED
 from ..record.names import records_in
 from ..record.record import Record, RecordError
 from ..texts import t
-from .promises import reuse_notes
 from .rules import roles, roles_of
 
 _RECORDS_SEARCHED = 20
@@ -69,7 +68,6 @@ def diagnose_with_history(inputs: DiagnosisInput, record: Record) -> Diagnosis:
         return ageless
     now = DiagnosedRun(record, ageless)
     before, notes = _run_before(now, records[: records.index(record.path)], inputs.scope)
-    notes += reuse_notes(record)
     if before is None:
         return {**ageless, "history": notes}
     gone = [title for title, roots in before.roots if all(now.rules_out(root, before) for root in roots)]

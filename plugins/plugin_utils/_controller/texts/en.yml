@@ -389,7 +389,6 @@ history:
   new: new
   since: seen since {time}
   gone: ["no longer seen, with {more:more cause}: {title}", "no longer seen: {title}"]
-  reused: "{reused} of {total} VMs are unchanged since an earlier run, so only their connections to changed addresses were verified again"
   damaged: the earlier record {record} is damaged, and was passed over
   foreign: the earlier record {record} is of another cloud, and was passed over
 

@@ -19,7 +19,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import sides_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.intent.reuse import Ledger, Proofs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, PortGroup, Rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, ask
@@ -58,8 +57,8 @@ def cloud_fixture(record):
     return host_facts.topology_of(record("uplink-not-in-group"))
 
 
-def faults(topology, ledger=None):
-    return [problem for problem in intent.problems(topology, ledger) if problem.kind in (Kind.BROKEN, Kind.NOT_COMPUTED)]
+def faults(topology):
+    return [problem for problem in intent.problems(topology) if problem.kind in (Kind.BROKEN, Kind.NOT_COMPUTED)]
 
 
 def affected(topology):
@@ -164,12 +163,6 @@ def test_a_deliberate_filter_of_replies_does_not_take_the_blame(cloud):
     rules.fill([Rule(id="filter", chain_id=chain, position=1, type="drop", condition=Condition(protocol=6, source_ports=[1, 500]))])
     [fault] = faults(cloud)
     assert ADD_GW2 in fault.fix
-
-
-def test_earlier_proofs_do_not_hide_it(record, cloud):
-    ledger = Ledger(Proofs())
-    assert not faults(host_facts.topology_of(record("healthy")), ledger)
-    assert faults(cloud, Ledger(ledger.current)) == faults(cloud)
 
 
 def test_compare_names_the_group(record, cloud):

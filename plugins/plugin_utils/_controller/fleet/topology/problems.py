@@ -12,7 +12,6 @@ from msgspec import Struct
 from ...topology import audit, intent
 from ...topology.explain import changes, names
 from ...topology.explain.events import Event
-from ...topology.intent.reuse import Ledger
 from ...topology.model import BrokenObject, Topology
 from ...topology.model.gaps import gaps
 from ..builders import fleet_fact, intermediate
@@ -123,9 +122,9 @@ def _about_missing_ports(fleet: Fleet) -> Entry:
     return about("unknown", fleet.topology.origin.reason or "the REST API did not list ports", shared=_shared_evidence(fleet))
 
 
-def verify(topology: Topology, ledger: Ledger | None = None) -> list[TopologyProblem]:
+def verify(topology: Topology) -> list[TopologyProblem]:
     """One entry per problem, and a placeholder for each checked kind without any, so that its check passes or is unknown."""
-    problems = intent.problems(topology, ledger)
+    problems = intent.problems(topology)
     entries = [_entry(topology, problem) for problem in problems]
     found = {problem.kind for problem in problems}
     clear = set(audit.Kind) - {audit.Kind.NOT_SIMULATED, audit.Kind.NOT_COMPUTED} - found

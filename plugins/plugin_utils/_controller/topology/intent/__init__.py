@@ -7,7 +7,6 @@ Promises detect, and the audit's differences explain. See docs/reference/topolog
 grants       what security groups allow, as sets of connections
 promises     the connections that Neutron's objects promise; implied: those that MidoNet's own objects do
 paths        the violations of these promises; exemptions, deliberate: the losses that are none
-reuse        what an earlier run has proved of them; islands: the digests that tell what has changed since
 experiments  the route or rule behind such a violation
 filters      the violations of security groups and anti-spoofing
 dead_ends    pool members, failover addresses, service containers and announcements
@@ -29,20 +28,16 @@ from .deleted_ports import DeletedPorts
 from .filters import Filters
 from .grants import Grants
 from .paths import Paths
-from .reuse import Ledger
 from .violations import Violation, join, not_computed
 
 __all__ = ["differences", "problems"]
 
 
-def problems(topology: Topology, ledger: Ledger | None = None) -> list[Problem]:
-    """All problems, in a stable order. Never raises: without sets, there are the audit's, and one of the kind NOT_COMPUTED.
-
-    ledger  the proofs of an earlier run, which save time and never change the result
-    """
+def problems(topology: Topology) -> list[Problem]:
+    """All problems, in a stable order. Never raises: without sets, there are the audit's, and one of the kind NOT_COMPUTED."""
     guests, decider, deleted = Guests(topology), Decider(topology), DeletedPorts(topology)
     try:
-        violations, verified = _verify(topology, guests, decider, deleted, ledger)
+        violations, verified = _verify(topology, guests, decider, deleted)
     except NotComputed as error:
         violations, verified = [not_computed(str(error))], set()
     violations += map(Violation, dead_ends.problems(Cloud(topology), guests, decider))
@@ -61,9 +56,7 @@ def differences(topology: Topology) -> list[Problem]:
     return join(violations, audited, guests.by_port.keys())
 
 
-def _verify(
-    topology: Topology, guests: Guests, decider: Decider, deleted: DeletedPorts, ledger: Ledger | None
-) -> tuple[list[Violation], set[str]]:
+def _verify(topology: Topology, guests: Guests, decider: Decider, deleted: DeletedPorts) -> tuple[list[Violation], set[str]]:
     """The violations, and the UUIDs of the ports whose filters were verified. Raises NotComputed."""
     if not guests.running:
         return [], set()
@@ -73,4 +66,4 @@ def _verify(
         grants = Grants(topology, space, guests)
         of_filters, verified = Filters(engine, grants, guests).verify()
         of_filters += map(Violation, deleted.faults(engine, guests))
-        return [*of_filters, *Paths(engine, grants, guests, decider).verify(ledger)], verified
+        return [*of_filters, *Paths(engine, grants, guests, decider).verify()], verified

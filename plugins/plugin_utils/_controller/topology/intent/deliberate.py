@@ -47,15 +47,12 @@ class DeliberateFilters:
         self._guests = guests
         self._ordinary = _ordinary(grants.space)
 
-    def by_rule(self, reach: Reach, filtered: Connections) -> dict[Rule, Connections]:
-        """The filtered connections by the rule that drops them, except for tenants' rules."""
-        rules = self._topology.rules_by_id
-        by_id = reach.by_location(Disposition.FILTERED, filtered & self._ordinary)
-        return {rules[rule_id]: dropped for rule_id, dropped in by_id.items() if not self._may_be_firewall(rules[rule_id])}
-
     def grade(self, promise: Promise, reach: Reach, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
-        """Yield (dropping rule, kind, dropped connections). kind: CHOICE if deliberate, else the promise's."""
-        for rule, dropped in self.by_rule(reach, filtered).items():
+        """Yield (dropping rule, kind, dropped connections), except for tenants' rules. kind: CHOICE if deliberate, else the promise's."""
+        for rule_id, dropped in reach.by_location(Disposition.FILTERED, filtered & self._ordinary).items():
+            rule = self._topology.rules_by_id[rule_id]
+            if self._may_be_firewall(rule):
+                continue
             replies = reach.connections(Disposition.ARRIVED, dropped)
             requests = dropped - replies
             if requests and rule.chain_id not in self._chains_of_vms:  # filters.py compares these with Neutron

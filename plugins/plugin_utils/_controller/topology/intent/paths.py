@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
 from dataclasses import replace
 from functools import cache, cached_property, partial
 
@@ -31,7 +30,6 @@ from .experiments import Experiments
 from .grants import Grants
 from .implied import ImpliedPromises
 from .promises import NeutronPromises, Promise, within_any
-from .reuse import Ledger, Reuse
 from .violations import Disagreement, Violation, not_computed, not_simulated
 
 # With Neutron, these reasons are about hosts that MidoNet does not manage, as on a physical network. No reading settles them.
@@ -61,52 +59,25 @@ class Paths:
         self._witnesses: Counter[tuple[Endpoint, str]] = Counter()  # by destination and culprit
         self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # broken for all, by id(Promise.destinations)
 
-    def verify(self, ledger: Ledger | None) -> list[Violation]:
-        """The violations of all promises: each running VM's, then the outside's. Never raises for a broken topology."""
-        reuse = None
-        with suppress(ValueError):  # a topology without digests is verified in full
-            reuse = Reuse(self._engine, self._to_outside & self._neutron.to_internet, ledger.earlier) if ledger else None
+    def verify(self) -> list[Violation]:
+        """Return the violations of all intents: each running VM's, then the outside's. Never raises for a broken topology."""
         found: list[Violation] = []
         for guest in tracked(self._guests.running, "checking the connections of VMs"):
-            found += self._verify_guest(guest, reuse)
-        if ledger and reuse:
-            ledger.current = reuse.proofs(self._guests.running)
+            found += self._verify_guest(guest)
         return [*found, *self._verify_outside()]
 
-    def _verify_guest(self, guest: Guest, reuse: Reuse | None) -> Iterator[Violation]:
+    def _verify_guest(self, guest: Guest) -> Iterator[Violation]:
         vms = [guest.port_id]
-        of_neutron, errors = self._gather(self._neutron.of_guest(guest), vms)
-        of_midonet, more_errors = self._gather(self._implied.of_guest(guest), vms)
-        yield from errors + more_errors
-        promises = of_neutron + of_midonet
-        promised = [promise.connections for promise in promises]
-        unproven = [reuse.unproven(guest, promise) for promise in of_neutron] + promised[len(of_neutron) :] if reuse else promised
-
-        reach, missing = self._follow(guest, promises, unproven)
-        if unproven != promised and any(self._needs_grading(reach, lost) for lost in missing if lost):
-            reach, missing = self._follow(guest, promises, promised)
-        if reuse and not errors:
-            reuse.note(guest, self._space.union(missing[: len(of_neutron)]))
-        for promise, lost in zip(promises, missing, strict=True):
-            yield from self._guarded(self._explain(promise, reach, lost), vms)
-
-    def _follow(self, guest: Guest, promises: list[Promise], parts: list[Connections]) -> tuple[Reach, list[Connections]]:
-        """Send a part of each promise. Returns what became of them all, and what fails of each."""
-        reach = self._engine.reach(guest, self._space.union(parts))
-        return reach, [self._missing(promise, reach, part) for promise, part in zip(promises, parts, strict=True)]
-
-    def _needs_grading(self, reach: Reach, missing: Connections) -> bool:
-        """Whether the severity of a loss depends on what still passes, so that the proven connections must be followed too."""
-        filtered = reach.connections(Disposition.FILTERED, missing)
-        return bool(reach.connections(Disposition.UNKNOWN, missing) or self._filters.by_rule(reach, filtered))
+        promises, errors = self._gather([self._neutron.of_guest(guest), self._implied.of_guest(guest)], vms)
+        yield from errors
+        reach = self._engine.reach(guest, self._space.union(promise.connections for promise in promises))
+        for promise in promises:
+            yield from self._guarded(self._verify(promise, reach), vms)
 
     def _verify_outside(self) -> Iterator[Violation]:
         space = self._space
-        promises: list[Promise] = []
-        for source in (self._neutron.of_outside(), self._implied.of_outside()):
-            made, errors = self._gather(source, [])
-            promises += made
-            yield from errors
+        promises, errors = self._gather([self._neutron.of_outside(), self._implied.of_outside()], [])
+        yield from errors
         public = space.server.within(frozenset(address for promise in promises for address in promise.destinations))
         reach_from = cache(partial(self._engine.reach_from_outside, among=public - within_any(space, space.client, PRIVATE_NETWORKS)))
         for promise in promises:
@@ -118,17 +89,18 @@ class Paths:
         is_unlinked = promise.device in self._topology.bridges and promise.device not in self._implied.to_edge
         if self._topology.uplinks and not is_unlinked:
             reach = reach_from(nearest_uplinks(self._topology, promise.device)[0].device_id)
-            missing = self._missing(promise, reach, promise.connections)
-            yield from self._guarded(self._explain(promise, reach, missing), self._vms_of(promise))
+            yield from self._guarded(self._verify(promise, reach), self._vms_of(promise))
 
-    def _gather(self, made: Iterator[Promise], vms: list[str]) -> tuple[list[Promise], list[Violation]]:
-        """The promises up to the first error, and a note about that."""
+    def _gather(self, sources: Iterable[Iterator[Promise]], vms: list[str]) -> tuple[list[Promise], list[Violation]]:
+        """Return each source's intents up to its first error, and a note about each error."""
         promises: list[Promise] = []
-        try:
-            promises += map(self._narrowed, made)
-        except (NotSimulated, MalformedAddress) as error:
-            return promises, [not_simulated(error, vms)]
-        return promises, []
+        errors: list[Violation] = []
+        for source in sources:
+            try:
+                promises += map(self._narrowed, source)
+            except (NotSimulated, MalformedAddress) as error:
+                errors.append(not_simulated(error, vms))
+        return promises, errors
 
     def _guarded(self, violations: Iterable[Violation], vms: list[str]) -> Iterator[Violation]:
         try:
@@ -146,7 +118,8 @@ class Paths:
             return promise
         return replace(promise, connections=promise.connections & (self._to_outside if promise.source else self._from_outside))
 
-    def _explain(self, promise: Promise, reach: Reach, missing: Connections) -> Iterator[Violation]:
+    def _verify(self, promise: Promise, reach: Reach) -> Iterator[Violation]:
+        missing = self._missing(promise, reach)
         if not missing:
             return
         promise = replace(promise, connections=promise.connections & self._space.valid)
@@ -161,12 +134,12 @@ class Paths:
         filtered_with_state = self._space.return_path.given(filtered, 0)
         yield from self._explain_lost(promise, by_every_snat_port - unknown - filtered - filtered_with_state)
 
-    def _missing(self, promise: Promise, reach: Reach, among: Connections) -> Connections:
-        """The part of `among` that fails, with the chances by which it does. If one VM is the destination, no other may answer."""
+    def _missing(self, promise: Promise, reach: Reach) -> Connections:
+        """Return the connections that fail, with the chances by which they do. If one VM is the destination, no other may answer."""
         receiver = promise.only_destination.port if promise.only_destination else None
         two_way, one_way = self._space.valid & self._space.two_way, self._space.valid - self._space.two_way
-        unanswered = reach.lacking(Disposition.ANSWERED, among & two_way, receiver)
-        return unanswered | reach.lacking(Disposition.ARRIVED, among & one_way, receiver)
+        unanswered = reach.lacking(Disposition.ANSWERED, promise.connections & two_way, receiver)
+        return unanswered | reach.lacking(Disposition.ARRIVED, promise.connections & one_way, receiver)
 
     def _report_unknown(self, promise: Promise, reach: Reach, unknown: Connections) -> Iterator[Violation]:
         """A note for unknown connections. The run is also incomplete if they leave nothing of an essential promise to check."""

@@ -45,5 +45,4 @@ def _switch(leg: Leg, bridge: Bridge, flow: Flow) -> None:
     for accepted in leg.run_filters(bridge.id, [bridge.out_filter], flow.rewrite(out_port=port and port.id, learned_port=None)):
         for out_port in [port] if port else table.flooded_ports(mac):
             if out_port.id != flow.state.in_port:
-                leg.context.switched.add((leg.origin(flow.state), out_port))
                 leg.attempt(leg.leave, out_port, accepted if port else accepted.rewrite(out_port=out_port.id))

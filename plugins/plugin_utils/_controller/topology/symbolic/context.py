@@ -35,7 +35,6 @@ class Context:
     def __init__(self, topology: Topology, space: Space, routed_upstream: bool) -> None:
         self.topology = topology
         self.space = space
-        self.switched: set[tuple[str | None, Port]] = set()  # as in Engine
         self._routed_upstream = routed_upstream
         self._announcements = Announcements(topology)
         self.flow_state = FlowState(topology)

@@ -35,7 +35,6 @@ class Engine:
     """Computes the connections of one topology, as the simulator would with World(agent_metadata=False).
 
     routed_upstream  the upstream routers are assumed to have a route to every address, whatever BGP announces
-    switched         the ports to which bridges have sent packets so far, each with the Leg.origin() of those
     No method raises for a broken topology: what cannot be computed has the disposition UNKNOWN.
     """
 
@@ -43,14 +42,12 @@ class Engine:
         self.topology = topology
         self.space = space
         self._context = Context(topology, space, routed_upstream)
-        self.switched = self._context.switched
-        self.flow_state = self._context.flow_state
         self._summary = cache(partial(summarise, self._context))
 
     def reach(self, guest: Guest, among: Connections | None = None) -> Reach:
         """The dispositions of a VM's connections from one address. among: follow only these. The sets do not mention Space.client."""
         self.space.collect_garbage()
-        informed = self.flow_state.gateways_informed_by(guest.port_id)
+        informed = self._context.flow_state.gateways_informed_by(guest.port_id)
         request = self._context.request(guest.address, self.space.server, source_mac=guest.mac, first_port=guest.port_id, informed=informed)
         requests = _Requests(self._context, request, guest.port_id, partial(self._summary, pings_routers=among is None))
         flow = Flow(self.space.everything if among is None else among, request)

@@ -51,10 +51,6 @@ class Leg(ABC):
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
         """Go on with a flow for one of a router's own addresses."""
 
-    def origin(self, state: State) -> str | None:
-        """What singles out the connections in this state: the sender's port, or the dialled address. None if they may be any."""
-        return self.request.first_port
-
     def attempt(self, step: Callable[[Target, Flow], None], target: Target, flow: Flow) -> None:
         """Take a step unless the flow is empty. If the step cannot be computed, the flow is recorded as UNKNOWN."""
         try:

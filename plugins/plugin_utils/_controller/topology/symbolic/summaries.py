@@ -78,13 +78,6 @@ class _Requests(RequestLeg):
         self.request = flow.state
         self.attempt(self.cross, self.device, Flow(rest, flow.state))
 
-    def origin(self, state: State) -> str | None:
-        next_hop = self.entry.destination_mac
-        goes_to_dialled_address = isinstance(next_hop, ResolvedMac) and next_hop.address is self.space.server
-        if goes_to_dialled_address and state.devices_entered == 0 and isinstance(self.request.destination, str):
-            return self.request.destination
-        return None
-
     def note(self, found: _ByLocation, location: str, connections: Connections) -> None:
         if connections:
             found.setdefault(location, []).append(Part(self._servers, connections))

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from random import Random
-from uuid import UUID
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import is_ipv4
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, IPV4
@@ -63,7 +62,7 @@ class Saboteur:
 
     def new_id(self) -> str:
         self.added += 1
-        return str(UUID(int=self.added))
+        return f"added-{self.added}"
 
     def prefix(self) -> str:
         return f"{self.random.choice(self.addresses)}/{self.random.choice([1, 16, 24, 30, 32, 32])}"
