@@ -277,37 +277,13 @@ molecule-roles: .venv-molecule/.made ## use a role as the guard of a rolling res
 bench: .venv/.lint ## compare the whole troubleshoot with an earlier commit (root, sshd and a running lab; ARGS="--only demo,replayed" needs none)
 	.venv/bin/python benchmarks/whole.py 10cda65e $(ARGS)
 
-.PHONY: bench-topology
-bench-topology: .venv/.lint ## compare reading and judging 10,000 ports with an earlier commit (Java and Debian's zookeeper, or ARGS="--classpath ...")
-	.venv/bin/python benchmarks/topology.py b722533f $(ARGS)
-
 .PHONY: bench-living
 bench-living: .venv/.lint ## diagnose a cloud of 2,000 ports that keeps changing (Java and Debian's zookeeper; long; ARGS="--only healthy --runs 2")
 	.venv/bin/python benchmarks/living.py 35c90b8f $(ARGS)
 
-.PHONY: bench-traces
-bench-traces: .venv/.lint ## compare trace at 10,000 and 20,000 ports with an earlier commit (Java and Debian's zookeeper; ARGS="--pairs 5")
-	.venv/bin/python benchmarks/traces.py bdf7936b $(ARGS)
-
-.PHONY: bench-reachability
-bench-reachability: .venv/.lint ## time the matrix, compare and analyse of up to 50,000 ports against an earlier commit (ARGS="--only matrix")
-	.venv/bin/python benchmarks/reachability.py bdf7936b $(ARGS)
-
-.PHONY: bench-page
-bench-page: .venv/.lint ## size and opening time of the page of the matrix at 10,000 ports (Chromium and its driver; ARGS="--keep FOLDER")
-	.venv/bin/python benchmarks/page.py $(ARGS)
-
 .PHONY: bench-large
 bench-large: .venv/.lint ## whole commands on 300 hosts and 10,000 ports, against an earlier commit (Java and ZooKeeper; over an hour)
 	.venv/bin/python benchmarks/large.py 35c90b8f $(ARGS)
-
-.PHONY: bench-guests
-bench-guests: .venv/.lint ## compare collecting from a host with 200 guests with an earlier commit (root)
-	unshare --mount --net --pid --fork --mount-proc .venv/bin/python benchmarks/guests.py 20746eb2 $(ARGS)
-
-.PHONY: bench-connectivity
-bench-connectivity: .venv/.lint ## the time that the connectivity test adds in a running lab, and a host's peers at 50 and 500 hosts (root)
-	PYTHONPATH=.build .venv/bin/python benchmarks/connectivity.py $(ARGS)
 
 matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 2.20, 2.21 and 2.22, where their Pythons exist
 	@for core in $(matrix); do $(MAKE) matrix-$$core || exit 1; done

@@ -9,7 +9,7 @@ A real ZooKeeper holds the generator's varied cloud, and the readers really run.
 a VM is out of its datapath. Tenants make 20 changes after the first troubleshoot.
 
 Times are processor seconds of ansible-playbook, its children and ZooKeeper, without the second looks, which are printed apart. The hosts
-have no flows to replay: flows.py measures those. Memory is that of the largest process. Each figure is from one run.
+have no flows to replay. Memory is that of the largest process. Each figure is from one run.
 The exit code is 1 if a target is missed, or if the builds name different causes.
 """
 

@@ -85,8 +85,8 @@ class Build:
             "ANSIBLE_HOME": str(self.directory),
         }
 
-    def python(self, *arguments: object, **environment: str) -> str:
-        return subprocess.check_output([sys.executable, *map(str, arguments)], env=self.environment | environment, text=True)
+    def python(self, *arguments: object) -> str:
+        return subprocess.check_output([sys.executable, *map(str, arguments)], env=self.environment, text=True)
 
 
 def export(name: str, commit: str, directory: Path, appended: str) -> Build:

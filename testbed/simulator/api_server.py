@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import http.server
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cache
@@ -18,17 +17,10 @@ from formats import rest
 class _Server(http.server.ThreadingHTTPServer):
     request_queue_size = 128
 
-    def __init__(self, api: rest.Api, request_s: float) -> None:
+    def __init__(self, api: rest.Api) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
         self.generation = api.generation
         self.answer = cache(api.answer)
-        self._request_s = request_s
-        self._keystone = threading.Lock()
-
-    def validate_token(self) -> None:
-        """Keystone spends processor time on each request, so requests in parallel gain nothing."""
-        with self._keystone:
-            time.sleep(self._request_s)
 
 
 class _Handler(http.server.BaseHTTPRequestHandler):
@@ -40,7 +32,6 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self._send(*rest.login(self.server.generation, "token"))
 
     def do_GET(self) -> None:
-        self.server.validate_token()
         self._send(*self.server.answer(self.path.removeprefix("/midonet-api"), self.headers["Accept"]))
 
     def _send(self, status: int, media: str, text: str) -> None:
@@ -57,9 +48,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
 
 @contextmanager
-def served(api: rest.Api, home: Path, request_s: float = 0.0) -> Iterator[None]:
+def served(api: rest.Api, home: Path) -> Iterator[None]:
     """The API on loopback, and a .midonetrc that leads to it."""
-    server = _Server(api, request_s)
+    server = _Server(api)
     threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     url = f"http://127.0.0.1:{server.server_port}/midonet-api"
     (home / ".midonetrc").write_text(f"[cli]\napi_url = {url}\nusername = admin\npassword = secret\nproject_id = admin\n")

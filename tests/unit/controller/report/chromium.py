@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Headless Chromium, for the tests and the benchmark of the pages."""
+"""Headless Chromium, for the tests of the pages."""
 
 from __future__ import annotations
 
