@@ -53,7 +53,8 @@ def prepare(record: Record, available: Collection[str], note: Callable[[str], No
         for host in questions.hosts:
             look.write_json(f"plan/params/{safe_name(host)}.json", {name: value for name, value in params.get(host, {}).items() if value})
 
-    time.sleep(max(0, earliest - time.monotonic()))
+    if not progress.is_replayed:
+        time.sleep(max(0, earliest - time.monotonic()))
     lookup.ask_for_states(look, questions.servers, note)
     # Ansible forks for each host of the play and each task, even to skip it. Any other host is asked by delegation.
     play_hosts = sorted(set(questions.suspected_hosts).intersection(available)) or sorted(available)[:1]
