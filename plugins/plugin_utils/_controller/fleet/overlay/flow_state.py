@@ -55,10 +55,14 @@ def build_flow_state(
         gets_no_replies = _gets_no_replies([request for request in own if request.egress != host])
         ports = [binding.port for binding in bindings[host]]
         entries += [_delivery(fleet, fleet.by_name[peer], by_peer[peer], gets_no_replies, ports) for peer in sorted(by_peer)]
-    working = {(tunnel.host, tunnel.peer) for tunnel in tunnel_traffic or () if tunnel.arrived}
+    _mark_working_tunnels(entries, tunnel_traffic or ())
+    return from_samples(fleet, entries)
+
+
+def _mark_working_tunnels(entries: Iterable[FlowStateDelivery], tunnels: Iterable[TunnelTraffic]) -> None:
+    working = {(tunnel.host, tunnel.peer) for tunnel in tunnels if tunnel.arrived}
     for entry in entries:
         entry.tunnel_works = (entry.host, entry.peer) in working
-    return from_samples(fleet, entries)
 
 
 def _gets_no_replies(requests: Sequence[Conversation]) -> bool:
