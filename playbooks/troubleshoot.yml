@@ -8,7 +8,7 @@
 
 - name: Open the record
   ansible.builtin.import_playbook: _open.yml
-  vars: {midonet_run_kind: troubleshoot}
+  vars: {midonet_run_kind: "{{ 'watch' if midonet_run_watches | default(false) else 'troubleshoot' }}"}
 
 - name: Collect, round 1
   ansible.builtin.import_playbook: _collect_round_1.yml

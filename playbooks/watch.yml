@@ -5,24 +5,6 @@
 #
 # Round 2 comes after the watch, so that its counters cover the whole time.
 
-- name: Open the record
-  ansible.builtin.import_playbook: _open.yml
-  vars: {midonet_run_kind: watch}
-
-- name: Collect, round 1
-  ansible.builtin.import_playbook: _collect_round_1.yml
-
-- name: Read the topology
-  ansible.builtin.import_playbook: _topology.yml
-
-- name: Watch, then collect round 2
-  ansible.builtin.import_playbook: _collect_round_2.yml
-
-- name: Confirm what is only suspected
-  ansible.builtin.import_playbook: _second_look.yml
-
-- name: Close the record
-  ansible.builtin.import_playbook: _close.yml
-
-- name: Report
-  ansible.builtin.import_playbook: _report.yml
+- name: Troubleshoot, with a watch
+  ansible.builtin.import_playbook: troubleshoot.yml
+  vars: {midonet_run_watches: true}

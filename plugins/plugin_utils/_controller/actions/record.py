@@ -110,8 +110,7 @@ class ActionModule(FleetAction):
             raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
         if playbook.question:
             self.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(playbook)))))
-        if playbook.watches:
-            total_s = round(options.minutes * 60) if options.minutes else watch.DEFAULT_S
+        if total_s := watch.total_seconds(playbook, options.minutes):
             manifest["watch_s"] = watch.seconds_per_host(total_s, len(hosts), task_vars)
         if options.wait and "wait" in playbook.options:
             manifest["wait"] = Wait(since_s=time.time(), limit_s=options.wait)

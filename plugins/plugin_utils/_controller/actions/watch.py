@@ -9,9 +9,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..record.names import safe_name
+from ..record.playbooks import Playbook
 from .errors import UserError
 
-DEFAULT_S = 600
+_DEFAULT_S = 600
 # Ansible hands over a call's output only when the call ends. Short calls let Ctrl-C or a broken connection lose little.
 CALL_S = 20
 # Each call is kept as a round of its own.
@@ -24,6 +25,13 @@ _SHORTEST_TURN_S = 30
 def test_params_file(host: str) -> str:
     """Where a connectivity test keeps a host's parameters. The watch uses its endpoints."""
     return f"plan/connectivity/{safe_name(host)}.json"
+
+
+def total_seconds(playbook: Playbook, minutes: float | None) -> int:
+    """Return how long the run watches; 0 if it does not."""
+    if minutes and "minutes" in playbook.options:
+        return round(minutes * 60)
+    return _DEFAULT_S if playbook.watches else 0
 
 
 def turns(hosts: int, task_vars: Mapping[str, Any]) -> int:

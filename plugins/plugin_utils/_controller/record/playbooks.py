@@ -22,7 +22,7 @@ class Playbook:
     shows_early_causes: bool = False  # after round 1
     simulates_cloud: bool = True
     splits: bool = False  # it asks the servers, and leaves the other hosts to slices
-    watches: bool = False
+    watches: bool = False  # even without midonet_minutes
     is_brief: bool = False  # it leaves out round 2
     is_dry_run: bool = False  # it only writes the scripts
     is_role: bool = False  # one role in the user's own playbook, without a report
@@ -54,7 +54,7 @@ _NOT_FOR_REPAIR = (
 )  # fmt: skip
 
 PLAYBOOKS = (
-    Playbook("troubleshoot", options=("connectivity",), collects=True, shows_progress=True, shows_early_causes=True),
+    Playbook("troubleshoot", options=("connectivity", "minutes"), collects=True, shows_progress=True, shows_early_causes=True),
     Playbook("smoke", options=("connectivity", "wait"), collects=True, shows_progress=True, is_brief=True),
     Playbook("watch", options=("connectivity", "minutes"), collects=True, shows_progress=True, watches=True),
     Playbook("recheck", options=("connectivity", "minutes"), shows_progress=True),
