@@ -251,7 +251,7 @@ fault-look: .venv/.lint ## print the output of a collector or shell command on a
 try-faults: .venv/.run ## inject, diagnose and compare all faults in the running lab (FAULT="S01 S05" selects some)
 	@$(lab) try $(FAULT) $(ARGS)
 
-try-fixes: .venv/.run ## the same, and run each printed proof and fix, then recheck
+try-fixes: .venv/.run ## the same, and run each printed proof and fix, then confirm the fix
 	@$(lab) try --advice $(FAULT) $(ARGS)
 
 .PHONY: lab-endure molecule-connectivity molecule-default molecule-faults molecule-replay molecule-roles

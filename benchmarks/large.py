@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What whole commands cost in a large cloud with a few faults, side by side with another commit.
 
-    benchmarks/large.py 35c90b8f [--hosts 300] [--ports 10000] [--again troubleshoot smoke recheck] [--keep DIRECTORY]
+    benchmarks/large.py 35c90b8f [--hosts 300] [--ports 10000] [--again troubleshoot smoke] [--keep DIRECTORY]
 
 A real ZooKeeper holds the generator's varied cloud, and the readers really run. All other answers are replayed. Three hosts are off, and
 a VM is out of its datapath. Tenants make 20 changes after the first troubleshoot.
@@ -194,7 +194,7 @@ def rows(scene: Scene, builds: list[Build], again: list[str]) -> Iterator[bool]:
     analysed = [scene.run(build, "analyse", record=evidence_of(record), layers="topology") for build, record in records]
     yield print_row("analyse of the topology", *analysed, 0.45)
     for playbook in again:
-        later = [scene.run(build, playbook, **({"record": record} if playbook == "recheck" else {})) for build, record in records]
+        later = [scene.run(build, playbook) for build in builds]
         yield print_row(f"{playbook} after 20 changes", *later, 0.45)
         if playbook == "troubleshoot":
             pairs = zip(records, later, strict=True)
@@ -206,7 +206,7 @@ def main() -> int:
     parser.add_argument("commit", help="the other build")
     parser.add_argument("--hosts", type=int, default=300)
     parser.add_argument("--ports", type=int, default=10_000)
-    playbooks = ["troubleshoot", "smoke", "recheck"]
+    playbooks = ["troubleshoot", "smoke"]
     parser.add_argument("--again", nargs="*", choices=playbooks, default=playbooks, help="what runs after the changes")
     parser.add_argument("--keep", type=Path, help="a new directory for the records, and for the screens with the time of each play")
     given = parser.parse_args()

@@ -19,6 +19,6 @@ minor_changes:
   - The module ``midonet_facts`` and the ``*_info`` modules answer single questions.
   - The inventory plugin ``midonet`` takes the hosts from MidoNet's API.
   - The playbooks ``split``, ``gather`` and ``merge`` collect a large fleet in slices.
-  - The playbook ``watch`` looks for faults that come and go, and ``recheck`` tests a fix.
+  - The playbook ``watch`` looks for faults that come and go. After a fix, ``troubleshoot`` reports which causes are gone.
 known_issues:
   - The collection was tested on small real clouds, a lab and generated fleets, but never on a production cloud.

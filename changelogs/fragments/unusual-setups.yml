@@ -6,4 +6,3 @@ bugfixes:
   - ZooKeeper sessions are found on a port that only ``MIDO_ZOOKEEPER_HOSTS`` names.
   - A password that looks like an address is also masked in long responses of the APIs.
   - A BGP namespace that another namespace's daemon answered for no longer gets that daemon's ``filters_out``.
-  - "``recheck`` refuses the options of tools and repairs, instead of ignoring them."

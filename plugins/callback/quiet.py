@@ -16,7 +16,7 @@ description:
     banners and no recap.
   - During collection, a counter shows how many hosts have answered and which ones the run is waiting for. Without a terminal it is
     printed every ten seconds.
-  - Ctrl-C ends C(troubleshoot), C(smoke), C(watch) and C(recheck) with the diagnosis of what was collected so far, and exit
+  - Ctrl-C ends C(troubleshoot), C(smoke) and C(watch) with the diagnosis of what was collected so far, and exit
     code 2. A second Ctrl-C ends the run at once.
   - The C(*_info) modules show one table for all hosts, unless they have a C(query). The C(ansible) command uses this callback only with
     V(bin_ansible_callbacks=True), and then shows the results of all other modules as usual.

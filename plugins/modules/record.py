@@ -19,7 +19,6 @@ options:
     description:
       - V(open) makes a new record for the hosts of the play that are in one of the five groups.
       - V(reopen) opens the record in the variable C(midonet_record) to check it again.
-      - V(recheck) copies that record without the hosts affected by its causes, so that they are queried again.
       - V(merge) combines O(records), which can be directories or tar archives. If a host is in several, the most complete answer wins,
         then the latest.
       - V(readers) chooses the hosts that try to read the virtual topology.
@@ -30,7 +29,7 @@ options:
       - V(fetch) copies the records that O(kind) needs from the variable C(midonet_handover), and V(store) copies the run's record there.
         Delegate both to that host.
     type: str
-    choices: [open, reopen, recheck, merge, readers, plan, wait, look, close, fetch, store]
+    choices: [open, reopen, merge, readers, plan, wait, look, close, fetch, store]
     default: open
   record:
     description: The record to choose readers for, plan, wait for or close.
@@ -87,7 +86,7 @@ hosts:
   type: int
   sample: 21
 kind:
-  description: The kind of run, or V(recheck).
+  description: The kind of run.
   returned: when a record was opened to ask hosts
   type: str
   sample: troubleshoot

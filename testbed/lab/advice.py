@@ -6,11 +6,13 @@ that follows it ("on HOST"), or else on the host of the finding. Each fix is com
 
 from __future__ import annotations
 
+import json
 import re
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from lab.commands import LabError, run
@@ -26,9 +28,8 @@ _NOT_HERE = {
     re.compile(r"\b(midonet-cli|openstack|neutron) "): "needs the real API or Neutron",
     re.compile(r"\b(makestep|modprobe|nf_conntrack_max=|gc_thresh\d=)"): "changes the clock or the kernel, which all hosts share",
 }
-# A service that was started needs time to join its peers, so a recheck that finds the cause again is repeated.
-_WAITS_BEFORE_RECHECK_S = (10, 20, 40)
-_TITLE_START = 40  # characters of a title that the screen never cuts off
+# A service that was started needs time to join its peers, so a run that finds the cause again is repeated.
+_WAITS_BEFORE_RUN_S = (10, 20, 40)
 
 
 class Fix(NamedTuple):
@@ -100,8 +101,11 @@ def attempts_for(cause: Mapping[str, Any]) -> list[list[Fix]]:
     return [list(dict.fromkeys(fixes[number] for fixes in of_findings if number < len(fixes))) for number in range(len(printed))]
 
 
-def try_fixes(fleet: Fleet, cause: Mapping[str, Any], recheck: str) -> str:
-    """Run a cause's fixes until the printed `recheck` command reports it as fixed or not seen. Returns a value for Advice.fixed."""
+def try_fixes(fleet: Fleet, cause: Mapping[str, Any], records: Path) -> str:
+    """Run a cause's fixes until its `confirm` command reports it as fixed or not seen. Returns a value for Advice.fixed.
+
+    records  the record directory of the run that named the cause
+    """
     attempts = [fixes for fixes in attempts_for(cause) if fixes]
     if not attempts:
         return "prose"
@@ -113,20 +117,20 @@ def try_fixes(fleet: Fleet, cause: Mapping[str, Any], recheck: str) -> str:
                 take(fleet, Step(fix.host, fix.command))
         except LabError as error:
             return f"NOT CURED: {error}"
-        if _is_gone(cause, recheck):
+        if _is_gone(cause, records):
             return "cured by the fallback" if number else "cured"
-    return "NOT CURED: recheck does not report it as fixed"
+    return "NOT CURED: troubleshoot does not report it as fixed"
 
 
 def confirm_cures(advice: Sequence[Advice], whole_run: Callable[[], str]) -> None:
-    """Withdraw the cures unless a whole run is clean: recheck does not see what a fix breaks elsewhere.
+    """Withdraw the cures unless a whole run is clean: a fix may break something else.
 
     whole_run  returns what troubleshoot still objects to; empty if nothing
     """
     cured = [one for one in advice if one.fixed.startswith("cured")]
     if not cured:
         return
-    for seconds in (0, *_WAITS_BEFORE_RECHECK_S[1:]):
+    for seconds in (0, *_WAITS_BEFORE_RUN_S[1:]):
         time.sleep(seconds)
         objection = whole_run()
         if not objection:
@@ -135,13 +139,24 @@ def confirm_cures(advice: Sequence[Advice], whole_run: Callable[[], str]) -> Non
         one.fixed = f"NOT CURED: the next whole run {objection}"
 
 
-def _is_gone(cause: Mapping[str, Any], recheck: str) -> bool:
-    gone = re.compile(rf"(fixed|not seen in \d+ s:) {re.escape(' '.join(cause['title'].split())[:_TITLE_START])}")
-    for seconds in _WAITS_BEFORE_RECHECK_S:
+def _is_gone(cause: Mapping[str, Any], records: Path) -> bool:
+    for seconds in _WAITS_BEFORE_RUN_S:
         time.sleep(seconds)
-        if gone.search(" ".join(on_controller(recheck).stdout.split())):
+        if _outcomes_of(cause["confirm"][0], records).get(cause["title"]) in ("fixed", "unseen"):
             return True
     return False
+
+
+def _outcomes_of(command: str, records: Path) -> dict[str, str]:
+    """Run the command, and return what became of each earlier cause, by title."""
+    known = set(records.glob("*/diagnosis.json"))
+    on_controller(command)
+    outcomes = {}
+    for file in set(records.glob("*/diagnosis.json")) - known:
+        outcomes = {cause["title"]: cause["outcome"] for cause in json.loads(file.read_text("utf-8")).get("earlier_causes", ())}
+        # A renamed record is no part of the history, so the next try is compared with the faulty run too.
+        file.parent.rename(f"{file.parent}-after-fix")
+    return outcomes
 
 
 @contextmanager

@@ -58,7 +58,9 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--fleet", default="default", help=f"a fleet file, or one that comes along: {', '.join(known())} (%(default)s)")
     one.add_argument("--generation", choices=["legacy", "v5"], default="", help="another generation of MidoNet than the file says")
     one.add_argument("--only", default="", metavar="HOST,…", help="only these hosts, without waiting for what they serve")
-    one.add_argument("--without", default="", metavar="KIND,…", help="leave out all hosts of a kind, such as cassandra, which starts slowly")
+    one.add_argument(
+        "--without", default="", metavar="KIND,…", help="leave out all hosts of a kind, such as cassandra, which starts slowly"
+    )
     one.add_argument("--wait", type=float, default=180, metavar="SECONDS", help="until it serves; then it is an error (%(default)s)")
     one = add("prepare", "make what is made once, unless it is there; up does it, too")
     one.add_argument("--fleet", default="default", help="for this fleet (%(default)s)")
@@ -77,13 +79,15 @@ def parser() -> argparse.ArgumentParser:
     add("faults", "the faults that can be injected, those of the directory FAULTS_DIR too")
     fault = {"metavar": "FAULT", "help": "the id of a fault, or the path of a file"}
     add("inject", "make something break; shows the evidence of it, and tells how to undo it").add_argument("faults", nargs="+", **fault)
-    add("undo", "undo these faults, or all that were injected, and wait until the lab is healthy").add_argument("faults", nargs="*", **fault)
+    add("undo", "undo these faults, or all that were injected, and wait until the lab is healthy").add_argument(
+        "faults", nargs="*", **fault
+    )
     one = add("try", "inject, diagnose and compare, one fault after the other; all when none is named")
     one.add_argument("faults", nargs="*", **fault)
     one.add_argument("--json", type=Path, metavar="FILE", help="write all results there")
     one.add_argument("--junit", type=Path, metavar="FILE", help="write them there as JUnit")
     one.add_argument("--keep", type=Path, metavar="DIRECTORY", help="keep the record of each run there")
-    one.add_argument("--advice", action="store_true", help="also run each printed proof and fix, and recheck")
+    one.add_argument("--advice", action="store_true", help="also run each printed proof and fix, and confirm the fix")
     add("health", "tell whether the lab shows what health.yml says")
     one = add("look", "what an item of evidence says on a host, or a command in quotes: for the patterns of a fault file")
     one.add_argument("host")

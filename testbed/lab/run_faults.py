@@ -185,7 +185,7 @@ def attempt(fleet: Fleet, fault: Fault, options: Options) -> Result:
                 diagnosis = _diagnose(result, fault, directory)
                 clock.lap("diagnose")
                 if options.follows_advice:
-                    _follow_advice(fleet, result, fault, diagnosis)
+                    _follow_advice(fleet, result, fault, diagnosis, directory)
                     clock.lap("fix")
         finally:
             # Also when somebody interrupts.
@@ -212,17 +212,16 @@ def _diagnose(result: Result, fault: Fault | None, directory: Path) -> dict[str,
     return diagnosis
 
 
-def _follow_advice(fleet: Fleet, result: Result, fault: Fault, diagnosis: dict[str, Any]) -> None:
+def _follow_advice(fleet: Fleet, result: Result, fault: Fault, diagnosis: dict[str, Any], records: Path) -> None:
     """Run the proofs of the expected causes while the whole fault lasts, then their fixes."""
     expected = {one.check for one in fault.causes}
     causes = [cause for cause in diagnosis["causes"] if any(finding["check"] in expected for finding in cause["findings"])]
     result.advice = list(map(printed_for, causes))
     for one in result.advice:
         run_proof(one, "faulty")
-    recheck = next((step["do"] for step in diagnosis["next"] if "diagnostics.recheck" in step["do"]), "")
     with firewalls_restored(fleet, {finding["subject"]["host"] for finding in findings_of(diagnosis, "fail")}):
         for one, cause in zip(result.advice, causes, strict=True):
-            one.fixed = try_fixes(fleet, cause, recheck)
+            one.fixed = try_fixes(fleet, cause, records)
         unfixed = [cause for one, cause in zip(result.advice, causes, strict=True) if not one.fixed.startswith("cured")]
         with _records(fault.id, None) as directory:
             confirm_cures(result.advice, lambda: objection(troubleshoot(directory, fault.connectivity), unfixed))

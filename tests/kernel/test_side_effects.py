@@ -246,7 +246,6 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
         variables = {
             "gather": skip,
             "locate": {**skip, "midonet_vm": "10.0.0.11"},
-            "recheck": {**skip, "midonet_record": str(records["troubleshoot"].path), "midonet_minutes": "0.05"},
             "smoke": skip,
             "trace": {"midonet_from": "10.0.0.11", "midonet_to": "10.0.0.12", "midonet_capture": "true", "midonet_probe": "true"},
             "watch": {**skip, "midonet_minutes": "0.05"},

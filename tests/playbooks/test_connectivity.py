@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from pathlib import Path
 
 import pytest
@@ -96,13 +97,16 @@ def test_a_test_without_a_pair_is_incomplete(shop: Shop) -> None:
 
 
 @pytest.mark.newest_only
-def test_a_recheck_must_repeat_the_test(shop: Shop) -> None:
+def test_only_another_test_confirms_the_fix(shop: Shop) -> None:
     replay(shop, "tcp-dropped")
     assert shop.play("connectivity").code == 2
     replay(shop, "healthy")
-    recheck = ("recheck", "-e", f"midonet_record={shop.records()[0]}")
-    assert "repeat it with -e midonet_connectivity=true" in shop.play(*recheck).output
-    ended = shop.play(*recheck, "-e", "midonet_connectivity=true")
+    (command,) = json.loads((shop.records()[0] / "diagnosis.json").read_text())["causes"][0]["confirm"]
+    untested = shop.play("troubleshoot")
+    assert "not checked again (needs -e midonet_connectivity=true)" in untested.output
+    assert untested.lines[-1].endswith("not checked again")
+    ended = shop.run(*shlex.split(command))
+    assert "fixed: " in ended.output and "not checked again" not in ended.output, ended.output
     assert ended.code == 0 and TESTED in ended.lines[-1], ended.output
 
 

@@ -19,7 +19,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services.messages import is_overdue
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import waiting
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import MEASUREMENTS, known_messages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
@@ -184,10 +183,13 @@ def test_the_printed_waiver_does_not_hide_a_later_fault(in_process: InProcess) -
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("ages_s", "summary"), [((130, 110, 90), "fixed"), ((), "fixed"), ((5,), "now only a warning")])
-def test_a_recheck_sees_that_a_loss_has_ended(ages_s: Iterable[int], summary: str, tmp_path: Path) -> None:
+def test_the_next_run_sees_that_a_loss_has_ended(ages_s: Iterable[int], summary: str, tmp_path: Path) -> None:
     before = record_of(tmp_path / "before", Logged("gw1", NAT))
     after = record_of(tmp_path / "after", Logged("gw1", NAT, ages_s))
-    assert recheck.changes(pipeline.compare(before, after), watched_s=0).summary == f"{summary}: 1 cause"
+    for day, record in enumerate((before, after), start=10):
+        diagnosis = pipeline.diagnose(Record.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")))
+    assert not diagnosis["causes"]
+    assert [line.partition(":")[0] for line in diagnosis["history"]] == [summary]
 
 
 @pytest.mark.parametrize(

@@ -112,7 +112,7 @@ def test_a_waiver_of_a_check_that_does_not_exist(in_process):
         ("open", {"midonet_slice": "1/2", "midonet_connectivity": True}, "with job slicing 1"),
         ("open", {"midonet_handover": "a1:/srv"}, "only works with split, gather and merge"),
         ("merge", {"midonet_handover": "/srv"}, "a host and a plain, absolute directory"),
-        ("recheck", {"midonet_probe": True}, "midonet_probe only works with locate and trace"),
+        ("open", {"midonet_probe": True}, "midonet_probe only works with locate and trace"),
         ("merge", {}, "no records specified"),
         ("merge", {"midonet_records": "text,text"}, "text is named twice"),
         ("merge", {"midonet_records": "text"}, "text is neither a directory nor a readable archive"),

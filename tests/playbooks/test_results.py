@@ -48,7 +48,7 @@ def test_own_rules(record: Path) -> None:
 def test_the_confirm_command_finds_a_record_outside_the_record_directory(record: Path) -> None:
     command = json.loads((record / "diagnosis.json").read_text())["causes"][0]["confirm"][0]
     options = dict(re.findall(r"-e midonet_(\w+)=(\S+)", command))
-    assert (record.parent / options["record_dir"] / options["record"]).resolve() == record.resolve()
+    assert (record.parent / options["record_dir"] / record.name).resolve() == record.resolve()
 
 
 def steps(name: str) -> list[str]:

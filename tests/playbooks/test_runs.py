@@ -125,26 +125,18 @@ def test_two_records(shop, judged):
 
 
 @pytest.mark.representative
-def test_recheck(shop):
-    """Fix two faults in turn. Each recheck reports the progress and only queries the affected hosts."""
-    record = shop.path / "records" / "1"
-    shutil.copytree(ROOT / "inventories" / "demo-record", record)
-    recheck = ("ansible-playbook", "midonet.diagnostics.recheck", "-i", str(ROOT / "inventories" / "demo"))
-    fixed = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-healthy'}")
-    ended = shop.run(*recheck, *fixed, "-e", f"midonet_record={record}", "--limit", "!zk2")
-    assert ended.code == 2, ended.output
-    assert re.search(r"^fixed: 1 cause, \d+ symptoms gone; not fixed: 1 cause", ended.lines[-1]), ended.output
-    second = shop.records()[-1]
-    assert "cas1" not in json.loads((second / "manifest.json").read_text())["recheck"]["hosts"]
+def test_the_printed_command_confirms_a_fix(shop):
+    cloud = shop.path / "cloud"
+    shutil.copytree(ROOT / "inventories" / "demo-record", cloud)
+    options = f"midonet_replay={cloud} midonet_record_dir=elsewhere underlay_time_offset_fail_s=0.9"
+    ended = shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "inventories" / "demo"), "-e", options)
     (again,) = re.findall(r"^next    after each fix: (.*)$", ended.output, re.MULTILINE)
-    ended = shop.run(*shlex.split(again.replace("--limit '!zk2' ", "")))
-    assert ended.code == 0, ended.output
-    assert "fixed   zk2: ZooKeeper's data disk /var/lib/zookeeper" in ended.output
-    # Its record can be analysed alone, and that deletes nothing.
-    last = shop.records()[-1]
-    moved = second.rename(second.with_name("2020-01-01T00-00-00"))
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={last} midonet_keep_records=1")
-    assert "not compared with the earlier run" in ended.output and ended.code == 0 and moved.exists(), ended.output
+    assert "-e underlay_time_offset_fail_s=0.9" in again
+    shutil.rmtree(cloud)
+    shutil.copytree(ROOT / "inventories" / "demo-healthy", cloud)
+    ended = shop.run(*shlex.split(again))
+    assert ended.code == 0 and "not checked again" not in ended.output, ended.output
+    assert "fixed: zk2: ZooKeeper's data disk /var/lib/zookeeper" in ended.output
 
 
 def test_slices_of_a_run(shop, judged):

@@ -59,12 +59,12 @@ def test_another_host_stands_in_for_the_api_host(shop, cloud, limit):
     assert ("zk1", NSDB) in [(source["host"], source["item"]) for source in evidence]
 
 
-def test_a_recheck_reads_the_topology_again(shop, cloud):
+def test_a_router_that_is_not_read_again_is_not_fixed(shop, cloud):
     shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
     Record.open(shop.path / "cloud").forget_outputs("zk1", [NSDB])
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.recheck", *cloud, "-e", f"midonet_record={shop.records()[0]}")
+    ended = shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
     assert not json.loads((shop.records()[1] / "diagnosis.json").read_text())["causes"], ended.output
-    assert not Record.open(shop.records()[1]).has_output("zk1", NSDB)
+    assert "not checked again" in ended.output and "fixed: " not in ended.output, ended.output
 
 
 def test_a_role_reads_nsdb_too(shop, cloud):

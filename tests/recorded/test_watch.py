@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import re
+import shutil
 import tarfile
 from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.diagnose import RunResult, after_recheck
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import recheck
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Criteria
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import follow_up, pipeline
 
 RECORDS = Path(__file__).parent / "watch"
 
@@ -35,7 +33,6 @@ def test_a_healthy_cloud_stays_healthy(records: dict[str, Record]) -> None:
     diagnosis = pipeline.diagnose(records["healthy"])
     assert (diagnosis["verdict"]["outcome"], diagnosis["timeline"]) == ("healthy", [])
     assert diagnosis["counts"]["by_check"]["underlay.watch.host"]["pass"] == 5
-    assert recheck.seconds_to_watch(diagnosis) == 0
 
 
 @pytest.mark.parametrize(
@@ -61,39 +58,33 @@ def test_the_report_draws_every_outage(records: dict[str, Record]) -> None:
     assert record.read_text("report.html").count('<rect class="bad"') == sum(len(row["bad"]) for row in diagnosis["timeline"])
 
 
-def test_a_loss_is_watched_for_more_than_two_periods(records: dict[str, Record]) -> None:
-    assert 62 < recheck.seconds_to_watch(pipeline.diagnose(records["outage"])) <= 93
+def run_on(day: int, record: Record, directory: Path, **manifest: Any) -> dict[str, Any]:
+    """Diagnose a copy of the record as the run of that day."""
+    copy = Record.open(shutil.copytree(record.path, directory / f"2026-12-{day}T03-00-00", ignore=shutil.ignore_patterns("findings")))
+    copy.update_manifest(manifest)
+    return pipeline.diagnose(copy)
 
 
-@pytest.mark.parametrize(("watched_s", "summary"), [(24, "not seen in 24 s: 1 cause"), (0, "could not be checked: 1 cause")])
-def test_a_loss_is_never_fixed(records: dict[str, Record], watched_s: int, summary: str) -> None:
-    assert pipeline.seconds_watched(records["healthy"], ["compute1", "compute2"]) == 24
-    assert recheck.changes(pipeline.compare(records["outage"], records["healthy"]), watched_s)[1] == summary
+@pytest.mark.parametrize(("turns", "minutes"), [(1, 2), (3, 4), (1000, 120)])
+def test_a_loss_is_watched_for_more_than_two_periods(records: dict[str, Record], turns: int, minutes: int, tmp_path: Path) -> None:
+    command = run_on(10, records["outage"], tmp_path, turns=turns)["next"][0]["do"]
+    assert "diagnostics.troubleshoot" in command and command.endswith(f"-e midonet_minutes={minutes}")
 
 
-def test_a_loss_that_returns_under_another_check_is_not_fixed() -> None:
-    def cause(check: str, host: str) -> dict[str, Any]:
-        finding = {"check": check, "subject": {"kind": "host", "host": host, "peer": ""}, "after": "pass"}
-        return {"title": check, "judged": True, "findings": [finding]}
-
-    gone = [cause("underlay.link.errors", "c1"), cause("underlay.link.carrier", "c2")]
-    compared = {"causes": {"gone": gone, "still": [], "new": [cause("underlay.watch.host", "c1")]}, "findings": {"cleared": []}}
-    assert recheck.changes(compared, 120) == (["fixed   underlay.link.carrier"], "fixed: 1 cause; not fixed: 1 cause", False)
-
-
-@pytest.mark.parametrize(("after", "summary"), [(None, "not seen in 120 s: 1 cause"), ("unknown", "could not be checked: 1 cause")])
-def test_a_counter_that_stands_still_has_no_finding(after: str | None, summary: str) -> None:
-    finding = {"check": "underlay.packets.discarded", "after": after, "subject": {"host": "c1", "peer": ""}}
-    causes = {"gone": [{"title": "discards", "judged": False, "findings": [finding]}], "still": [], "new": []}
-    assert recheck.changes({"causes": causes, "findings": {"cleared": []}}, 120)[1] == summary
+def test_a_loss_stays_open_until_a_long_watch(records: dict[str, Record], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    title = run_on(10, records["outage"], tmp_path, finished=None)["causes"][0]["title"]  # ended by Ctrl-C
+    healthy = records["healthy"]
+    assert run_on(11, healthy, tmp_path)["history"] == [f"not checked again (needs a watch with -e midonet_minutes=2): {title}"]
+    assert run_on(12, healthy, tmp_path, watch_s=120)["history"] == [f"not checked again (the watch sampled only 24 s): {title}"]
+    monkeypatch.setattr(follow_up, "_seconds_sampled", lambda _record, _host: 110)
+    assert run_on(13, healthy, tmp_path, watch_s=120)["history"] == [f"not seen in 120 s: {title}"]
 
 
-@pytest.mark.parametrize(("watched_s", "outcome", "exceeded"), [(24, "healthy", False), (0, "incomplete", True)])
-def test_a_cause_that_could_not_be_checked_does_not_end_with_0(
-    records: dict[str, Record], watched_s: int, outcome: str, exceeded: bool
-) -> None:
-    changed = recheck.changes(pipeline.compare(records["outage"], records["healthy"]), watched_s)
-    assert after_recheck(RunResult("healthy", False, "healthy"), changed, Criteria())[:2] == (outcome, exceeded)
+def test_a_loss_that_returns_under_another_check_is_not_fixed(records: dict[str, Record], tmp_path: Path) -> None:
+    run_on(10, records["flap"], tmp_path)
+    earlier = run_on(11, records["pause"], tmp_path)["earlier_causes"]
+    outcomes = {cause["findings"][0]["check"]: cause["outcome"] for cause in earlier}
+    assert outcomes == {"underlay.watch.link": "unchecked", "bgp.session.stable": "replaced"}
 
 
 def test_each_outage_is_a_line(records: dict[str, Record]) -> None:

@@ -134,7 +134,6 @@ def assert_same_causes(outcome: str) -> Job:
     whole = job("troubleshoot")
     assert whole.gist[0] == outcome, whole.output
     assert WORKER not in json.dumps(whole.artifacts)
-    assert "diagnostics.recheck" not in whole.output + json.dumps(whole.artifacts)
     workflow = Workflow()
     workflow.gather(1, 2, 3)
     merged = workflow.merge()

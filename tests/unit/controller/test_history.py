@@ -39,7 +39,7 @@ def test_an_old_outage_stays_ahead_of_a_smaller_new_one(tmp_path):
     assert "seen since 2026-12-10 03:00 UTC" in screen(second) and "ip link set metadata up" in screen(second)
     assert ages(run(tmp_path, 12, [OLD, OUT_OF_DATAPATH])) == ["10", "11"]
     last = run(tmp_path, 13, [OLD])
-    assert last["history"] == [f"no longer seen: {second['causes'][1]['title']}"]
+    assert last["history"] == [f"fixed: {second['causes'][1]['title']}"]
     assert last["verdict"]["exceeded"] and "ip link set metadata up" in screen(last)
 
 
@@ -50,7 +50,7 @@ def test_a_fault_that_has_spread_is_new(tmp_path):
 
 def test_what_a_run_could_not_see_is_neither_gone_nor_new(tmp_path):
     run(tmp_path, 10, [OUT_OF_DATAPATH])
-    assert run(tmp_path, 11, [silent("compute1")])["history"] == []
+    assert run(tmp_path, 11, [silent("compute1")])["history"][0].startswith("not checked again (compute1 did not answer): ")
     assert ages(run(tmp_path, 12, [OUT_OF_DATAPATH])) == [""]
 
 
@@ -71,3 +71,54 @@ def test_a_limited_run_does_not_break_the_chain(tmp_path):
     run(tmp_path, 10, [OLD])
     run(tmp_path, 11, [], left_out=1)
     assert ages(run(tmp_path, 12, [OLD])) == ["10"]
+
+
+def outcomes(diagnosis: dict) -> list[str]:
+    return [cause["reason"] or cause["outcome"] for cause in diagnosis.get("earlier_causes", ())]
+
+
+WAIVER = {"check": "agent.metadata.*", "reason": "known", "until": "2099-01-01"}
+TAPS_DOWN = replaced("compute1", "underlay.ip_link", r"(tap[\w-]+: )<[^>]*>", r"\1<BROADCAST,MULTICAST>")
+NO_LINKS = replaced("gw1", "underlay.ip_link", r"(?s).+", "nonsense")
+
+
+@pytest.mark.parametrize(
+    ("fault", "edits", "manifest", "reason"),
+    [
+        (OLD, [OLD], {"roles": ["underlay"]}, "leaves out the check"),
+        (OLD, [OLD], {"waivers": [WAIVER]}, "waived"),
+        (OLD, [], {"finished": None}, "interrupted"),
+        (OLD, [NO_LINKS], {}, ""),
+        (OUT_OF_DATAPATH, [OUT_OF_DATAPATH, TAPS_DOWN], {}, "missing, down or unused"),
+    ],
+    ids=["layers", "waived", "interrupted", "unknown", "skipped"],
+)
+def test_a_cause_is_not_fixed_unless_its_check_passes(fault, edits, manifest, reason, tmp_path):
+    run(tmp_path, 10, [fault])
+    (cause,) = run(tmp_path, 11, edits, **manifest)["earlier_causes"]
+    assert cause["outcome"] == "unchecked" and reason in cause["reason"]
+
+
+@pytest.mark.parametrize(("day", "expected"), [(11, ["fixed"]), (20, [])])
+def test_an_unchecked_cause_stays_open_for_some_days(day, expected, tmp_path):
+    run(tmp_path, 10, [OLD], left_out=1)
+    run(tmp_path, day, [], roles=["underlay"])
+    assert outcomes(run(tmp_path, day + 1, [])) == expected
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({"values": {"limit.underlay_time_offset_fail_s": 0.001}}, ["the threshold underlay_time_offset_fail_s has changed"]),
+        ({"evidence": [{"host": "gw9", "item": "underlay.ip_link"}]}, ["this run leaves out gw9"]),
+        ({"values": 7}, []),
+    ],
+    ids=["threshold", "limit", "damaged"],
+)
+def test_a_pass_under_other_conditions_is_no_fix(changes, expected, tmp_path):
+    diagnosis = run(tmp_path, 10, [OLD])
+    diagnosis["causes"][0]["findings"][0].update(changes)
+    record = Record.open(tmp_path / "2026-12-10T03-00-00")
+    record.write_json("diagnosis.json", diagnosis)
+    record.update_manifest({"hosts": {**record.manifest["hosts"], "gw9": {"groups": ["gateway"]}}})
+    assert outcomes(run(tmp_path, 11, [])) == expected

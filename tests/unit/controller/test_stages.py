@@ -107,7 +107,7 @@ def test_what_was_shown_is_taken_back_aloud_and_once(outcome, tmp_path, screen):
     assert outcome in screen[-1] and screen[-1].endswith(cause["title"])
 
 
-@pytest.mark.parametrize("run", [{"kind": "troubleshoot"}, {"kind": "smoke"}, {"kind": "role", "recheck": {"hosts": ["gw1"]}}])
+@pytest.mark.parametrize("run", [{"kind": "troubleshoot"}, {"kind": "smoke"}])
 def test_a_run_that_is_interrupted_while_it_verifies_is_incomplete(run, tmp_path, screen):
     record = record_with(tmp_path, [])
     record.update_manifest({**run, "finished": None})
@@ -178,7 +178,10 @@ def test_a_foreign_record_takes_nothing_back(tmp_path, screen):
 
 def test_an_interruption_blames_no_host_and_loses_no_earlier_cause(tmp_path):
     before = generated(tmp_path, "C14")
-    after = copied(before, tmp_path / "after", without=before.hosts_in("compute", "gateway", "api"))
+    after = copied(before, tmp_path / "after")
+    for host in before.hosts_in("compute", "gateway", "api"):
+        shutil.rmtree(after.path / "hosts" / host)
+    after = Record.open(after.path)
     after.update_manifest({"finished": None})
     diagnosis = pipeline.diagnose(after)
     assert "restore access" not in str(diagnosis["verdict"]) and "does not answer" not in str(diagnosis["next"])

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from subprocess import CompletedProcess
+import json
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -40,13 +41,15 @@ def test_a_proof_shows_what_only_the_faulty_lab_has(faulty: str, healthy: str, p
     [
         ("Run `cure`.", "cured", ["cure", "cure"]),
         ("Run `true`. If it stays, run `cure`.", "cured by the fallback", ["true", "true", "cure", "cure"]),
-        ("Run `true`.", "NOT CURED: recheck does not report it as fixed", ["true", "true"]),
+        ("Run `true`.", "NOT CURED: troubleshoot does not report it as fixed", ["true", "true"]),
         ("Run `false`.", "NOT CURED: exit code 1", ["false"]),
         ("Run `chronyc makestep`.", "not run: changes the clock or the kernel, which all hosts share", []),
         ("Replace the cable.", "prose", []),
     ],
 )
-def test_recheck_decides_whether_a_cause_is_gone(remedy: str, result: str, commands: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_history_decides_whether_a_cause_is_gone(
+    remedy: str, result: str, commands: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     taken: list[str] = []
 
     def take(_fleet: Any, step: Any) -> None:
@@ -54,15 +57,17 @@ def test_recheck_decides_whether_a_cause_is_gone(remedy: str, result: str, comma
         if step.run == "false":
             raise LabError("exit code 1")
 
-    def recheck(command: str) -> CompletedProcess[str]:
-        screen = f"fixed   {TITLE}\n" if "cure" in taken else f" 1  {TITLE}\nnot fixed: 1 cause\n"
-        return CompletedProcess(command, 0, screen)
+    def troubleshoot(_command: str) -> None:
+        record = tmp_path / str(len(taken))
+        record.mkdir()
+        earlier = {"title": TITLE, "outcome": "fixed" if "cure" in taken else "unchecked"}
+        (record / "diagnosis.json").write_text(json.dumps({"earlier_causes": [earlier]}))
 
     monkeypatch.setattr(advice, "take", take)
-    monkeypatch.setattr(advice, "on_controller", recheck)
-    monkeypatch.setattr(advice, "_WAITS_BEFORE_RECHECK_S", (0,))
+    monkeypatch.setattr(advice, "on_controller", troubleshoot)
+    monkeypatch.setattr(advice, "_WAITS_BEFORE_RUN_S", (0,))
     cause = {"title": TITLE, "remedy": remedy, "findings": [{"remedy": remedy, "subject": {"host": host}} for host in ("zk1", "zk2")]}
-    assert advice.try_fixes(load("default"), cause, "recheck") == result
+    assert advice.try_fixes(load("default"), {**cause, "confirm": ["troubleshoot"]}, tmp_path) == result
     assert taken == commands
 
 
@@ -80,7 +85,7 @@ def cause_of(check: str) -> dict[str, Any]:
     ],
 )
 def test_a_cure_needs_a_clean_whole_run(checks: list[str], outcome: str, result: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(advice, "_WAITS_BEFORE_RECHECK_S", (0,))
+    monkeypatch.setattr(advice, "_WAITS_BEFORE_RUN_S", (0,))
     diagnosis = {"causes": list(map(cause_of, checks)), "warnings": [], "tool_errors": [], "verdict": {"outcome": outcome}}
     printed = Advice("a.b", "", "", fixed="cured")
     advice.confirm_cures([printed], lambda: run_faults.objection(diagnosis, [cause_of("no.command")]))

@@ -5,13 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from typing import Any, NamedTuple
+from typing import Any
 
 from ..diagnosis.impact import hosts_at_fault
-from ..diagnosis.recheck import Changes, changes
 from ..diagnosis.types import Diagnosis
-from ..diagnosis.verdict import HEALTHY, INCOMPLETE, UNEXPLAINED, exceeded, extent, unmet_requirements
-from ..record.manifest import Criteria
+from ..diagnosis.verdict import UNEXPLAINED, extent, unmet_requirements
 from ..record.record import Record, RecordError
 from ..report.screen import screen
 from ..run import pipeline
@@ -20,18 +18,9 @@ from ..texts import t
 from . import common, display, lookup
 from . import options as public
 from .base import FleetAction
-from .errors import UserError, one_line
 from .options import Options
 from .record_dir import prune
 from .settings import is_in_worker
-
-
-class RunResult(NamedTuple):
-    """How the run ends. exceeded: with exit code 2; line: its last line."""
-
-    outcome: str
-    exceeded: bool
-    line: str
 
 
 class ActionModule(FleetAction):
@@ -49,12 +38,6 @@ class ActionModule(FleetAction):
         text = screen(diagnosis, display.width(), display.coloured(options.color), report)
         self.say("\n" + text.rstrip("\n") + "\n")
         EarlyCauses(record, self.say).account_for(diagnosis)
-        verdict = RunResult(diagnosis["verdict"]["outcome"], diagnosis["verdict"]["exceeded"], summary(diagnosis))
-        if record.run.recheck.record:
-            try:
-                verdict = after_recheck(verdict, self._report_fixes(record), record.run)
-            except UserError as error:
-                self.note(f"not compared with the earlier run: {one_line(error)}")
 
         # Write files after printing, so that a full or slow disk does not delay the result.
         tool_errors = list(diagnosis["tool_errors"])
@@ -62,7 +45,7 @@ class ActionModule(FleetAction):
             tool_errors += pipeline.render(record, diagnosis)
         except RecordError as error:
             self.note(f"there is no report: {error}")
-        # Going back to a record must not delete its neighbours: other slices, or the one that is being rechecked.
+        # Going back to a record must not delete its neighbours, such as other slices.
         if not options.record and record.path.parent == public.record_dir(options.record_dir):
             prune(record.path, options.keep_records)
 
@@ -73,9 +56,9 @@ class ActionModule(FleetAction):
             "causes": [cause["title"] for cause in diagnosis["causes"]],
             "remedies": [cause["remedy"] for cause in diagnosis["causes"]],
             "worst": diagnosis["verdict"]["worst"],
-            "exceeded": verdict.exceeded,
-            "outcome": verdict.outcome,
-            "summary": verdict.line,
+            "exceeded": diagnosis["verdict"]["exceeded"],
+            "outcome": diagnosis["verdict"]["outcome"],
+            "summary": _last_line(diagnosis),
             "tool_errors": tool_errors,
         }
         blamed = _host_to_blame(diagnosis, common.play_hosts(task_vars))
@@ -83,7 +66,7 @@ class ActionModule(FleetAction):
             **result,
             "ansible_facts": {"midonet_run": {"record": str(record.path), "diagnosed": result, "blamed": blamed}},
             # As set_stats does: AWX keeps these for the next job of a workflow.
-            "ansible_stats": {"data": _artifacts(record, diagnosis, verdict, stored_report), "per_host": False, "aggregate": False},
+            "ansible_stats": {"data": _artifacts(record, diagnosis, stored_report), "per_host": False, "aggregate": False},
         }
 
     def _diagnose(self, record: Record, options: Options, is_replay: bool) -> Diagnosis:
@@ -93,25 +76,6 @@ class ActionModule(FleetAction):
         if is_new_record and not is_replay and lookup.ask_for_names(record, diagnosis, self.note):
             return pipeline.diagnose(record)
         return diagnosis
-
-    @common.as_user_error()
-    def _report_fixes(self, record: Record) -> Changes:
-        """Print the causes that are gone since the rechecked record."""
-        before = common.open_record(record.run.recheck.record)
-        before.assume({"judged_by": record.run.judged_by})
-        compared = pipeline.compare(before, record)
-        changed = changes(compared, pipeline.seconds_watched(record, record.run.recheck.hosts))
-        self.say("".join(f"{line}\n" for line in changed.lines))
-        return changed
-
-
-def after_recheck(verdict: RunResult, changed: Changes, criteria: Criteria) -> RunResult:
-    """Add the recheck's summary to the verdict. An otherwise healthy run is incomplete if an earlier cause could not be checked."""
-    if verdict.outcome in (HEALTHY, UNEXPLAINED) and changed.has_unchecked:
-        has_unexplained = verdict.outcome == UNEXPLAINED
-        is_exceeded = exceeded(INCOMPLETE, criteria.threshold, criteria.accept_incomplete, has_unexplained)
-        verdict = RunResult(INCOMPLETE, is_exceeded, t("outcome.incomplete"))
-    return verdict._replace(line=f"{changed.summary} ({verdict.line})")
 
 
 def _host_to_blame(diagnosis: Diagnosis, play_hosts: Collection[str]) -> str:
@@ -130,18 +94,24 @@ def _affected_hosts(diagnosis: Diagnosis) -> Iterator[str]:
         yield from cause["explains"]["hosts"]
 
 
-def _artifacts(record: Record, diagnosis: Diagnosis, verdict: RunResult, stored_report: str) -> dict[str, Any]:
+def _artifacts(record: Record, diagnosis: Diagnosis, stored_report: str) -> dict[str, Any]:
     causes = [{name: cause[name] for name in ("title", "details", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
     own_report = "" if is_in_worker() else str(record.path / "report.html")
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
     return {
-        "midonet_outcome": verdict.outcome,
-        "midonet_summary": verdict.line,
+        "midonet_outcome": diagnosis["verdict"]["outcome"],
+        "midonet_summary": _last_line(diagnosis),
         "midonet_functions": {function["name"]: {key: function[key] for key in ("state", "detail")} for function in diagnosis["functions"]},
         "midonet_causes": causes,
         "midonet_unexplained": unexplained,
         "midonet_report": stored_report or own_report,
     }
+
+
+def _last_line(diagnosis: Diagnosis) -> str:
+    """Return the verdict, with a caveat if it does not cover the causes of the run before."""
+    unchecked = sum(cause["outcome"] == "unchecked" for cause in diagnosis.get("earlier_causes", ()))
+    return t("history.verdict", verdict=summary(diagnosis), n=unchecked)
 
 
 def summary(diagnosis: Diagnosis) -> str:

@@ -23,6 +23,7 @@ from typing import Annotated, Any, Literal, TypeVar, get_args, get_type_hints
 import msgspec
 from msgspec import Meta, Struct
 
+from ..diagnosis.intermittent import LONGEST_WATCH_MINUTES
 from ..inventory.last_seen import state_directory
 from ..model import UUID, Function, Threshold
 from ..network.ip import is_ipv4_address
@@ -188,7 +189,7 @@ class Options(CommandOptions, frozen=True):
     keep_records: Annotated[int, _number, _between(1, 100_000, "records")] | None = None  # all by default
     slice: Annotated[tuple[int, int], _slice, Meta(description="a slice such as 2/7, the second of seven")] | None = None
     handover: _Handover = ""  # where split, gather and merge pass their records
-    record: _Path = ""  # to analyse or recheck
+    record: _Path = ""  # to analyse
     records: _Paths = []  # to merge, as directories or tar archives
     before: _Path = ""  # the earlier record to compare
     after: _Path = ""  # the later one
@@ -196,7 +197,7 @@ class Options(CommandOptions, frozen=True):
     anonymise: _Switch = False  # analyse a copy without names and addresses, for sharing
     color: Annotated[Literal["auto", "always", "never"], _word, Meta(description="one of")] = "auto"
 
-    minutes: Annotated[float, _number, _between(0.05, 120, "minutes")] | None = None  # to watch
+    minutes: Annotated[float, _number, _between(0.05, LONGEST_WATCH_MINUTES, "minutes")] | None = None  # to watch
     wait: Annotated[int, _number, _between(0, 7200, "seconds")] | None = None  # for the cloud to be healthy
     connectivity: _Switch = False  # add the connectivity test
 

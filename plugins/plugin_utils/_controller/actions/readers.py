@@ -64,7 +64,7 @@ class Attempt(TypedDict):
 class Progress:
     """How far the reading has come. It is kept in the record, because each attempt may run in a process of its own."""
 
-    outdated: list[str] = field(default_factory=list)  # API hosts whose lists are from an earlier run or attempt
+    outdated: list[str] = field(default_factory=list)  # API hosts whose lists are from an earlier attempt
     source: Source | None = None  # of the attempt that succeeded
     reader: str = ""  # the host of that attempt
     of_files: Attempt | None = None  # that attempt, if it read ZooKeeper's files
@@ -120,7 +120,7 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
     """The attempts to make, in their order. Raises RecordError.
 
     available    the hosts that this run may ask
-    asked_again  if the record has answers from an earlier run or attempt, the hosts whose answers are new
+    asked_again  if the record has answers from an earlier attempt, the hosts whose answers are new
     """
     attempts = _attempts(record, available)
     api_readers = [attempt["host"] for attempt in attempts if attempt["source"] == "api"]

@@ -28,12 +28,11 @@ from ....module_utils._host.collector.command import Command
 from ....module_utils._host.collector.script import compile_script
 from ....module_utils._host.collector.stream import NOT_RUN, decode
 from .. import COLLECTION
-from ..diagnosis import recheck
 from ..diagnosis.types import Diagnosis
 from ..record import merge
 from ..record.commands import select
 from ..record.files import Directory
-from ..record.manifest import Criteria, PlannedHost, Recheck, Tool, Wait
+from ..record.manifest import Criteria, PlannedHost, Tool, Wait
 from ..record.names import records_in, safe_name
 from ..record.playbooks import RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
 from ..record.record import Record, RecordError
@@ -72,7 +71,6 @@ class ActionModule(FleetAction):
         states = {
             "open": self._open,
             "reopen": self._reopen,
-            "recheck": self._recheck,
             "merge": self._merge,
             "readers": self._readers,
             "plan": self._plan,
@@ -127,6 +125,7 @@ class ActionModule(FleetAction):
             "options": {"layers": options.layers, "host_deadline": options.host_deadline},
             "last_healthy": last_healthy(public.record_dir(options.record_dir)),
             "hosts": hosts,
+            "turns": watch.turns(len(hosts), task_vars),
         }
         record = Record.create(self._new_path(options, len(hosts)), manifest)
         script_lines = write_scripts(record, commands, hosts.values(), options.host_deadline)
@@ -142,13 +141,13 @@ class ActionModule(FleetAction):
         self._find_maintenance(record, task_vars)
         run = record.run
         options = settings.options
-        hosts = run.recheck.hosts or list(run.hosts)
+        hosts = list(run.hosts)
         facts: dict[str, Any] = {"record": str(record.path)}
         result = {**facts, "hosts": len(hosts), "kind": playbook.name, "deadline": options.host_deadline, "watch_s": run.watch_s}
         if playbook.is_role:
             return {**result, "others": sorted(set(hosts) - settings.inventory.batch)}
 
-        if run.recheck.hosts or run.plan:
+        if run.plan:
             facts["hosts"] = hosts
         elif not playbook.diagnoses:
             facts["hosts"] = list(options.group_names.values())
@@ -156,7 +155,7 @@ class ActionModule(FleetAction):
             facts["tested"] = hosts
         if run.watch_s:
             facts["watched"] = hosts
-        if run.wait.limit_s and "wait" in playbook.options:
+        if run.wait.limit_s:
             facts.update(awaited=hosts, attempts=waiting.ATTEMPTS + 1)
         if playbook.question:
             facts["searched"] = lookup.begin(record, options.question(playbook), _is_replay(task_vars), self.note)
@@ -172,12 +171,11 @@ class ActionModule(FleetAction):
             lookup.ask_for_maintenance(record, self.note)
 
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
-        """The manifest entries for the run's command line. is_tested: it has a connectivity test, which a recheck must repeat."""
-        given = command_line_options(settings.extra_vars, self._task)
-        entries = {"given": given, "in_worker": is_in_worker()}  # of ansible-runner, as in AWX
+        """Return the manifest entries from which the run can be repeated. is_tested: it has a connectivity test."""
+        given = command_line_options(settings.extra_vars, self._task) | settings.given_limits()
         if not is_tested or self._task.check_mode:
-            return entries
-        return {**entries, "given": {**given, "midonet_connectivity": "true"}, "connectivity": True}
+            return {"given": given}
+        return {"given": {**given, "midonet_connectivity": "true"}, "connectivity": True}
 
     def _reopen(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Open an existing record for analysis. Uses a copy if it is read-only or must be anonymised."""
@@ -196,45 +194,10 @@ class ActionModule(FleetAction):
             record = merge.copied(record, free_path(directory))
         judged_by = structs.asdict(criteria)
         if record.path.parent.resolve() != public.record_dir("").resolve():
-            # The suggested recheck command must find the record where it is now.
+            # The run after a fix must find this record beside its own.
             judged_by["record_dir"] = display.short_path(record.path.parent)
         record.update_manifest({"judged_by": judged_by})
         return _result(record)
-
-    def _recheck(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Copy a record without the affected hosts' answers, so that they are queried again."""
-        settings = Settings(self, task_vars)
-        options = settings.options
-        playbook = playbook_named("recheck")
-        settings.refuse_unused(playbook, RESTRICTED_OPTIONS)
-        before = record_named(options)
-        criteria = settings.criteria_for(before)
-        before.assume({"judged_by": criteria})
-        diagnosis = pipeline.diagnose(before)
-        is_tested = _wants_connectivity(playbook, settings, criteria)
-        if before.run.connectivity and (not is_tested or self._task.check_mode):
-            raise UserError(f"{before.path} has a connectivity test: repeat it with -e midonet_connectivity=true, and without --check")
-        available = settings.inventory.hosts_of_run(settings.extra_vars, common.groups_without_inventory(arguments))
-        hosts, left_out = _hosts_to_recheck(before, diagnosis, set(available), is_tested)
-        criteria.limits["report_evidence_apart_s"] = _FOR_EVER_S  # a recheck mixes old and new evidence on purpose
-        changes = {
-            **self._how_started(settings, is_tested),
-            "started": _now(),
-            "finished": None,
-            "judged_by": criteria,
-            "lookup": {**as_dict(before.manifest.get("lookup")), "states": {}},  # Nova has moved on
-            "nova": {},
-            "secrets": None,  # new secrets are not numbered yet
-            "recheck": Recheck(str(before.path.resolve()), hosts),
-            "watch_s": round(options.minutes * 60) if options.minutes else recheck.seconds_to_watch(diagnosis),
-        }
-        if before.run.playbook.watches:  # a recheck decides for itself whether to watch
-            changes["kind"] = "troubleshoot"
-        record = merge.copied(before, self._new_path(options, len(before.hosts())), without=hosts)
-        record.update_manifest(changes)
-        write_scripts(record, common.commands_of_run(options), map(record.planned, hosts), options.host_deadline)
-        self.say(t("recheck.hosts", n=len(hosts), total=len(before.hosts()), hosts=plain.hosts(hosts), left=plain.hosts(left_out)))
-        return self._begin(record, playbook, settings, is_tested, task_vars)
 
     def _anonymise(self, record: Record, criteria: Criteria, directory: Path) -> Record:
         """Return an anonymised copy, to be analysed by these criteria. The aliases are saved next to it."""
@@ -320,7 +283,7 @@ class ActionModule(FleetAction):
             lookup.finish(record, task_vars, self.note)
         attempts = []
         if not record.run.is_slice:
-            attempts = readers.plan(record, set(common.play_hosts(task_vars)), asked_again=record.run.recheck.hosts or None)
+            attempts = readers.plan(record, set(common.play_hosts(task_vars)))
         result = {"record": str(record.path), "readers": attempts}
         if record.run.playbook.is_role:
             return result
@@ -334,7 +297,7 @@ class ActionModule(FleetAction):
         servers = slices.fetched_plan()[0] if record.run.is_slice else None
         plan = pipeline.plan(record, servers, self.say)
         if plan.watch:
-            self._plan_watch(record, plan.watch, task_vars)
+            self._plan_watch(record, plan.watch)
         # A trace only watches, unless probes were asked for.
         only_watches = record.run.path is not None and not record.run.probe
         probes = {} if only_watches else plan.params
@@ -358,12 +321,12 @@ class ActionModule(FleetAction):
             why = "which is more than its limit excludes" if excluded else "as a slice does"
             raise UserError(f"this job lacks {plain.hosts(absent)}, {why}; {slices.NO_CONNECTIVITY}")
 
-    def _plan_watch(self, record: Record, params: Mapping[str, Mapping[str, Any]], task_vars: Mapping[str, Any]) -> None:
+    def _plan_watch(self, record: Record, params: Mapping[str, Mapping[str, Any]]) -> None:
         """Keep the parameters of the watch, and say how long it will take."""
         seconds = record.run.watch_s
-        hosts = len(record.run.recheck.hosts or record.hosts())
+        hosts = len(record.hosts())
         record.write_json(watch.PLAN_FILE, {"seconds": seconds, "hosts": params})
-        turns = watch.turns(hosts, task_vars)
+        turns = record.run.turns
         self.note(t("watch.turns" if turns > 1 else "watch.plan", n=hosts, seconds=seconds, turns=turns), "watch")
 
     def _wait(self, arguments: Mapping[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -444,21 +407,6 @@ def _hosts_to_ask(playbook: Playbook, settings: Settings, task_vars: Mapping[str
     if arguments.get("roles") == ["connectivity"] and set(task_vars["ansible_play_hosts"]) - inventory.batch:
         raise UserError("the role connectivity needs all of its hosts at once: use it in a play without serial")
     return inventory.hosts_of_batch(hosts) if playbook.is_role else hosts
-
-
-def _hosts_to_recheck(before: Record, diagnosis: Diagnosis, available: set[str], is_tested: bool) -> tuple[list[str], set[str]]:
-    """The affected hosts that are in this run, and those that are not. Raises UserError if too few are."""
-    affected = recheck.hosts_to_ask(diagnosis).union(*(message["hosts"] for message in diagnosis["unexplained"]))
-    if is_tested:  # the results of two tests do not fit together
-        affected = set(before.hosts())
-    hosts = sorted(affected & available)
-    if not hosts:
-        why = "none of the affected hosts is in this run" if affected else "it has no causes: run troubleshoot"
-        raise UserError(f"there is nothing to recheck in {before.path}: {why}")
-    left_out = affected - set(hosts)
-    if is_tested and left_out:
-        raise UserError(f"a connectivity test is rechecked on all of its hosts, and this run lacks {plain.hosts(left_out)}")
-    return hosts, left_out
 
 
 def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criteria) -> bool:

@@ -109,6 +109,10 @@ class Settings:
                 takers = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
                 raise UserError(f"{public.variable_of(field)} only works with {takers}{ending}")
 
+    def given_limits(self) -> dict[str, Any]:
+        """Return the thresholds that -e sets, as written."""
+        return {name: value for name, value in self.extra_vars.items() if name in self._default_limits}
+
     def _limits(self, recorded: Mapping[str, Any]) -> dict[str, Any]:
         """The thresholds: from variables, else from a record, else the roles' defaults."""
         given = public.given(self._vars, self._action.template, self._default_limits)

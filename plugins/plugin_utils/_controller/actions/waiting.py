@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ..diagnosis import recheck
-from ..diagnosis.types import Diagnosis
+from ..diagnosis.check_details import CheckDetails
+from ..diagnosis.entries import findings_of
+from ..diagnosis.types import Diagnosis, FindingEntry
 from ..diagnosis.verdict import HEALTHY, UNEXPLAINED
 from ..record.record import Record
 from ..texts import plain, t
@@ -26,16 +27,37 @@ def hosts_to_ask(record: Record, diagnosis: Diagnosis) -> list[str]:
     verdict = diagnosis["verdict"]
     if verdict["outcome"] in (HEALTHY, UNEXPLAINED):
         return []
-    hosts = recheck.hosts_to_ask(diagnosis)
+    hosts = _hosts_of_failures(diagnosis)
+    hosts.update(host for gap in verdict["not_checked"] for host in gap["hosts"])
     hosts.update(entry["host"] for entry in diagnosis["coverage"]["hosts"]["incomplete"])
     if record.run.threshold == "warn":
         hosts.update(host for warning in diagnosis["warnings"] for host in warning["hosts"])
     return sorted(hosts.intersection(record.hosts())) or record.hosts()
 
 
+def _failures(diagnosis: Diagnosis) -> list[FindingEntry]:
+    """Return the findings of the causes and their symptoms, and the failures that nothing confirms."""
+    findings = list(diagnosis["unconfirmed"])
+    for cause in diagnosis["causes"]:
+        findings += findings_of(cause)
+    return findings
+
+
+def _hosts_of_failures(diagnosis: Diagnosis) -> set[str]:
+    """Return the hosts that have a failure, or the evidence for one."""
+    details = CheckDetails.of(diagnosis)
+    hosts = set()
+    for finding in _failures(diagnosis):
+        hosts.add(finding["subject"]["host"])
+        if details[finding["check"]].rate:  # the far end's counters may hold the reason
+            hosts.add(finding["subject"]["peer"])
+        hosts.update(source["host"] for source in finding["evidence"])
+    return hosts
+
+
 def waits_for_topology(record: Record, diagnosis: Diagnosis) -> bool:
     """Whether something that the run is waiting for rests on its reading of NSDB and Neutron."""
-    findings = recheck.failures(diagnosis)
+    findings = _failures(diagnosis)
     if record.run.threshold == "warn":
         findings += [finding for warning in diagnosis["warnings"] for finding in warning["findings"]]
     has_gap_of_fleet = any(not gap["hosts"] for gap in diagnosis["verdict"]["not_checked"])
@@ -44,7 +66,7 @@ def waits_for_topology(record: Record, diagnosis: Diagnosis) -> bool:
 
 def times_up(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
     """By group of hosts, the seconds after which nothing failed there any more; None while something does."""
-    failing = {finding["subject"]["host"] for finding in recheck.failures(diagnosis)}
+    failing = {finding["subject"]["host"] for finding in _failures(diagnosis)}
     failing.update(host for gap in diagnosis["verdict"]["not_checked"] for host in gap["hosts"])
     times: dict[str, int | None] = {}
     for group in GROUPS:

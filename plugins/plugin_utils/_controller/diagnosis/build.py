@@ -25,6 +25,7 @@ from .entries import absent_hosts, finding_key, fix_with_former_value
 from .functions import Functions
 from .impact import affected_ports
 from .inputs import DiagnosisInput, HostSummary
+from .intermittent import minutes_to_watch, seconds_to_watch
 from .title import title_and_details
 from .types import (
     CauseEntry,
@@ -67,8 +68,6 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
     failed_causes = _numbered(_causes(inputs, index), inputs, with_age)
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
     tool_errors = sorted({*inputs.tool_errors, *crashes})
-    rechecked = set(inputs.run.recheck.hosts)
-    hosts = _host_coverage([host for host in inputs.hosts if not rechecked or host.name in rechecked], index)
     silent = inputs.silent - absent_hosts(inputs.out_of_service)
     vms = _vms_by_state(inputs, index, failed_causes)
     functions = Functions(inputs, index.kept, failed_causes, vms.get("unknown", [])).statuses()
@@ -81,7 +80,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
         "changes": list(inputs.changes),
         "changes_source": inputs.changes_source,
         "coverage": {
-            "hosts": hosts,
+            "hosts": _host_coverage(inputs.hosts, index),
             "checks": _check_coverage(inputs.asserts, index),
             "unread": list(inputs.unread),
         },
@@ -108,7 +107,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
         "tool_errors": tool_errors,
         "functions": functions,
         "verdict": _verdict(index, inputs, functions, silent, bool(tool_errors)),
-        "next": _next_steps(bool(tool_errors), bool(failed_causes), functions, silent, inputs),
+        "next": _next_steps(bool(tool_errors), failed_causes, functions, silent, inputs),
     }
     if inputs.details.own:
         result["own_checks"] = inputs.details.own
@@ -332,7 +331,6 @@ def _causes(inputs: DiagnosisInput, index: _FindingIndex) -> list[Cause]:
 
 def _numbered(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: Dating) -> list[NumberedCause]:
     """Add each cause's impact, age and commands, and number them by impact. Age only breaks a tie."""
-    recheck = rerun(inputs.login, inputs.options, inputs.record)
     members = _first_host_by_group(inputs.hosts)
     summaries = {host.name: host for host in inputs.hosts}
 
@@ -345,13 +343,19 @@ def _numbered(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: Dating)
             "impact": inputs.impact.entry(cause),
             "prove": prove(entry, inputs.login, members, summaries, inputs.details),
             "look_for": look_for(entry, inputs.details),
-            "confirm": [recheck],
+            "confirm": [_command_after_fix([entry], inputs)],
             **entry,
             "remedy": fix_with_former_value(entry, inputs.changes),
         }
 
     ranked = sorted(((cause, with_age(described(cause))) for cause in causes), key=lambda pair: _urgency(*pair), reverse=True)
     return [{**entry, "number": number} for number, (_original, entry) in enumerate(ranked, start=1)]
+
+
+def _command_after_fix(causes: Iterable[CauseEntry], inputs: DiagnosisInput) -> str:
+    """Return the command that can show that all of these causes are gone."""
+    seconds = max(seconds_to_watch(cause, inputs.timeline, inputs.details) for cause in causes)
+    return rerun(inputs.login, inputs.options, minutes_to_watch(seconds, inputs.run.turns))
 
 
 def _urgency(cause: Cause, entry: NumberedCause) -> tuple[object, ...]:
@@ -599,22 +603,22 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
 
 
 def _next_steps(
-    tool_failed: bool, has_causes: bool, functions: Sequence[FunctionStatus], silent: set[str], inputs: DiagnosisInput
+    tool_failed: bool, causes: Sequence[CauseEntry], functions: Sequence[FunctionStatus], silent: set[str], inputs: DiagnosisInput
 ) -> list[NextStep]:
     """Suggested next steps, most useful first."""
     steps: list[NextStep] = []
     if tool_failed:
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
-    if has_causes and not inputs.run.playbook.is_role:
-        steps.append({"why": t("next.recheck"), "do": rerun(inputs.login, inputs.options, inputs.record)})
+    if causes and not inputs.run.playbook.is_role:
+        steps.append({"why": t("next.after_fix"), "do": _command_after_fix(causes, inputs)})
     for name in natural_order(silent - inputs.cut_off):
         command = on_hosts("uptime", [name], inputs.login)
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
             break
     has_quiet_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
-    if not has_causes and has_quiet_tunnels:
+    if not causes and has_quiet_tunnels:
         steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {inputs.login}"})
-    if not has_causes and {"api", "compute"} <= inputs.groups:
+    if not causes and {"api", "compute"} <= inputs.groups:
         steps.append({"why": t("next.trace"), "do": trace(inputs.login)})
     return steps

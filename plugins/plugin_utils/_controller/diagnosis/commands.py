@@ -8,7 +8,7 @@ import datetime
 import json
 import re
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -51,10 +51,10 @@ ANSIBLE_OPTIONS = {
 }
 
 
-def as_given(given: Mapping[str, Any]) -> tuple[str, str]:
+def as_given(given: Mapping[str, Any], thresholds: Collection[str] = ()) -> tuple[str, str]:
     """The run's command line, shell-quoted: (connection options, playbook options).
 
-    Records are untrusted, so only known options are used, and values that contain templates are dropped.
+    Records are untrusted, so only known options and these thresholds are used, and values that contain templates are dropped.
     """
     safe = {name: value for name, value in given.items() if not _TEMPLATE.search(str(value))}
     login: list[str] = []
@@ -63,7 +63,7 @@ def as_given(given: Mapping[str, Any]) -> tuple[str, str]:
             login += _option_words(option, safe.get(name))
     options = _option_words(ANSIBLE_OPTIONS["subset"], safe.get("subset"))
     for name, value in safe.items():
-        if re.fullmatch(r"midonet_\w+", name):
+        if re.fullmatch(r"midonet_\w+", name) or name in thresholds:
             options += ["-e", _extra_variable(name, value)]
     return shlex.join(login) or "-i INVENTORY", shlex.join(options)
 
@@ -89,13 +89,10 @@ def _extra_variable(name: str, value: object) -> str:
     return as_json if "'" in as_yaml else as_yaml
 
 
-def rerun(login: str, options: str, record: str) -> str:
-    """The recheck command, or a full run if the record has no name."""
-    if record:
-        words = ["midonet.diagnostics.recheck", login, options, f"-e midonet_record={shlex.quote(record)}"]
-    else:
-        words = ["midonet.diagnostics.troubleshoot", login, options]
-    return " ".join(["ansible-playbook", *filter(None, words)])
+def rerun(login: str, options: str, minutes: int) -> str:
+    """Return the command to run after a fix. minutes: how long it must watch; 0 if it need not."""
+    watch = f"-e midonet_minutes={minutes}" if minutes else ""
+    return " ".join(filter(None, ["ansible-playbook midonet.diagnostics.troubleshoot", login, options, watch]))
 
 
 def with_login(text: str, given: Mapping[str, Any]) -> str:

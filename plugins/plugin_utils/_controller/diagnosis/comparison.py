@@ -202,12 +202,12 @@ class _Successors:
 
     def of(self, vanished: Finding) -> Finding | None:
         for candidate in self._candidates.get((vanished.check, vanished.subject.host), ()):
-            if vanished.check in self._merging_healthy or _is_same_thing(vanished.subject, candidate.subject):
+            if vanished.check in self._merging_healthy or is_same_thing(vanished.subject, candidate.subject):
                 return candidate
         return None
 
 
-def _is_same_thing(earlier: Subject, later: Subject) -> bool:
+def is_same_thing(earlier: Subject, later: Subject) -> bool:
     """Whether two subjects on one host are the same: by key, else by name. Without either, the earlier one was the host's only one."""
     if earlier.peer != later.peer:
         return False

@@ -55,8 +55,7 @@ class DiagnosisInput:
     scope        what the run left out on purpose, in a few words
     passed_on    for each check that can show a function working, the hosts on which it passed; "" is the fleet
     login        Ansible's connection options: inventory, user, privileges
-    options      playbook options to repeat in a recheck
-    record       name of the record
+    options      playbook options to repeat after a fix
     """
 
     hosts: Sequence[HostSummary]
@@ -81,7 +80,6 @@ class DiagnosisInput:
     passed_on: Mapping[str, Collection[str]] = field(default_factory=dict)
     login: str = "-i INVENTORY"
     options: str = ""
-    record: str = ""
     times: Times = field(default_factory=Times)
     timeline: Sequence[TimelineRow] = ()
     changes: Sequence[RecentChange] = ()

@@ -9,6 +9,7 @@ from typing import Annotated, Any, Literal, TypedDict
 from ..model import Function, Layer, Status, Threshold
 
 Outcome = Literal["faults", "incomplete", "unexplained", "healthy"]
+FixOutcome = Literal["unchecked", "replaced", "improved", "unseen", "fixed"]
 VmState = Literal["fine", "on_its_way", "not_running", "hurt", "waived", "unknown"]
 FunctionState = Literal["seen_working", "configured", "broken", "unknown", "not_offered", "left_out"]
 
@@ -354,13 +355,29 @@ class NextStep(TypedDict):
     do: Annotated[str, "The command, or what to do."]
 
 
+class EarlierCause(TypedDict):
+    """A cause of an earlier run that this run does not name."""
+
+    title: Annotated[str, "Its title in that run."]
+    findings: Annotated[list[FindingEntry], "Its own findings in that run."]
+    hosts: Annotated[list[str], "The hosts that are needed to check it again."]
+    watch_s: Annotated[int, "Seconds for which it must be watched; 0 unless it is intermittent."]
+    last_seen: Annotated[str | None, "When that run started, in ISO 8601."]
+    outcome: Annotated[FixOutcome, "unseen: intermittent, and a watch did not see it; improved: a warning; replaced: by a new loss."]
+    reason: Annotated[str, "Why it was not checked again; empty if it was."]
+
+
 class _WithOwnChecks(TypedDict, total=False):
     own_checks: Annotated[
         dict[str, dict[str, Any]], "The `label`, `proof` and other report keys of your own checks, by ID; absent if they have none."
     ]
 
 
-class Diagnosis(_WithOwnChecks):
+class _WithEarlierCauses(TypedDict, total=False):
+    earlier_causes: Annotated[list[EarlierCause], "What became of earlier causes; absent if there were none, or if all remain."]
+
+
+class Diagnosis(_WithOwnChecks, _WithEarlierCauses):
     """What is wrong in the fleet and why, what could not be checked, and how much was seen.
 
     Everything but `times` is the same each time the same record is analysed beside the same earlier one.
@@ -389,7 +406,7 @@ class Diagnosis(_WithOwnChecks):
     vms: Annotated[dict[str, int], "Ports of VMs by state: fine, on_its_way, not_running, hurt, waived and unknown."]
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
-    history: Annotated[list[str], "Lines about the earlier runs: causes that are gone, and records that were passed over."]
+    history: Annotated[list[str], "Lines about the earlier runs: what became of their causes, and records that were passed over."]
     zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run knows the cloud."]
     in_flux: Annotated[list[FindingEntry], "VMs in a transitional state, and unconfirmed findings."]
     broken: Annotated[list[FindingEntry], "Checks that crashed."]

@@ -122,7 +122,7 @@ def _entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
     is_flooded = not weights.isdisjoint(("lost", "unexplained"))
     if gap and not is_flooded:
         entries.append(LogMessage(host=host.name, service=service, kept=_NO_LOG_FILE not in gap, reason=gap))
-    # A recheck needs an entry that passes, to see that a message is gone.
+    # The run after a fix needs an entry that passes, to see that a message is gone.
     if not gap and weights.isdisjoint(("none", None)):
         entries.append(LogMessage(host=host.name, service=service, signature="", age_s=0.0, weight="none"))
     return entries

@@ -42,6 +42,7 @@ class CheckResults:
     findings        of the subjects that did not pass, and that the check did not skip
     quiet_counts    how many others there are
     quiet_subjects  those others, where causes or pictures need them
+    followed_up     those others, without values, for the checks that found the causes of the run before
     latest          what the confirmation has shown of the cloud; the same for all roles
     """
 
@@ -53,6 +54,7 @@ class CheckResults:
     findings: dict[str, list[Finding]] = field(default_factory=dict)
     quiet_counts: list[QuietCount] = field(default_factory=list)
     quiet_subjects: dict[str, list[QuietSubject]] = field(default_factory=dict)
+    followed_up: dict[str, list[QuietSubject]] = field(default_factory=dict)
     latest: LatestState = field(default_factory=LatestState)
 
     @property

@@ -54,13 +54,6 @@ class MergedSlices(Struct):
     finished: str | None = None
 
 
-class Recheck(Struct, frozen=True):
-    """The path of the rechecked record, and the hosts that were asked again. Both are empty in other runs."""
-
-    record: str = ""
-    hosts: list[str] = []
-
-
 class Wait(Struct):
     """The state of a smoke run that waits for the cloud to come up."""
 
@@ -125,7 +118,6 @@ class Run(Criteria):
     started: str | None = None  # its date decides which waivers still hold
     finished: str | None = ""  # None until the run ends; empty if the manifest does not say
     given: dict[str, Any] = {}  # for commands to paste: Ansible's connection options, and ours that were given with -e
-    in_worker: bool = False  # of ansible-runner, whose files may be gone when the job ends
     judged_by: dict[str, Any] = {}  # the Criteria of the last analysis, and the "record_dir" in which it found the record
     last_healthy: str = ""  # the path of that record
     secrets: str | None = None  # "numbered" once numbers have replaced their keyed hashes
@@ -133,8 +125,8 @@ class Run(Criteria):
     hosts: dict[str, PlannedHost] = {}  # all that it was to ask, by inventory name
     left_out: int = 0  # how many hosts of the fleet it was not to ask
     nova: NovaHosts = NovaHosts()
-    recheck: Recheck = Recheck()
     connectivity: Annotated[bool, COERCED] = False  # it has a connectivity test
+    turns: int = 1  # in which Ansible's forks get to all hosts
     watch_s: int = 0  # for each host
     wait: Wait = field(default_factory=Wait)
 
@@ -151,13 +143,8 @@ class Run(Criteria):
         return playbook_named(self.kind)
 
     @property
-    def collects(self) -> bool:
-        """Whether its verdict is about the fleet's new answers. A recheck keeps the kind of the record that it copies."""
-        return self.playbook.collects or bool(self.recheck.hosts)
-
-    @property
     def is_interrupted(self) -> bool:
-        return self.collects and self.finished is None
+        return self.playbook.collects and self.finished is None
 
     @property
     def is_limited(self) -> bool:

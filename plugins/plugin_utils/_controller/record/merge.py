@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 import shutil
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -27,7 +27,7 @@ from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, LOOKS, Hos
 # Settings that must match for all slices to be checked consistently.
 _RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
 
-# Keys of the manifest that contain the author's local paths.
+# Keys of the manifest that contain the author's local paths. Only old records have the last one.
 _LOCAL_KEYS = ("given", "last_healthy", "recheck")
 
 _AGENT_GROUPS = frozenset({"compute", "gateway"})
@@ -62,14 +62,13 @@ def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
         yield records
 
 
-def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, without: Collection[str] = ()) -> tuple[Record, list[str]]:
+def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str) -> tuple[Record, list[str]]:
     """Merge the records, keyed by display name, into a new one at `target`. Also returns notes about any conflicts.
 
     If a host is in several records, the most complete answer wins, then the latest. The first record's rules apply. Raises RecordError
     if the new record cannot be created.
 
     rewrite  transforms each text, including host names
-    without  hosts whose answers are left out
     """
     records = list(named.values())
     notes = list(_rule_conflicts(named))
@@ -83,11 +82,10 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, wit
     try:
         numbers = Numbers()
         for host in sorted(answers):
-            if host not in without:
-                _copy_answer(answers[host], merged, numbers, rewrite)
+            _copy_answer(answers[host], merged, numbers, rewrite)
         _copy_error_logs(records, merged, rewrite)
         # Second looks are valid only for the original set of answers, so only a full copy keeps them.
-        is_copy = len(records) == 1 and not without
+        is_copy = len(records) == 1
         for look in records[0].looks() if is_copy and target.parent.name != LOOKS else ():
             merge({str(look.path): look}, target / LOOKS / look.path.name, rewrite)
     except BaseException:
@@ -100,9 +98,9 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str, wit
     return merged, list(dict.fromkeys(notes))
 
 
-def copied(record: Record, target: Path, without: Collection[str] = ()) -> Record:
-    """A copy with the whole manifest, and without the answers of these hosts. Raises RecordError."""
-    copy, _notes = merge({str(record.path): record}, target, without=without)
+def copied(record: Record, target: Path) -> Record:
+    """Copy a record with its whole manifest. Raises RecordError."""
+    copy, _notes = merge({str(record.path): record}, target)
     copy.update_manifest(record.manifest)
     return copy
 

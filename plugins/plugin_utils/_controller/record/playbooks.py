@@ -57,7 +57,6 @@ PLAYBOOKS = (
     Playbook("troubleshoot", options=("connectivity", "minutes"), collects=True, shows_progress=True, shows_early_causes=True),
     Playbook("smoke", options=("connectivity", "wait"), collects=True, shows_progress=True, is_brief=True),
     Playbook("watch", options=("connectivity", "minutes"), collects=True, shows_progress=True, watches=True),
-    Playbook("recheck", options=("connectivity", "minutes"), shows_progress=True),
     Playbook("analyse"),
     Playbook("repair", options=("repair", "object"), diagnoses=False, shows_progress=True, skipped_commands=_NOT_FOR_REPAIR),
     Playbook("compare", options=("since",), reads_only_topology=True),

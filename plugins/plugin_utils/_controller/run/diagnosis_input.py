@@ -24,7 +24,7 @@ from ..record.record import ERROR_LOG, Record
 from ..topology.model import group_by
 from .differences import with_differences
 from .facts import HostOverview
-from .rules import Rules
+from .rules import Rules, collection_checks
 from .server_names import with_late_names
 
 # In the error log, each entry begins with this, the time and a one-line summary.
@@ -136,8 +136,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
 
     run = record.run
     suppression = _suppression(record, rules, overview, results)
-    login, options = as_given(command_line(record))
-    can_be_rechecked = not run.playbook.is_role and not run.in_worker
+    login, options = as_given(command_line(record), collection_checks()[-1].limits)
     return DiagnosisInput(
         run=run,
         hosts=hosts,
@@ -166,7 +165,6 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         scope=scope(run),
         login=login,
         options=options,
-        record=record.path.name if can_be_rechecked else "",
         times=times(run.started, run.finished),
     )
 

@@ -1,36 +1,51 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which causes are new, by the diagnosis of the run before. Findings are matched by the same keys as in `compare` and `recheck`.
+"""Find out which causes are new and which are fixed, by the diagnoses of earlier runs. Neither changes the verdict.
 
-Each diagnosis passes the ages of its causes on, so only one earlier record is needed, and it is not analysed again.
+Each diagnosis passes on the ages of its causes, and the earlier causes that it could not check, so no record is analysed again.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import contextlib
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
+from typing import NamedTuple
 
 from ..diagnosis.build import diagnosis as build_diagnosis
 from ..diagnosis.entries import FindingKey, absent_hosts, entry_key, findings_of
 from ..diagnosis.inputs import DiagnosisInput
-from ..diagnosis.types import Diagnosis, NumberedCause
+from ..diagnosis.types import Diagnosis, EarlierCause, NumberedCause
 from ..model import EVALUATED
+from ..record.findings import CheckResults
 from ..record.names import records_in
 from ..record.record import Record, RecordError
 from ..texts import t
-from .rules import roles, roles_of
+from .diagnosis_input import gather_input
+from .follow_up import FollowUp, open_causes
+from .rules import Rules, roles, roles_of
 
 _RECORDS_SEARCHED = 20
+_DAMAGE = (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError)
+
+
+class _Cloud(NamedTuple):
+    hosts: set[str]
+    zones: set[str]
+
+    def is_same_as(self, other: _Cloud) -> bool:
+        """Tell whether both share a tunnel zone. Host names are only the fallback, because two clouds may use the same ones."""
+        if self.zones and other.zones:
+            return not self.zones.isdisjoint(other.zones)
+        return not self.hosts.isdisjoint(other.hosts)
 
 
 class DiagnosedRun:
     """What a run has seen. Raises LookupError, TypeError, ValueError or AttributeError for a damaged diagnosis."""
 
     def __init__(self, record: Record, diagnosis: Diagnosis) -> None:
-        self.hosts = set(record.hosts())
-        self.zones = set(diagnosis.get("zones", ()))
-        self.roots = [(str(cause["title"]), set(map(entry_key, cause["findings"]))) for cause in diagnosis["causes"]]
+        self.cloud = _Cloud(set(record.hosts()), set(diagnosis.get("zones", ())))
         self.since: dict[FindingKey, str] = {}  # when each failure's cause was first seen
         self.hurt: dict[FindingKey, frozenset[str]] = {}  # the affected hosts; not VMs, because they come and go behind an old cause
         for cause in diagnosis["causes"]:
@@ -40,17 +55,11 @@ class DiagnosedRun:
             self.since |= dict.fromkeys(keys, since)
             self.hurt |= dict.fromkeys(keys, frozenset(cause["impact"]["hosts"]))
 
-        self._seen_hosts = {"", *self.hosts} - absent_hosts(diagnosis.get("out_of_service", ()))
+        self._seen_hosts = {"", *self.cloud.hosts} - absent_hosts(diagnosis.get("out_of_service", ()))
         self._set_aside = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
         self._blind_spots = {(check, host) for gap in diagnosis["unknown"] for check in gap["checks"] for host in gap["hosts"] or [""]}
         self._extent = diagnosis["kind"], diagnosis["verdict"]["scope"], bool(diagnosis["verdict"]["tested_pairs"])
         self._evaluated = {check for check, counts in diagnosis["counts"]["by_check"].items() if any(map(counts.get, EVALUATED))}
-
-    def is_of_same_cloud(self, other: DiagnosedRun) -> bool:
-        """Whether the runs share a tunnel zone. Host names are only the fallback, because two clouds may use the same ones."""
-        if self.zones and other.zones:
-            return not self.zones.isdisjoint(other.zones)
-        return not self.hosts.isdisjoint(other.hosts)
 
     def rules_out(self, key: FindingKey, other: DiagnosedRun) -> bool:
         """Whether this run was able to detect the other run's failure `key`, and did not find it."""
@@ -60,19 +69,49 @@ class DiagnosedRun:
         return has_looked and could_see and key not in self.since and key not in self._set_aside
 
 
-def diagnose_with_history(inputs: DiagnosisInput, record: Record) -> Diagnosis:
-    """Build the diagnosis with the age of each cause. Ages never change the verdict."""
-    ageless = build_diagnosis(inputs)
+def diagnose_with_history(record: Record, rules: Rules, results: Mapping[str, CheckResults]) -> Diagnosis:
+    """Build the diagnosis with the age of each cause, and with what became of the earlier ones."""
+    inputs = gather_input(record, rules, results)
+    diagnosis = _diagnose_with_ages(inputs, record)
+    earlier = _earlier_causes(record, inputs.zones)
+    return FollowUp(record, rules, results.values(), diagnosis).with_outcomes(earlier) if earlier else diagnosis
+
+
+def checks_to_follow_up(record: Record, zones: Collection[str]) -> set[str]:
+    """Return the checks that found the earlier causes. Counting their passes is not enough to call a cause fixed."""
+    return {root["check"] for cause in _earlier_causes(record, zones) for root in cause["findings"]}
+
+
+def _earlier_records(record: Record) -> list[Path]:
+    """Return the records to compare this one with, newest first."""
     records = records_in(record.path.parent)
-    if record.path not in records[1:] or not record.run.playbook.has_history or inputs.times["seconds"] is None:
+    if record.path not in records or not record.run.playbook.has_history:
+        return []
+    return list(reversed(records[: records.index(record.path)]))[:_RECORDS_SEARCHED]
+
+
+def _earlier_causes(record: Record, zones: Collection[str]) -> list[EarlierCause]:
+    """Return the causes that the last run on this cloud left open, even if it was limited or interrupted."""
+    cloud = _Cloud(set(record.hosts()), set(zones))
+    for path in _earlier_records(record):
+        with contextlib.suppress(*_DAMAGE):  # _run_before() reports it
+            earlier = Record.open(path)
+            if earlier.run.playbook.has_history and "diagnosis.json" in earlier.files.names():
+                diagnosis = earlier.read_json("diagnosis.json")
+                if cloud.is_same_as(_Cloud(set(earlier.hosts()), set(diagnosis.get("zones", ())))):
+                    return open_causes(diagnosis, earlier.hosts())
+    return []
+
+
+def _diagnose_with_ages(inputs: DiagnosisInput, record: Record) -> Diagnosis:
+    ageless = build_diagnosis(inputs)
+    earlier = _earlier_records(record)
+    if not earlier or inputs.times["seconds"] is None:
         return ageless
     now = DiagnosedRun(record, ageless)
-    before, notes = _run_before(now, records[: records.index(record.path)], inputs.scope)
+    before, notes = _run_before(now, earlier, inputs.scope)
     if before is None:
         return {**ageless, "history": notes}
-    gone = [title for title, roots in before.roots if all(now.rules_out(root, before) for root in roots)]
-    if gone and not record.run.recheck.hosts:  # a recheck tells what was fixed in its own words
-        notes.insert(0, t("history.gone", title=gone[0], more=len(gone) - 1))
     dated = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now)) if ageless["causes"] else ageless
     return {**dated, "history": notes}
 
@@ -80,13 +119,13 @@ def diagnose_with_history(inputs: DiagnosisInput, record: Record) -> Diagnosis:
 def _run_before(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple[DiagnosedRun | None, list[str]]:
     """The last diagnosed run on the same cloud that was not narrower, and a note if a later record was unusable."""
     notes = []
-    for path in reversed(earlier[-_RECORDS_SEARCHED:]):
+    for path in earlier:
         try:
             run = _read_unless_narrower(Record.open(path), scope)
-        except (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError):
+        except _DAMAGE:
             notes.append(t("history.damaged", record=path.name))
             continue
-        if run and run.is_of_same_cloud(now):
+        if run and run.cloud.is_same_as(now.cloud):
             return run, notes[:1]
         if run:
             notes.append(t("history.foreign", record=path.name))

@@ -19,7 +19,7 @@ from __future__ import annotations
 import contextlib
 import gc
 import json
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from itertools import chain
 from typing import Any, NamedTuple
 
@@ -167,7 +167,7 @@ def diagnose(record: Record) -> Diagnosis:
 @without_garbage_collection()
 def _build_diagnosis(record: Record) -> Diagnosis:
     rules = Rules.of(record)
-    return diagnose_with_history(gather_input(record, rules, results_by_role(record, roles_of(record), rules)), record)
+    return diagnose_with_history(record, rules, results_by_role(record, roles_of(record), rules))
 
 
 @without_garbage_collection()
@@ -224,16 +224,6 @@ def compare(before: Record | Past, after: Record, threshold: Threshold = "fail",
 def outages_so_far(record: Record, host: str) -> list[str]:
     """A line for each outage that a host has seen in a watch that is still running."""
     return watch.outages(host, facts_of(record, host, skip=SUBSYSTEMS.keys() - {"watch"})["watch"] or ())
-
-
-def seconds_watched(record: Record, hosts: Iterable[str]) -> int:
-    """For how long all of these hosts were sampled, without the breaks between calls; 0 if one of them was not."""
-
-    def seconds_of(host: str) -> int:
-        all_series = facts_of(record, host)["watch"] or ()
-        return max((series["samples"] for series in all_series), default=0)
-
-    return min(map(seconds_of, hosts), default=0)
 
 
 def _comparison_side(record: Record) -> Side:

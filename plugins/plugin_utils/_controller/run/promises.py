@@ -15,7 +15,7 @@ LARGE_CLOUD_PORTS = 200  # the promises of a smaller one take under a second
 
 def is_large_run(record: Record, topology: Topology) -> bool:
     """Whether the run asks the hosts of a cloud whose promises are slow to verify."""
-    return record.run.collects and len(topology.ports) >= LARGE_CLOUD_PORTS
+    return record.run.playbook.collects and len(topology.ports) >= LARGE_CLOUD_PORTS
 
 
 def verified(reading: Record, run: Record, topology: Topology) -> list[TopologyProblem]:

@@ -24,6 +24,7 @@ from .confirmation.review import Look, Review
 from .diagnosis_input import checks_needing_quiet_subjects, command_line, with_suppression
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
+from .history import checks_to_follow_up
 from .host_facts import topology_of
 from .rules import Rules, checks_of_trace, roles_of
 from .server_names import directory_of
@@ -132,6 +133,7 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], rules: Rules, ever
     facts.overview.save(facts.record, rules)
     host_roles = facts.overview.roles
     evaluator = Evaluator(facts.of_hosts, facts.of_fleet, rules.limits)
+    followed_up = checks_to_follow_up(facts.record, facts.overview.zones)
     by_role = {}
     for role in roles:
         checks = rules.checks_of(role)
@@ -141,6 +143,8 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], rules: Rules, ever
             try:
                 evaluation = evaluator.evaluate(check)
                 hosts |= _add_quiet(results, check, evaluation, host_roles, rules)
+                if check.id in followed_up:
+                    results.followed_up[check.id] = [QuietSubject(one.subject(), one.status, one.reason, {}) for one in evaluation.quiet]
             except Exception as error:  # one broken check must not take the others along
                 evaluation = Evaluation([crash_finding(check, "", error)], [])
             if evaluation.findings:

@@ -16,7 +16,6 @@ from pathlib import Path
 
 from ..record.record import Record
 from .confirmation.review import Questions, Review
-from .diagnosis_input import gather_input
 from .early import EarlyCauses
 from .facts import LoadedFacts
 from .garbage import without_garbage_collection
@@ -86,7 +85,7 @@ class _Stages:
     def _show(self, review: Review) -> None:
         if self._available is None:  # nothing more can be learned about the suspicions
             review = review.concluded(self._record, self._rules)
-        if self._record.run.collects:
+        if self._record.run.playbook.collects:
             self._early.show_confirmed(review, self._rules)
 
     def _with_promises(self, preliminary: Review) -> Review:
@@ -102,4 +101,4 @@ class _Stages:
             return
         record.assume({"finished": record.run.started})  # only a finished run sorts its causes by age
         with contextlib.suppress(Exception):  # the report will meet the same error and say so
-            drawings_for(diagnose_with_history(gather_input(record, self._rules, results), record), record, self._rules)
+            drawings_for(diagnose_with_history(record, self._rules, results), record, self._rules)

@@ -66,7 +66,6 @@ word:
   next: next
   note: note
   record: record
-  fixed: fixed
   fleet: the fleet
   and: "{first} and {last}"
   more: … and {n} more
@@ -337,7 +336,7 @@ gap:
 next:
   bug: an internal error occurred
   bug_do: please report the lines under tool_errors
-  recheck: after each fix
+  after_fix: after each fix
   silent: to see why {host} does not answer
   connectivity: to test the tunnels with real packets
   trace: if one VM can't reach another
@@ -386,9 +385,9 @@ objection:
   accept: "To accept that, write a waiver with `{keys}`."
 
 history:
+  verdict: ["{verdict}; {n:earlier cause} not checked again", "{verdict}"]
   new: new
   since: seen since {time}
-  gone: ["no longer seen, with {more:more cause}: {title}", "no longer seen: {title}"]
   damaged: the earlier record {record} is damaged, and was passed over
   foreign: the earlier record {record} is of another cloud, and was passed over
 
@@ -401,16 +400,27 @@ repair:
   replay: a repair needs the real hosts, and midonet_replay is set
   other_cloud: "{url} has other tunnel zones than the inventory's cloud: check MIDO_API_URL"
 
-recheck:
-  hosts: ["recheck {n:host} of {total}: {hosts}; excluded from this run: {left}", "recheck {n:host} of {total}: {hosts}"]
-  fixed: ["fixed: {n:cause}, {gone:symptom} gone", "fixed: {n:cause}"]
-  unseen: "not seen in {seconds} s: {n:cause}"
-  unseen_cause: "not seen in {seconds} s: {title}"
-  improved: "now only a warning: {n:cause}"
-  still: "not fixed: {n:cause}"
-  new: "new: {n:cause}"
-  unsure: "could not be checked: {n:cause}"
-  same: nothing changed
+earlier:
+  fixed: "fixed: {title}"
+  unseen: "not seen in {seconds} s: {title}"
+  improved: "now only a warning: {title}"
+  replaced: "may persist as a new cause on the same host: {title}"
+  unchecked: "not checked again ({reason}): {title}"
+  more: "{n:more earlier cause}, of which {gone} gone: see earlier_causes in diagnosis.json"
+
+unchecked:
+  interrupted: the run was interrupted
+  left_out: this run leaves out {hosts}
+  silent: "{hosts} did not answer"
+  out_of_service: "out of service: {hosts}"
+  no_test: needs -e midonet_connectivity=true
+  no_check: this run leaves out the check {check}
+  threshold: the threshold {name} has changed
+  short_watch: needs a watch with -e midonet_minutes={minutes}
+  broken_watch: the watch sampled only {seconds} s
+  waived: it is waived
+  unconfirmed: its check has an unconfirmed result
+  no_subject: "{check} has no result for {subject}"
 
 watch:
   plan: "{n:host} for {seconds} s; Ctrl-C ends it with what was seen"

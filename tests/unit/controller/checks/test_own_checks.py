@@ -12,7 +12,6 @@ import jsonschema
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, load_checks
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import recheck
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
@@ -82,9 +81,9 @@ def test_the_reports_show_label_and_proof(record: Record, diagnosis: dict[str, A
     assert "100% /var/lib/zookeeper" in of_quota
 
 
-def test_recheck_watches_an_own_rate(diagnosis: dict[str, Any]) -> None:
-    assert recheck.seconds_to_watch(diagnosis) > 0
-    assert recheck.seconds_to_watch({**diagnosis, "own_checks": {}}) == 0
+def test_an_own_rate_is_watched_after_a_fix(diagnosis: dict[str, Any]) -> None:
+    assert diagnosis["next"][0]["do"].endswith("-e midonet_minutes=2")
+    assert sum("midonet_minutes" in cause["confirm"][0] for cause in diagnosis["causes"]) == 1
 
 
 def test_a_copy_of_the_record_gives_the_same_diagnosis(record: Record, diagnosis: dict[str, Any], tmp_path: Path) -> None:

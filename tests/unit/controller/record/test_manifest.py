@@ -57,6 +57,11 @@ def test_the_blanks_of_an_anonymised_record_are_no_problem(tmp_path):
     assert (record.run, record.problems) == (Run(), [])
 
 
+def test_retired_keys_are_no_problem(tmp_path):
+    record = opened(tmp_path, in_worker=True, recheck={"record": "/records/1", "hosts": ["gw1"]})
+    assert (record.run, record.problems) == (Run(), [])
+
+
 def test_the_diagnosis_lists_a_problem_until_it_is_fixed(tmp_path):
     assert pipeline.diagnose(opened(tmp_path, left_out="two"))["coverage"]["unread"] == ["manifest.json: left_out: is text, not a number"]
     assert pipeline.diagnose(opened(tmp_path, left_out=2))["coverage"]["unread"] == []
@@ -64,9 +69,9 @@ def test_the_diagnosis_lists_a_problem_until_it_is_fixed(tmp_path):
 
 def test_every_kind_of_run_is_in_the_table():
     kinds = yaml.safe_load(DOCUMENTATION)["options"]["kind"]["choices"]
-    assert {playbook.name for playbook in PLAYBOOKS} == {*kinds, "analyse", "recheck"}
+    assert {playbook.name for playbook in PLAYBOOKS} == {*kinds, "analyse"}
 
 
-def test_printed_commands_leave_out_the_options_that_recheck_refuses(tmp_path):
+def test_printed_commands_leave_out_the_options_that_troubleshoot_refuses(tmp_path):
     record = opened(tmp_path, kind="trace", given={"midonet_probe": "true", "midonet_since": "1h", "midonet_host_deadline": "90"})
     assert results.command_line(record) == {"midonet_host_deadline": "90", "inventory": []}

@@ -112,7 +112,7 @@ def _restore_interface(topology: Topology, wanted: NeutronPort, address: str) ->
         return _NO_COMMAND
     requests = api_repairs.recreate(api_repairs.PORTS, wanted.id)
     requests.append(api_repairs.add_interface(str(wanted.device_id), wanted.id, subnet.id))
-    purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then recheck for extra routes that used it."
+    purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then check for extra routes that used it."
     return rebuild(topology, wanted.id, purpose, requests)
 
 
@@ -189,7 +189,7 @@ def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronP
 
 def _restore_gateway(topology: Topology, router: str, port: NeutronPort) -> str:
     """The fix that restores a gateway in MidoNet only. A new one in Neutron would have a port that the NAT rules do not match."""
-    purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then recheck for extra routes that used it."
+    purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then check for extra routes that used it."
     return _relink(topology, port, router) or rebuild(topology, port.id, purpose, api_repairs.recreate_gateway(router, port.id))
 
 

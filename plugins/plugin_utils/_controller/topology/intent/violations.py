@@ -77,7 +77,7 @@ def _one_per_lost_object(problems: Sequence[Problem]) -> list[Problem]:
     merged = []
     for first, *others in losses.values():
         vms = list(dict.fromkeys(vm for problem in (first, *others) for vm in problem.vms))
-        fix = f"{first.fix} Then recheck: {first.subject} has lost {len(others) + 1} parts in all."
+        fix = f"{first.fix} Then check again: {first.subject} has lost {len(others) + 1} parts in all."
         merged.append(replace(first, fix=fix, vms=vms) if others else first)
     return merged + [problem for problem in problems if problem.kind is not Kind.MISSING_CHAIN]
 
