@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible.plugins.action.normal import ActionModule as OrdinaryModule
 
+from ..plugin_utils._controller.actions import dry_run
 from ..plugin_utils._controller.actions.errors import UserError, lacks_packages
 from ..plugin_utils._controller.actions.requirements import missing_packages
 
@@ -31,6 +32,8 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
         arguments = dict(self._task.args)
         expression = arguments.pop("query", None)
         try:
+            if dry_run.is_set(task_vars or {}, self._templar.template):
+                raise UserError(dry_run.UNSUPPORTED)
             query = Query(str(expression), documented("flows_info")) if expression else None
             self._task.args = arguments
             result: dict[str, Any] = super().run(tmp, task_vars)

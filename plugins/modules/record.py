@@ -40,9 +40,9 @@ options:
     elements: path
     default: []
   kind:
-    description: The kind of run; V(role) for a role used alone, V(plan) to print what would be run.
+    description: The kind of run; V(role) for a role used alone.
     type: str
-    choices: [troubleshoot, smoke, watch, split, gather, merge, plan, role, locate, trace, compare, repair]
+    choices: [troubleshoot, smoke, watch, split, gather, merge, role, locate, trace, compare, repair]
     default: troubleshoot
   roles:
     description: The roles whose checks are evaluated. By default, the run's options decide.

@@ -94,17 +94,6 @@ def test_a_record_to_give_away(shop, judged):
 
 
 @pytest.mark.representative
-def test_a_plan_asks_nobody(shop):
-    ended = shop.play("plan", "-e", "midonet_skip_evidence=underlay.ip_link")
-    assert ended.code == 0, ended.output
-    (record,) = shop.records()
-    assert not (record / "hosts").exists()
-    scripts = sorted((record / "plan").glob("*.sh"))
-    assert len(scripts) == len(ended.lines) - 1
-    assert not any("ip -s link" in script.read_text() for script in scripts)
-
-
-@pytest.mark.representative
 def test_two_records(shop, judged):
     """The same fleet a second time is no news; what broke since is, and ends with 2."""
     (record,) = shop.records()

@@ -21,7 +21,7 @@ from ansible.utils.display import Display
 from ..texts import t
 from ..topology import progress
 from . import display as terminal
-from . import errors
+from . import dry_run, errors
 from .bytecode import cached_bytecode
 from .current_run import current_run
 from .requirements import missing_packages
@@ -44,6 +44,8 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     _supports_diff = False
     _supports_async = False
 
+    is_skipped_in_dry_run = False  # otherwise the action refuses midonet_dry_run
+
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Called by Ansible."""
         if missing_packages():
@@ -57,8 +59,10 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             except AnsibleError as error:  # asynchronous use
                 raise errors.UserError(str(error)) from error
             result.update(changed=False)
+            is_dry_run = current_run().playbook.is_dry_run or dry_run.is_set(variables, self.template)
+            act = self.act_in_dry_run if is_dry_run else self.act
             with progress.shown_by(self.say):
-                result.update(self.act(dict(self._task.args), variables))
+                result.update(act(dict(self._task.args), variables))
             return result
         except errors.UserError as error:
             display.vvv(errors.full_text(error))
@@ -70,6 +74,12 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Do the work and return the result of the task."""
         raise NotImplementedError
+
+    def act_in_dry_run(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Skip the tasks that follow once a dry run has written its scripts, and refuse all others."""
+        if self.is_skipped_in_dry_run and current_run().playbook.is_dry_run and not self.is_in_users_playbook():
+            return {"msg": "skipped in a dry run"}
+        raise errors.UserError(dry_run.UNSUPPORTED)
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Result of the task when our own code failed."""

@@ -127,6 +127,8 @@ class TaskHost:
 class ActionModule(HostAction):
     """Runs the commands of one round and records what they print."""
 
+    is_skipped_in_dry_run = True
+
     _record: Record
 
     def is_in_users_playbook(self) -> bool:

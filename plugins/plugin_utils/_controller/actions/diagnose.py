@@ -26,6 +26,8 @@ from .settings import is_in_worker
 class ActionModule(FleetAction):
     """Evaluates any remaining checks, finds the causes and writes the reports."""
 
+    is_skipped_in_dry_run = True
+
     @common.as_user_error()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         options = public.read(Options, task_vars, self.template)

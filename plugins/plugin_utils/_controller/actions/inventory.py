@@ -11,9 +11,9 @@ from typing import Any
 from ..record.manifest import PlannedHost
 from ..record.untrusted import as_dict
 from ..schema import did_you_mean
-from . import common, layers
+from . import common, dry_run, layers
 from .errors import UserError
-from .options import GroupOptions
+from .options import GroupOptions, Template
 
 Hosts = dict[str, PlannedHost]  # by inventory name
 
@@ -25,7 +25,8 @@ class Inventory:
     batch    the hosts that run the task: those of the batch that have not failed
     """
 
-    def __init__(self, task_vars: Mapping[str, Any], options: GroupOptions) -> None:
+    def __init__(self, task_vars: Mapping[str, Any], options: GroupOptions, template: Template) -> None:
+        self._template = template
         self._vars = task_vars
         self._group_names = options.group_names
         self._groups: Mapping[str, list[str]] = task_vars.get("groups", {})
@@ -54,8 +55,17 @@ class Inventory:
         for host in sorted(common.play_hosts(self._vars)):
             groups = [group for group, members in self.members.items() if host in members] or list(fallback)
             if groups:
-                hosts[host] = _planned_host(self._vars, host, groups)
+                hosts[host] = _planned_host(self._variables_of(host), groups)
         return hosts
+
+    def _variables_of(self, host: str) -> Mapping[str, Any]:
+        """Return a host's variables as written. Raises UserError if they ask for a dry run, and this is none."""
+        variables: Mapping[str, Any] = {}
+        with contextlib.suppress(Exception):  # an inventory may hold variables that cannot be evaluated; they matter to Ansible, not here
+            variables = self._vars["hostvars"].raw_get(host)
+        if dry_run.is_set(variables, self._template) and not dry_run.is_set(self._vars, self._template):
+            raise UserError(dry_run.PARTIAL)
+        return variables
 
     def hosts_of_batch(self, hosts: Hosts) -> Hosts:
         """The hosts that a role asks under `serial`: those of the batch, and the play's servers and gateways.
@@ -83,11 +93,8 @@ class Inventory:
                 raise UserError(f"{option}={name}: the group {name} is empty")
 
 
-def _planned_host(task_vars: Mapping[str, Any], host: str, groups: list[str]) -> PlannedHost:
+def _planned_host(variables: Mapping[str, Any], groups: list[str]) -> PlannedHost:
     """A host's address and labels, such as its rack, from the inventory."""
-    variables: Mapping[str, Any] = {}
-    with contextlib.suppress(Exception):  # an inventory may hold variables that cannot be evaluated; they matter to Ansible, not here
-        variables = task_vars["hostvars"].raw_get(host)
     address = variables.get("ansible_host")
     address_is_literal = isinstance(address, str) and "{{" not in address
     labels = {str(key): str(value) for key, value in as_dict(variables.get("midonet_labels")).items()}

@@ -35,6 +35,8 @@ _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 class ActionModule(FleetAction):
     """Keeps the findings in the record and prints one line."""
 
+    is_skipped_in_dry_run = True
+
     @common.as_user_error()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         role = str(arguments.get("role") or "")
@@ -63,7 +65,7 @@ class ActionModule(FleetAction):
         rules = Rules.of(record, same_run=True)
         self._note_checks_of_other_roles(rules.checks, role)
         needed_for = {check.id: check.definition.report.needed_for for check in rules.checks}
-        inventory = Inventory(task_vars, public.read(public.GroupOptions, task_vars, self.template))
+        inventory = Inventory(task_vars, public.read(public.GroupOptions, task_vars, self.template), self.template)
         groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
         how_to_ask = _how_to_ask(inventory, record.hosts(), groups)
         entries = [_as_dict(finding, needed_for.get(finding.check, ()), how_to_ask) for finding in findings if finding.status != "skipped"]

@@ -195,6 +195,7 @@ class Options(CommandOptions, frozen=True):
     after: _Path = ""  # the later one
     since: Annotated[Since, _since, Meta(description="a duration such as 2h, or a past time such as 2026-11-22T03:00")] | None = None
     anonymise: _Switch = False  # analyse a copy without names and addresses, for sharing
+    dry_run: _Switch = False  # only write the scripts that the hosts would run
     color: Annotated[Literal["auto", "always", "never"], _word, Meta(description="one of")] = "auto"
 
     minutes: Annotated[float, _number, _between(0.05, LONGEST_WATCH_MINUTES, "minutes")] | None = None  # to watch

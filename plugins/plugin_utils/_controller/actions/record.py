@@ -27,6 +27,7 @@ from msgspec import structs
 from ....module_utils._host.collector.command import Command
 from ....module_utils._host.collector.script import compile_script
 from ....module_utils._host.collector.stream import NOT_RUN, decode
+from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from .. import COLLECTION
 from ..diagnosis.types import Diagnosis
 from ..record import merge
@@ -34,7 +35,7 @@ from ..record.commands import select
 from ..record.files import Directory
 from ..record.manifest import Criteria, PlannedHost, Tool, Wait
 from ..record.names import records_in, safe_name
-from ..record.playbooks import RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
+from ..record.playbooks import DRY_RUN, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
 from ..record.record import Record, RecordError
 from ..record.untrusted import as_dict
 from ..run import pipeline
@@ -42,7 +43,7 @@ from ..run.host_facts import facts_of
 from ..run.rules import collection_edges
 from ..schema import FileError, did_you_mean
 from ..texts import count, plain, t
-from . import common, current_run, display, lookup, readers, second_look, slices, waiting, watch
+from . import common, current_run, display, dry_run, lookup, readers, second_look, slices, waiting, watch
 from . import options as public
 from .base import FleetAction
 from .errors import NAME, UserError, one_line
@@ -65,6 +66,8 @@ _MAX_NOTES = 5  # lines to print about a merge
 class ActionModule(FleetAction):
     """One method for each state of the module."""
 
+    is_skipped_in_dry_run = True
+
     @common.as_user_error()
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         state = arguments.get("state", "open")
@@ -83,6 +86,17 @@ class ActionModule(FleetAction):
         if state not in states:
             raise UserError(f"record: state={state} is not one of {', '.join(states)}{did_you_mean(str(state), states, lists_known=False)}")
         return states[state](arguments, task_vars)
+
+    def act_in_dry_run(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Write the scripts if the playbook supports a dry run, and skip its later steps."""
+        state = arguments.get("state", "open")
+        if state in ("readers", "plan", "look", "close"):
+            return super().act_in_dry_run(arguments, task_vars)
+        if state != "open" or "dry_run" not in playbook_named(str(arguments.get("kind"))).options:
+            raise UserError(dry_run.UNSUPPORTED)
+        if not public.read_one(dry_run.OPTION, task_vars, self.template):
+            raise UserError(dry_run.PARTIAL)
+        return self.act(arguments, task_vars)
 
     def _open(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Validate options, inventory, commands and checks, then create the record."""
@@ -119,7 +133,7 @@ class ActionModule(FleetAction):
             **structs.asdict(criteria),
             **self._how_started(settings, is_tested),
             "tool": Tool(NAME, version()),
-            "kind": playbook.name,
+            "kind": DRY_RUN.name if options.dry_run else playbook.name,
             "started": _now(),
             "finished": None,
             "options": {"layers": options.layers, "host_deadline": options.host_deadline},
@@ -129,8 +143,10 @@ class ActionModule(FleetAction):
         }
         record = Record.create(self._new_path(options, len(hosts)), manifest)
         script_lines = write_scripts(record, commands, hosts.values(), options.host_deadline)
-        if playbook.is_dry_run:
+        if options.dry_run:
+            current_run.begin(record.path, DRY_RUN)
             self.say("\n".join([*script_lines, t("progress.planned")]))
+            return _result(record)
         return self._begin(record, playbook, settings, is_tested, task_vars)
 
     def _begin(
@@ -167,7 +183,7 @@ class ActionModule(FleetAction):
         for pattern in record.run.maintenance:
             if not fnfilter(known, pattern):
                 self.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, known, lists_known=False))
-        if not (_is_replay(task_vars) or record.run.playbook.is_dry_run or not record.run.playbook.asks_fleet):
+        if record.run.playbook.asks_fleet and not _is_replay(task_vars):
             lookup.ask_for_maintenance(record, self.note)
 
     def _how_started(self, settings: Settings, is_tested: bool) -> dict[str, Any]:
@@ -418,6 +434,8 @@ def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criter
             raise UserError(f"midonet_{name} needs the playbook connectivity, or midonet_connectivity=true in smoke, troubleshoot or watch")
     if not is_wanted:
         return False
+    if options.dry_run:
+        raise UserError("midonet_dry_run does not cover the connectivity test; --check reads the hosts and shows what it would create")
     if bool(options.external_address) != bool(options.external_target):
         raise UserError("the test of the gateways needs both midonet_external_address and midonet_external_target")
     if criteria.roles and "connectivity" not in criteria.roles:
@@ -544,6 +562,8 @@ def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[P
         for round_number in (1, 2):
             selected = readers.without_api_details(select(commands, groups, round_number, params=placeholders))
             write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
+    if record.run.watch_s:
+        write("watch", [command for command in commands if command.id == WATCH_COMMAND], hosts_per_combination.total())
     by_source = {
         "nsdb": (readers.NSDB_COMMAND,),
         "files": (readers.FILES_COMMAND,),

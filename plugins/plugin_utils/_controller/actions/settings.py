@@ -96,7 +96,7 @@ class Settings:
         self._default_limits = load_limits(layers.role_files("defaults", "main.yml"))
         public.refuse_unknown(self.extra_vars, self._default_limits)
         self.options = public.read(Options, task_vars, action.template)
-        self.inventory = Inventory(task_vars, self.options)
+        self.inventory = Inventory(task_vars, self.options, action.template)
 
     def is_asked_for(self, field: str) -> bool:
         """Whether -e sets this option to something other than its default. An inventory's value may be meant for other playbooks."""

@@ -24,6 +24,8 @@ _FAILING_STATUSES = {"fail": ("fail",), "warn": ("fail", "warn")}
 class ActionModule(BaseAction):
     """Derives the verdict from a record, or from one role's findings."""
 
+    is_skipped_in_dry_run = True
+
     def is_in_users_playbook(self) -> bool:
         return "findings" in self._task.args
 

@@ -53,17 +53,22 @@ _NOT_FOR_REPAIR = (
     "underlay.link_settings", "underlay.names", "underlay.resources", "underlay.security", "underlay.time_daemon", "zookeeper.log",
 )  # fmt: skip
 
+# What a playbook becomes with midonet_dry_run.
+DRY_RUN = Playbook("plan", is_dry_run=True)
+
 PLAYBOOKS = (
-    Playbook("troubleshoot", options=("connectivity", "minutes"), collects=True, shows_progress=True, shows_early_causes=True),
-    Playbook("smoke", options=("connectivity", "wait"), collects=True, shows_progress=True, is_brief=True),
-    Playbook("watch", options=("connectivity", "minutes"), collects=True, shows_progress=True, watches=True),
+    Playbook("troubleshoot", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, shows_early_causes=True),
+    Playbook("smoke", options=("connectivity", "wait", "dry_run"), collects=True, shows_progress=True, is_brief=True),
+    Playbook("watch", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, watches=True),
     Playbook("analyse"),
     Playbook("repair", options=("repair", "object"), diagnoses=False, shows_progress=True, skipped_commands=_NOT_FOR_REPAIR),
     Playbook("compare", options=("since",), reads_only_topology=True),
-    Playbook("plan", is_dry_run=True),
+    DRY_RUN,
     Playbook("role", is_role=True),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),
-    Playbook("gather", options=("handover", "slice"), collects=True, diagnoses=False, shows_progress=True, fetches=r"plan\.tar\.gz"),
+    Playbook(
+        "gather", options=("handover", "slice", "dry_run"), collects=True, diagnoses=False, shows_progress=True, fetches=r"plan\.tar\.gz"
+    ),
     Playbook("merge", options=("handover",), collects=True, fetches=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
     Playbook("locate", options=("probe", "debug_minutes", "since"), question=("vm",), skipped_commands=("underlay.names",)),
     Playbook(
@@ -82,7 +87,7 @@ PLAYBOOKS = (
 
 TOOL_OPTIONS = ("probe", "capture", "mm_trace", "debug_minutes")
 # A playbook that does not list one of these refuses it, so the commands that a report prints must not repeat them.
-RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object")
+RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run")
 
 
 def playbook_named(kind: str) -> Playbook:

@@ -69,7 +69,7 @@ def test_the_diagnosis_lists_a_problem_until_it_is_fixed(tmp_path):
 
 def test_every_kind_of_run_is_in_the_table():
     kinds = yaml.safe_load(DOCUMENTATION)["options"]["kind"]["choices"]
-    assert {playbook.name for playbook in PLAYBOOKS} == {*kinds, "analyse"}
+    assert {playbook.name for playbook in PLAYBOOKS} == {*kinds, "analyse", "plan"}
 
 
 def test_printed_commands_leave_out_the_options_that_troubleshoot_refuses(tmp_path):

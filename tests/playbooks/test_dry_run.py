@@ -1,0 +1,48 @@
+"""With midonet_dry_run, nothing contacts a host or prints a verdict."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from .shop import ROOT, Shop
+
+DRY = ("-e", "midonet_dry_run=true")
+SUPPORTED = {"troubleshoot", "smoke", "watch", "gather"}
+OTHERS = sorted({path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")} - SUPPORTED)
+
+
+@pytest.mark.parametrize("playbook", [pytest.param("troubleshoot", marks=pytest.mark.representative), "smoke", "watch", "gather"])
+def test_it_only_writes_the_scripts(shop: Shop, playbook: str) -> None:
+    ended = shop.play(playbook, *DRY, "-e", "midonet_skip_evidence=underlay.ip_link")
+    assert ended.code == 0 and ended.lines[-1].startswith("Nothing was run"), ended.output
+    (record,) = shop.records()
+    assert {path.name for path in record.iterdir()} == {"manifest.json", "plan"}
+    scripts = sorted((record / "plan").glob("*.sh"))
+    assert len(scripts) == len(ended.lines) - 1
+    assert not any("ip -s link" in script.read_text() for script in scripts)
+    assert (record / "plan/watch.sh").exists() == (playbook == "watch")
+
+
+@pytest.mark.newest_only
+@pytest.mark.parametrize("arguments", [*OTHERS, "gather -e midonet_handover=a1:/srv"])
+def test_other_playbooks_refuse_it(shop: Shop, arguments: str) -> None:
+    ended = shop.play(*arguments.split(), *DRY)
+    assert (ended.code, len(ended.lines), shop.records()) == (4, 1, []), ended.output
+    assert "midonet_dry_run" in ended.output
+
+
+@pytest.mark.newest_only
+@pytest.mark.parametrize("work", [{"roles": ["midonet.diagnostics.connectivity"]}, {"tasks": [{"midonet.diagnostics.flows_info": {}}]}])
+def test_roles_and_modules_refuse_it(shop: Shop, work: dict) -> None:
+    (shop.path / "own.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "vars": {"midonet_dry_run": True}, **work}]))
+    ended = shop.run("ansible-playbook", "own.yml", "-i", "fleet.yml")
+    assert ended.code != 0 and "midonet_dry_run only works" in ended.output and not shop.records(), ended.output
+
+
+@pytest.mark.newest_only
+def test_it_is_refused_for_a_part_of_the_fleet(shop: Shop) -> None:
+    (shop.path / "more.yml").write_text("compute: {hosts: {c2: {midonet_dry_run: true}}}")
+    ended = shop.play("troubleshoot", "-i", "more.yml")
+    assert ended.code == 4 and "only some hosts" in ended.output and not shop.records(), ended.output
