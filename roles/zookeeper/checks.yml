@@ -649,6 +649,7 @@ checks:
         servers one at a time.
       - Find the client in the ZooKeeper log and stop it. If it needs the connections, raise maxClientCnxns in zoo.cfg and restart the servers one at a time.
     report:
+      merges_healthy: true
       label: clients at the connection limit
       proof:
         module: zookeeper_info -a query=zookeeper.clients

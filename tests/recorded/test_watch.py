@@ -87,6 +87,23 @@ def test_a_loss_that_returns_under_another_check_is_not_fixed(records: dict[str,
     assert outcomes == {"underlay.watch.link": "unchecked", "bgp.session.stable": "replaced"}
 
 
+@pytest.mark.parametrize(
+    ("check", "subject", "outcome"),
+    [
+        ("underlay.packets.discarded", {"kind": "counter", "name": "UdpInCsumErrors", "key": "UdpInCsumErrors"}, "unseen"),
+        ("underlay.ping.peer", {"kind": "pair", "peer": "zk1"}, "unchecked"),
+    ],
+    ids=["a counter that stands still", "a pair that was not probed"],
+)
+def test_a_subject_without_a_finding(records, check, subject, outcome, tmp_path, monkeypatch) -> None:
+    diagnosis = run_on(10, records["outage"], tmp_path)
+    root = diagnosis["causes"][0]["findings"][0]
+    root.update(check=check, subject=root["subject"] | subject)
+    Record.open(tmp_path / "2026-12-10T03-00-00").write_json("diagnosis.json", diagnosis)
+    monkeypatch.setattr(follow_up, "_seconds_sampled", lambda _record, _host: 110)
+    assert run_on(11, records["healthy"], tmp_path, watch_s=120)["earlier_causes"][0]["outcome"] == outcome
+
+
 def test_each_outage_is_a_line(records: dict[str, Record]) -> None:
     assert pipeline.outages_so_far(records["healthy"], "zk1") == []
     lines = [line for line in pipeline.outages_so_far(records["pause"], "zk1") if line.endswith(" UTC  ZooKeeper on zk1: silent")]

@@ -8,10 +8,14 @@ import json
 from pathlib import Path
 
 import pytest
+import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from nova_edits import OUT_OF_DATAPATH, Edit, record_with, replaced, silent
+from nova_edits import OUT_OF_DATAPATH, READER, Edit, record_with, replaced, silent
+from simulator import generate, write
+
+from .test_second_look import WRONG_NAT
 
 
 def no_metadata(host: str) -> Edit:
@@ -77,8 +81,9 @@ def outcomes(diagnosis: dict) -> list[str]:
     return [cause["reason"] or cause["outcome"] for cause in diagnosis.get("earlier_causes", ())]
 
 
-WAIVER = {"check": "agent.metadata.*", "reason": "known", "until": "2099-01-01"}
+WAIVER = {"check": "overlay.*", "host": "compute1", "reason": "known", "until": "2099-01-01"}
 TAPS_DOWN = replaced("compute1", "underlay.ip_link", r"(tap[\w-]+: )<[^>]*>", r"\1<BROADCAST,MULTICAST>")
+NO_RULES = replaced(READER, "topology.nsdb", "(?s)### Rule.*", "")
 NO_LINKS = replaced("gw1", "underlay.ip_link", r"(?s).+", "nonsense")
 
 
@@ -86,12 +91,11 @@ NO_LINKS = replaced("gw1", "underlay.ip_link", r"(?s).+", "nonsense")
     ("fault", "edits", "manifest", "reason"),
     [
         (OLD, [OLD], {"roles": ["underlay"]}, "leaves out the check"),
-        (OLD, [OLD], {"waivers": [WAIVER]}, "waived"),
         (OLD, [], {"finished": None}, "interrupted"),
         (OLD, [NO_LINKS], {}, ""),
         (OUT_OF_DATAPATH, [OUT_OF_DATAPATH, TAPS_DOWN], {}, "missing, down or unused"),
     ],
-    ids=["layers", "waived", "interrupted", "unknown", "skipped"],
+    ids=["layers", "interrupted", "unknown", "skipped"],
 )
 def test_a_cause_is_not_fixed_unless_its_check_passes(fault, edits, manifest, reason, tmp_path):
     run(tmp_path, 10, [fault])
@@ -122,3 +126,25 @@ def test_a_pass_under_other_conditions_is_no_fix(changes, expected, tmp_path):
     record.write_json("diagnosis.json", diagnosis)
     record.update_manifest({"hosts": {**record.manifest["hosts"], "gw9": {"groups": ["gateway"]}}})
     assert outcomes(run(tmp_path, 11, [])) == expected
+
+
+@pytest.mark.parametrize(("edits", "outcome"), [([], "fixed"), ([WRONG_NAT, NO_RULES], "unchecked")])
+def test_a_virtual_object_is_only_fixed_in_a_whole_snapshot(edits, outcome, tmp_path):
+    run(tmp_path, 10, [WRONG_NAT])
+    assert {cause["outcome"] for cause in run(tmp_path, 11, edits)["earlier_causes"]} == {outcome}
+
+
+def test_a_waived_cause_is_not_fixed(tmp_path):
+    refused = run(tmp_path, 10, [OUT_OF_DATAPATH], waivers=[WAIVER])["ignored_waivers"][0]
+    _before, impact, _after = refused["remedy"].split("`")
+    assert outcomes(run(tmp_path, 11, [OUT_OF_DATAPATH], waivers=[WAIVER | yaml.safe_load(f"{{{impact}}}")])) == ["it is waived"]
+
+
+@pytest.mark.sweep
+@pytest.mark.parametrize("fault", ["C02", "S12", "S24", "S27", "S38"])
+def test_a_fix_may_change_the_subject(fault, tmp_path):
+    def outcomes_on(day: int, *faults: str) -> set[str]:
+        world, _expected = generate.fleet(14, "v5", 1, faults, laid=())
+        return set(outcomes(pipeline.diagnose(write.write(world, tmp_path / f"2026-12-{day}T03-00-00"))))
+
+    assert [outcomes_on(10, fault), outcomes_on(11, fault), outcomes_on(12)] == [set(), set(), {"fixed"}]

@@ -17,7 +17,7 @@ from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_k
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch, seconds_to_watch
 from ..diagnosis.types import CauseEntry, Diagnosis, EarlierCause, FindingEntry, FixOutcome
 from ..diagnosis.verdict import times
-from ..model import EVALUATED, Finding
+from ..model import EVALUATED, Finding, Subject
 from ..record.findings import CheckResults
 from ..record.record import Record
 from ..texts import plain, t
@@ -30,6 +30,10 @@ _KEPT_OPEN_S = 3 * 86400
 # A watch takes no samples between two calls.
 _LEAST_SAMPLED_SHARE = 2 / 3
 _MOST_LINES = 5
+# Their key and peer describe the fault, such as a duplicate ID, and change with its fix.
+_IDENTIFIED_BY_NAME = ("host", "service", "address")
+# A check covers all subjects of these kinds, so one that is no longer listed has no problem.
+_ALWAYS_COVERED = ("object", "counter", "address")
 _GONE = ("fixed", "unseen")
 
 
@@ -141,7 +145,10 @@ class FollowUp:
 
     def _missing_result(self, root: FindingEntry) -> Iterator[str]:
         results = self._results_for(root)
-        if not results and not self._has_checked_every_object(root):
+        if root["subject"]["kind"] == "object":  # it has no result while only other objects have problems
+            if not self._has_covered_topology(root["check"]):
+                yield t("unchecked.partial_topology")
+        elif not results:
             yield t("unchecked.no_subject", check=root["check"], subject=subject_of(root))
         for finding in results:
             if finding.waiver:
@@ -151,10 +158,11 @@ class FollowUp:
             elif finding.status == "fail" or finding.is_in_flux:
                 yield t("unchecked.unconfirmed")
 
-    def _has_checked_every_object(self, root: FindingEntry) -> bool:
-        """Tell whether the check covered the whole topology. It has no finding that passes while another object has a problem."""
-        is_whole = bool(self._diagnosis["counts"]["by_check"].get("topology.coverage", {}).get("pass"))
-        return is_whole and root["subject"]["kind"] == "object" and (root["check"], "") in self._by_host
+    def _has_covered_topology(self, check: str) -> bool:
+        """Tell whether a check of virtual objects saw them all. It also passes if the faulty one was not read, or not simulated."""
+        coverage = self._diagnosis["counts"]["by_check"].get("topology.coverage", {})
+        kinds = {finding.values.get("kind") for finding in self._by_host.get((check, ""), ())}
+        return any(map(coverage.get, EVALUATED)) and bool(kinds) and "not_simulated" not in kinds
 
     def _results_for(self, root: FindingEntry) -> list[Finding]:
         """Return the findings of this run that say what became of an earlier one."""
@@ -162,19 +170,26 @@ class FollowUp:
         if (check, subject) in self._by_key:
             return self._by_key[check, subject]
         on_host = self._by_host.get((check, subject.host), [])
-        # A fix can rename the subject, as when a port is bound to another interface.
-        renamed = [finding for finding in on_host if is_same_thing(subject, finding.subject)]
+        renamed = _renamed(subject, on_host)
         if renamed:
             return renamed
         undecided = [finding for finding in on_host or self._by_host.get((check, ""), []) if finding.status not in EVALUATED]
-        if undecided or not self._lists_only_problems(root):
+        if undecided or not self._may_vanish_when_fixed(root):
             return undecided
         return [finding for finding in on_host if finding.status == "pass"]
 
-    def _lists_only_problems(self, root: FindingEntry) -> bool:
-        """Tell whether the check has no finding of its own for a healthy subject, such as a counter that stands still."""
+    def _may_vanish_when_fixed(self, root: FindingEntry) -> bool:
+        """Tell whether a fixed subject may have no finding, like a counter that stands still or an address that was removed."""
         details = self._rules.details[root["check"]]
-        return details.merges_healthy or root["subject"]["kind"] in ("object", "counter")
+        return details.merges_healthy or root["subject"]["kind"] in _ALWAYS_COVERED
+
+
+def _renamed(subject: Subject, on_host: Sequence[Finding]) -> list[Finding]:
+    """Return the findings about a subject that its fix has changed, as when a port is bound to another interface."""
+    same = [finding for finding in on_host if is_same_thing(subject, finding.subject)]
+    if same or subject.kind not in _IDENTIFIED_BY_NAME:
+        return same
+    return [finding for finding in on_host if finding.subject.name == subject.name]
 
 
 def _followed_findings(results: Iterable[CheckResults], rules: Rules) -> list[Finding]:

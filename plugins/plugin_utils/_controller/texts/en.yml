@@ -420,6 +420,7 @@ unchecked:
   broken_watch: the watch sampled only {seconds} s
   waived: it is waived
   unconfirmed: its check has an unconfirmed result
+  partial_topology: only a part of the virtual topology was verified
   no_subject: "{check} has no result for {subject}"
 
 watch:
