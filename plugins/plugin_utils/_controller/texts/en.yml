@@ -13,6 +13,7 @@ nouns:
   check needs: ["# check needs", "# checks need"]
   command: ["# command", "# commands"]
   difference: ["# difference", "# differences"]
+  earlier cause: ["# earlier cause", "# earlier causes"]
   failure: ["# failure", "# failures"]
   finding: ["# finding", "# findings"]
   former cause: ["# former cause", "# former causes"]
@@ -406,7 +407,7 @@ earlier:
   improved: "now only a warning: {title}"
   replaced: "may persist as a new cause on the same host: {title}"
   unchecked: "not checked again ({reason}): {title}"
-  more: "{n:more earlier cause}, of which {gone} gone: see earlier_causes in diagnosis.json"
+  more: "{n:more cause} of earlier runs, {gone} of them gone: see earlier_causes in diagnosis.json"
 
 unchecked:
   interrupted: the run was interrupted
