@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
 from nova_edits import Edit, record_with, replaced, rewritten, silent
 
@@ -203,3 +204,12 @@ def test_the_connectivity_test_ends_a_doubt_only_if_it_used_all_uplinks_of_the_g
     listed = rewritten("gw2", "connectivity.stop", lambda text: f"{other_uplink}\n{text}")
     edits = [*answered_test(gw1=range(10, 30), gw2=range(30, 50)), listed]
     assert result(tmp_path, edits, name="ha2-black-hole-connectivity")[0] == expected
+
+
+@pytest.mark.parametrize(("through_gw2", "outcome"), [(range(30, 50), "fixed"), (range(0), "unchecked")])
+def test_an_uplink_is_fixed_only_if_the_next_test_uses_it(tmp_path, through_gw2, outcome):
+    cured = [*answered_test(gw1=range(10, 30), gw2=through_gw2), *samples([])]
+    for day, edits in ((10, []), (11, cured)):
+        record = record_with(tmp_path, edits, name="ha2-black-hole-connectivity")
+        diagnosis = pipeline.diagnose(Record.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")))
+    assert [cause["outcome"] for cause in diagnosis["earlier_causes"]] == [outcome]

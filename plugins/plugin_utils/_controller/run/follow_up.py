@@ -157,6 +157,8 @@ class FollowUp:
                 yield finding.reason or finding.status
             elif finding.status == "fail" or finding.is_in_flux:
                 yield t("unchecked.unconfirmed")
+            elif finding.status == "info" and self._rules.details[finding.check].shows:  # it saw no traffic either way
+                yield finding.message
 
     def _has_covered_topology(self, check: str) -> bool:
         """Tell whether a check of virtual objects saw them all. It also passes if the faulty one was not read, or not simulated."""
