@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from typing import get_args
 
 import msgspec
@@ -17,12 +17,13 @@ from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_k
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch, seconds_to_watch
 from ..diagnosis.types import CauseEntry, Diagnosis, EarlierCause, FindingEntry, FixOutcome
 from ..diagnosis.verdict import times
+from ..fleet.topology.problems import coverage_of
 from ..model import EVALUATED, Finding, Subject
 from ..record.findings import CheckResults
 from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import group_by
-from .host_facts import facts_of
+from .host_facts import facts_of, topology_of
 from .rules import Rules
 
 # Otherwise a host that was removed for good would be mentioned for ever.
@@ -162,9 +163,12 @@ class FollowUp:
 
     def _has_covered_topology(self, check: str) -> bool:
         """Tell whether a check of virtual objects saw them all. It also passes if the faulty one was not read, or not simulated."""
-        coverage = self._diagnosis["counts"]["by_check"].get("topology.coverage", {})
         kinds = {finding.values.get("kind") for finding in self._by_host.get((check, ""), ())}
-        return any(map(coverage.get, EVALUATED)) and bool(kinds) and "not_simulated" not in kinds
+        return bool(kinds) and "not_simulated" not in kinds and self._has_whole_snapshot
+
+    @cached_property
+    def _has_whole_snapshot(self) -> bool:
+        return coverage_of(topology_of(self._record)).complete
 
     def _results_for(self, root: FindingEntry) -> list[Finding]:
         """Return the findings of this run that say what became of an earlier one."""
