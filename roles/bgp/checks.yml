@@ -183,7 +183,7 @@ checks:
     subject: {kind: port, name: interface, key: key}
     keeps: [sample_hosts, sample_addresses]
     none_reason: needs an active uplink and a sample of flows
-    skip_when: not shares_state and failed > 0
+    skip_when: not shares_state and has_dropped_replies
     skip_reason: the gateways do not share their flow state, which topology.promises reports
     fails_when: >-
       shows_dropped_replies and ((completed == 0 and failed >= 3 and p_value <= limit('bgp_uplink_significance')) or lossy_servers >= 3)

@@ -2,7 +2,8 @@
 # As in the record ha-uplink-not-in-group of tests/recorded/gateways.
 id: G05
 title: One uplink is outside the edge router's stateful port group
-expect: {causes: [topology.promises@*], cards: 1}
+# The lab's VMs have floating IPs and no filters, so only the test's own port needs flow state.
+expect: {causes: [connectivity.gateway.replies@gw1>gw2, connectivity.gateway.replies@gw2>gw1], cards: 1}
 lab:
   tunnels: kernel
   connectivity: true

@@ -213,3 +213,9 @@ def test_an_uplink_is_fixed_only_if_the_next_test_uses_it(tmp_path, through_gw2,
         record = record_with(tmp_path, edits, name="ha2-black-hole-connectivity")
         diagnosis = pipeline.diagnose(Record.open(record.path.rename(tmp_path / f"2026-12-{day}T03-00-00")))
     assert [cause["outcome"] for cause in diagnosis["earlier_causes"]] == [outcome]
+
+
+@pytest.mark.parametrize(("drops", "is_blamed"), [([], True), ([dropped_reply("app1", "gw1", 9)], False)])
+def test_an_incomplete_port_group_explains_only_replies_that_are_dropped(tmp_path, drops, is_blamed):
+    causes, _outside = result(tmp_path, samples([*LOST, *drops]), name="ha-uplink-not-in-group")
+    assert ("bgp.uplink.delivery@gw2" in causes) == is_blamed

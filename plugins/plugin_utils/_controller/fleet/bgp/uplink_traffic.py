@@ -38,6 +38,7 @@ class UplinkTraffic(HostEntry, kw_only=True):
     sample_hosts: Annotated[list[str], "The hosts whose flows can tell more."]
     sample_addresses: Annotated[list[str], "The addresses of those flows."]
     shares_state: Annotated[bool, "Every gateway at which its replies may enter is sent their flow state."] = True
+    has_dropped_replies: Annotated[bool, "A gateway drops replies to what left through it."] = False
     has_bgp: Annotated[bool, "It has a BGP session, so the upstream router notices when it is shut down."] = False
     sent_one_way: Annotated[int, "Packets that left between the samples, if only keepalives came in and no flow has a reply (count)."] = 0
     sent_mean_bytes: Annotated[int, "Their mean size, in bytes."] = 0
@@ -70,9 +71,14 @@ def build_uplink_traffic(fleet: Fleet, conversations: list[Conversation]) -> Bui
             others = [conversation for port in traffic if port is not uplink for conversation in traffic[port]]
             entry = _uplink_traffic(fleet, uplink, own, others, list(gateways.values()))
             entry.shares_state = all(path.shares_state for path in return_paths.get(uplink.id, ()))
+            entry.has_dropped_replies = _has_dropped_replies(own)
             entry.has_bgp = _has_bgp(fleet, uplink)
             entries.append(entry)
     return from_samples(fleet, entries)
+
+
+def _has_dropped_replies(conversations: Sequence[Conversation]) -> bool:
+    return any(reply.flow.sent is None for conversation in conversations for reply in conversation.replies)
 
 
 def _has_bgp(fleet: Fleet, uplink: Port) -> bool:
