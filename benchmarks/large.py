@@ -1,16 +1,15 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What whole commands cost in a large cloud with a few faults, side by side with another commit.
+"""Measure whole commands in a large cloud with a few faults, side by side with another commit.
 
-    benchmarks/large.py 35c90b8f [--hosts 300] [--ports 10000] [--again troubleshoot smoke] [--keep DIRECTORY]
+    benchmarks/large.py 317e7abd [--hosts 300] [--ports 10000] [--repeat 3] [--only troubleshoot] [--keep DIRECTORY]
 
-A real ZooKeeper holds the generator's varied cloud, and the readers really run. All other answers are replayed. Three hosts are off, and
-a VM is out of its datapath. Tenants make 20 changes after the first troubleshoot.
+A real ZooKeeper holds the generator's varied cloud, and the readers really run. All other output is replayed. Three hosts are off, and
+a VM is out of its datapath. The hosts have no flows to replay.
 
-Times are processor seconds of ansible-playbook, its children and ZooKeeper, without the second looks, which are printed apart. The hosts
-have no flows to replay. Memory is that of the largest process. Each figure is from one run.
-The exit code is 1 if a target is missed, or if the builds name different causes.
+Processor time is that of ansible-playbook, all processes that it starts, and ZooKeeper. Memory is the peak of the proportional set size
+of those processes together, without ZooKeeper. Figures are medians. The exit code is 1 if the builds name different causes.
 """
 
 from __future__ import annotations
@@ -20,14 +19,13 @@ import contextlib
 import itertools
 import json
 import math
-import re
-import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
 import time
-from collections import Counter
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
@@ -36,169 +34,107 @@ from files import server_s
 from whole import Build
 
 # isort: split
-from moving import calls, changes, hosts
+from moving import calls, hosts
 from moving.cloud import Cloud
 from simulator import generate
 
 FAULTS = ("C14", "C14", "C14", "S29")
-CHANGES = (changes.boot, changes.delete, changes.migrate, changes.toggle_floating_ip)
-CONFIRMATION = "Second look"  # the play
-CAUSE_LINE = re.compile(r"^ *(found|cause|1\b)", re.IGNORECASE)
+PLAYBOOKS = ("troubleshoot", "smoke", "locate", "trace", "compare")
+FIGURES = {"wall_s": "wall time, s", "processor_s": "processor time, s", "shown_s": "until the VM is shown, s", "peak_mib": "memory, MiB"}
 
-# Appended to a build's actions/collect.py: the generated ensemble has three members, and the real server is alone.
+# The generated ensemble has three members, and the real server is alone.
 ONE_MEMBER = """
-if hasattr(readers, "Ensemble"):
-    _requested = readers.Ensemble.requested
-    def _requested_of_one(ensemble, *arguments):
-        return preceded_by('zookeeper_config() { echo "$ZOO_CFG"; }', _requested(structs.replace(ensemble, size=1), *arguments))
-    readers.Ensemble.requested = _requested_of_one
+_requested = Ensemble.requested
+def _requested_of_one(ensemble, *arguments):
+    return preceded_by('zookeeper_config() { echo "$ZOO_CFG"; }', _requested(msgspec.structs.replace(ensemble, size=1), *arguments))
+Ensemble.requested = _requested_of_one
 """
-# Appended too: promises that have waited for a look are verified within its play, and must count. Loading the first
-# topology again for them counts for the look, without which it would not happen.
-AFTER_LOOK = """
-with contextlib.suppress(ImportError):
-    import os
-    from ..run.stages import _Stages
-    def _timed(step):
-        def timed(stages, *arguments, **keywords):
-            if step.__name__ == "_with_promises" and stages._record.looks():
-                stages._facts.topology
-            began = time.process_time()
-            result = step(stages, *arguments, **keywords)
-            if stages._record.looks() and "PLAY_TIMES" in os.environ:
-                with open(os.environ["PLAY_TIMES"] + "-after-look", "a") as log:
-                    print(time.process_time() - began, file=log)
-            return result
-        return timed
-    _Stages._with_promises, _Stages._finish = _timed(_Stages._with_promises), _timed(_Stages._finish)
-"""
-# The kernel counts a parent's memory in its child's peak, so the parent must be small.
-MEASURED = """
-import resource, subprocess, sys
+# As a subreaper, it also counts the processes that outlive their parents.
+MEASURED = f"""
+import contextlib, ctypes, os, subprocess, sys
+ctypes.CDLL(None).prctl({whole.SET_CHILD_SUBREAPER}, 1)
 subprocess.run(sys.argv[1:])
-used = resource.getrusage(resource.RUSAGE_CHILDREN)
-print(used.ru_utime + used.ru_stime, used.ru_maxrss * 1024 / 1e6)
+with contextlib.suppress(ChildProcessError):
+    while True:
+        os.wait()
+print(sum(os.times()[2:4]))
 """
 
 
 class Run(NamedTuple):
-    record: Path
+    wall_s: float
     processor_s: float
-    looks_s: float
-    first_cause_s: float  # of wall time
-    largest_mb: float
-    causes: set[tuple[str, str]]  # check and host
+    shown_s: float
+    peak_mib: float
+    causes: frozenset[tuple[str, str]]  # check and host
 
 
 class Scene:
-    """A cloud that is being served. work: for each build's records and screens."""
+    """A cloud that is being served. work: for each run's record and screen."""
 
     def __init__(self, cloud: Cloud, port: int, config: Path, work: Path) -> None:
-        self.cloud, self.port, self.config, self.work = cloud, port, config, work
+        self.port, self.config, self.work = port, config, work
         self.hosts = hosts.ReplayedHosts(cloud)
         self.inventory = hosts.write_inventory(cloud.fleet, work / "inventory.json")
+        self.broken_port = ""  # as troubleshoot has named it
         self._numbers = itertools.count(1)
 
-    def change(self, count: int) -> None:
-        for change in itertools.islice(itertools.cycle(CHANGES), count):
-            changes.advance(change(self.cloud, self.cloud.take()))
-        self.hosts = hosts.ReplayedHosts(self.cloud)
-
-    def run(self, build: Build, playbook: str, **options: object) -> Run:
-        home = self.work / build.directory.name
-        home.mkdir(exist_ok=True)
-        screen = home / f"{next(self._numbers)}-{playbook}.txt"
-        command = [Path(sys.executable).with_name("ansible-playbook"), f"midonet.diagnostics.{playbook}"]
-        command += [] if playbook in ("analyse", "compare") else ["-i", self.inventory]
-        command += [f"-emidonet_{name}={value}" for name, value in options.items()]
+    def run(self, build: Build, playbook: str) -> Run:
+        """Run a playbook in a new directory, so that it has no history."""
+        home = self.work / f"{next(self._numbers)}-{build.directory.name}-{playbook}"
+        home.mkdir()
+        command = [Path(sys.executable).with_name("ansible-playbook"), f"midonet.diagnostics.{playbook}", "-i", self.inventory]
+        options = {"locate": [f"vm={self.broken_port}"], "trace": [f"from={self.broken_port}", "to=external"], "compare": ["since=10s"]}
+        command += [f"-emidonet_{option}" for option in options.get(playbook, ())]
         server_before_s = server_s(self.config)
-        lines = list(self._timed_lines(build, command, screen.with_suffix(".plays")))
-        used_s, largest_mb = map(float, lines.pop()[1].split())
-        used_s += server_s(self.config) - server_before_s
+        (*lines, (wall_s, used_s)), peak_mib = self._measure(build, command, home)
+        processor_s = float(used_s) + server_s(self.config) - server_before_s
+        (home / "screen.txt").write_text("".join(f"{seconds:6.1f}  {line}" for seconds, line in lines))
+        if errors := [line for _seconds, line in lines if line.startswith("error")]:
+            raise SystemExit(f"{home}: {errors[0]}")
 
-        by_play = seconds_by_play(screen.with_suffix(".plays"))
-        summary = [f"{seconds:6.1f} s of processor time: {play}\n" for play, seconds in by_play.items()]
-        screen.write_text("".join([*(f"{seconds:6.1f}  {line}" for seconds, line in lines), *summary]))
-        record = Path(str(options["record"])) if playbook == "analyse" else max(home.glob("records/2*"))
-        first_cause_s = next((seconds for seconds, line in lines if CAUSE_LINE.match(line)), math.nan)
-        return Run(record, used_s - by_play[CONFIRMATION], by_play[CONFIRMATION], first_cause_s, largest_mb, causes_of(record))
+        causes = [cause for file in home.glob("records/*/diagnosis.json") for cause in json.loads(file.read_text("utf-8"))["causes"]]
+        shown_s = math.nan
+        if playbook == "troubleshoot":
+            of_vm = next(cause for cause in causes if cause["findings"][0]["subject"]["kind"] == "port")
+            self.broken_port = of_vm["findings"][0]["subject"]["key"]
+            shown_s = next(seconds for seconds, line in lines if of_vm["title"][:40] in line)
+        roots = frozenset((finding["check"], finding["subject"]["host"]) for cause in causes for finding in cause["findings"])
+        return Run(wall_s, processor_s, shown_s, peak_mib, roots)
 
-    def _timed_lines(self, build: Build, command: list[object], play_times: Path) -> Iterator[tuple[float, str]]:
+    def _measure(self, build: Build, command: list[object], home: Path) -> tuple[list[tuple[float, str]], float]:
+        """Return each line of output with its time, and the peak of memory."""
         self.hosts.rewind()
-        with calls.received(self.hosts.answer) as of_calls:
+        with calls.received(self.hosts.answer) as of_calls, ThreadPoolExecutor() as threads:
             environment = {name: value for name, value in build.environment.items() if not name.startswith("OS_")} | of_calls
-            environment["ANSIBLE_CALLBACK_PLUGINS"] += f":{Path(__file__).with_name('callback_plugins')}"
-            environment |= {
-                "HOME": str(play_times.parent),
-                "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{self.port}",
-                "ZOO_CFG": str(self.config),
-                "SERVER_PID": subprocess.check_output(["pgrep", "-f", f"ServerMain {self.config}"], text=True).strip(),
-                "PLAY_TIMES": str(play_times),
-            }
+            environment |= {"HOME": str(home), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{self.port}", "ZOO_CFG": str(self.config)}
             streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
             began = time.monotonic()
-            with subprocess.Popen([sys.executable, "-c", MEASURED, *command], cwd=play_times.parent, env=environment, **streams) as process:
-                yield from ((time.monotonic() - began, line) for line in process.stdout)
-
-
-def seconds_by_play(play_times: Path) -> Counter[str]:
-    by_play: Counter[str] = Counter()
-    for (play, _wall_s, before_s), (*_next, after_s) in itertools.pairwise(map(json.loads, play_times.read_text().splitlines())):
-        by_play[play] += after_s - before_s
-    for log in play_times.parent.glob(f"{play_times.name}-after-look"):
-        by_play["Promises"] = sum(map(float, log.read_text().split()))
-        by_play[CONFIRMATION] -= by_play["Promises"]
-    return by_play
-
-
-def causes_of(record: Path) -> set[tuple[str, str]]:
-    diagnosis = json.loads((record / "diagnosis.json").read_text("utf-8"))
-    if diagnosis["tool_errors"]:
-        raise SystemExit(f"{record}: {diagnosis['tool_errors']}")
-    return {(finding["check"], finding["subject"]["host"]) for cause in diagnosis["causes"] for finding in cause["findings"]}
+            with subprocess.Popen([sys.executable, "-c", MEASURED, *command], cwd=home, env=environment, **streams) as process:
+                peak = threads.submit(whole.peak_mib, process)
+                return [(time.monotonic() - began, line) for line in process.stdout], peak.result()
 
 
 @contextlib.contextmanager
 def scene_of(host_count: int, ports: int, work: Path) -> Iterator[Scene]:
     world, _expected = generate.fleet(host_count, "v5", 1, FAULTS, laid=(), ports=ports)
-    cloud = Cloud(world, keeps_addresses=False)  # commits before the second look take a deleted port's address for a fault
+    cloud = Cloud(world, keeps_addresses=False)
     with tempfile.TemporaryDirectory(prefix="large-") as name, cloud.tree.served(Path(name, "zookeeper")) as port:
         yield Scene(cloud, port, Path(name, "zookeeper/zoo.cfg"), work)
 
 
-def evidence_of(record: Path) -> Path:
-    """A copy without what was derived from the first answers, or asked later."""
-    copy = Path(tempfile.mkdtemp(dir=record.parents[1]))
-    shutil.copy(record / "manifest.json", copy)
-    shutil.copytree(record / "hosts", copy / "hosts")
-    return copy
-
-
-def print_row(title: str, old: Run, new: Run, target: float, figure: str = "processor_s") -> bool:
-    """Returns whether the target is met, with the same causes and no more memory."""
-    ratio = getattr(new, figure) / getattr(old, figure)
-    is_met = ratio <= target and new.largest_mb <= old.largest_mb and new.causes == old.causes
-    costs = "".join(f"{getattr(run, figure):>8.1f} s{run.largest_mb:>6.0f} MB" for run in (old, new))
-    print(f"{title:<32}{costs}{new.looks_s:>7.1f} s{ratio:>7.2f}  {target}: {'met' if is_met else 'MISSED'}", flush=True)
-    if new.causes != old.causes:
-        print(f"  only one build names {sorted(new.causes ^ old.causes)}")
-    return is_met
-
-
-def rows(scene: Scene, builds: list[Build], again: list[str]) -> Iterator[bool]:
-    first = [scene.run(build, "troubleshoot") for build in builds]
-    yield print_row("first troubleshoot", *first, 0.6)
-    yield print_row("wall time to its first cause", *first, 0.33, "first_cause_s")
-    scene.change(20)
-    records = [(build, run.record) for build, run in zip(builds, first, strict=True)]
-    analysed = [scene.run(build, "analyse", record=evidence_of(record), layers="topology") for build, record in records]
-    yield print_row("analyse of the topology", *analysed, 0.45)
-    for playbook in again:
-        later = [scene.run(build, playbook) for build in builds]
-        yield print_row(f"{playbook} after 20 changes", *later, 0.45)
-        if playbook == "troubleshoot":
-            pairs = zip(records, later, strict=True)
-            yield print_row("compare", *(scene.run(build, "compare", before=one, after=run.record) for (build, one), run in pairs), 0.5)
+def compare(scene: Scene, builds: list[Build], playbook: str, repeat: int) -> bool:
+    """Run both builds in turns, and print the figures. Returns whether all runs name the same causes."""
+    turns = [[scene.run(build, playbook) for build in builds] for _turn in range(repeat)]
+    print(f"{playbook:<28}" + "".join(f"{build.name:>12}" for build in builds) + f"{'ratio':>8}")
+    for figure, title in FIGURES.items():
+        old, new = (statistics.median(getattr(turn[side], figure) for turn in turns) for side in (0, 1))
+        if not math.isnan(old):
+            print(f"  {title:<26}{old:>12.1f}{new:>12.1f}{new / old:>8.2f}", flush=True)
+    causes = {run.causes for turn in turns for run in turn}
+    if len(causes) > 1:
+        print(f"  only some runs name {sorted(frozenset.union(*causes) - frozenset.intersection(*causes))}")
+    return len(causes) == 1
 
 
 def main() -> int:
@@ -206,17 +142,16 @@ def main() -> int:
     parser.add_argument("commit", help="the other build")
     parser.add_argument("--hosts", type=int, default=300)
     parser.add_argument("--ports", type=int, default=10_000)
-    playbooks = ["troubleshoot", "smoke"]
-    parser.add_argument("--again", nargs="*", choices=playbooks, default=playbooks, help="what runs after the changes")
-    parser.add_argument("--keep", type=Path, help="a new directory for the records, and for the screens with the time of each play")
+    parser.add_argument("--repeat", type=int, default=3, help="how many turns each build gets")
+    parser.add_argument("--only", nargs="+", choices=PLAYBOOKS, default=PLAYBOOKS, help="troubleshoot always runs, to name the VM")
+    parser.add_argument("--keep", type=Path, help="a new directory for the records, and for the screens with the time of each line")
     given = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="large-") as name:
-        builds = whole.both_builds(given.commit, Path(name), ONE_MEMBER + AFTER_LOOK)
+        builds = whole.both_builds(given.commit, Path(name), {"nsdb_files.py": ONE_MEMBER})
         work = (given.keep or Path(name, "work")).resolve()
         work.mkdir()
         with scene_of(given.hosts, given.ports, work) as scene:
-            print(f"{'':<32}{builds[0].name:>19}{builds[1].name:>19}{'looks':>9}{'ratio':>7}  target", flush=True)
-            results = list(rows(scene, builds, given.again))
+            results = [compare(scene, builds, playbook, given.repeat) for playbook in dict.fromkeys(["troubleshoot", *given.only])]
     return 0 if all(results) else 1
 
 

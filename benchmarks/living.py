@@ -133,7 +133,7 @@ class Benchmark:
         )
 
     def still(self) -> Iterator[Result]:
-        earlier = whole.export(self.given.commit, self.given.commit, self.build.directory.with_name("earlier"), appended="")
+        earlier = whole.export(self.given.commit, self.given.commit, self.build.directory.with_name("earlier"), appended={})
         with self.scene(interval_s=0) as scene:
             turns = [(self.run(earlier, scene), self.run(self.build, scene)) for _turn in range(self.given.repeat + 1)]
             del turns[0]  # it compiles the bytecode, and warms ZooKeeper up

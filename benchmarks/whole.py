@@ -31,6 +31,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 ROOT = Path(__file__).resolve().parents[1]
 LAB_INVENTORY = Path("/run/midonet-lab", os.environ.get("MIDONET_LAB", "default"), "inventory.yml")
@@ -89,19 +90,20 @@ class Build:
         return subprocess.check_output([sys.executable, *map(str, arguments)], env=self.environment, text=True)
 
 
-def export(name: str, commit: str, directory: Path, appended: str) -> Build:
+def export(name: str, commit: str, directory: Path, appended: Mapping[str, str]) -> Build:
     build = Build(name, directory)
     build.tree.mkdir(parents=True)
     archive = subprocess.check_output(["git", "-C", ROOT, "archive", commit])
     subprocess.run(["tar", "-x", "-C", build.tree], input=archive, check=True)
     (build.tree / ".build").symlink_to(directory)
-    with (build.tree / "plugins/plugin_utils/_controller/actions/collect.py").open("a") as action:
-        action.write(appended)
+    for pattern, code in appended.items():
+        (module,) = (build.tree / "plugins/plugin_utils").rglob(pattern)
+        module.write_text(module.read_text() + code)
     return build
 
 
-def both_builds(commit: str, directory: Path, appended: str) -> list[Build]:
-    """The commit and this tree, with code appended to the action that collects."""
+def both_builds(commit: str, directory: Path, appended: Mapping[str, str]) -> list[Build]:
+    """Export the commit and this tree. appended: code for the end of a module, by the last parts of its path."""
     working_tree = subprocess.check_output(["git", "-C", ROOT, "stash", "create"], text=True).strip() or "HEAD"
     builds = [export(commit, commit, directory / "old", appended), export("this tree", working_tree, directory / "new", appended)]
     for build in builds:
@@ -119,6 +121,16 @@ def memory_kib(pid: int | str) -> int:
     return sum(int(line.split()[1]) for line in lines if line.startswith("Pss:")) + sum(map(memory_kib, children))
 
 
+def peak_mib(process: subprocess.Popen[Any]) -> float:
+    """Wait for a process, and return the peak memory of it and its descendants. It is sampled once a second."""
+    peak_kib = 0
+    while process.poll() is None:
+        peak_kib = max(peak_kib, memory_kib(process.pid))
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(1)
+    return peak_kib / 1024
+
+
 def children_seconds() -> float:
     """Processor time of the children that were waited for."""
     return sum(os.times()[2:4])
@@ -128,22 +140,18 @@ def troubleshoot(build: Build, inventory: Path, **environment: str) -> Figures:
     shutil.rmtree(build.directory / "records", ignore_errors=True)
     command = [Path(sys.executable).with_name("ansible-playbook"), "midonet.diagnostics.troubleshoot", "-i", inventory]
     log = build.directory / "log"
-    peak_kib = 0
     seconds_before = children_seconds()
     started = time.monotonic()
     with log.open("w") as output:
         streams = {"stdin": subprocess.DEVNULL, "stdout": output, "stderr": output}
         process = subprocess.Popen(command, cwd=build.directory, env=build.environment | environment, **streams)
-        while process.poll() is None:
-            peak_kib = max(peak_kib, memory_kib(process.pid))
-            with contextlib.suppress(subprocess.TimeoutExpired):
-                process.wait(1)
+        memory_mib = peak_mib(process)
     wall_s = time.monotonic() - started
     if not list(build.directory.glob("records/*/diagnosis.json")):
         raise SystemExit(f"{build.name} gave no diagnosis:\n{log.read_text()[-2000:]}")
     causes = json.loads((last_record(build) / "diagnosis.json").read_text("utf-8"))["causes"]
     processor_s = children_seconds() - seconds_before
-    return {"wall time, s": wall_s, "controller, processor s": processor_s, "peak memory, MiB": peak_kib / 1024, "causes": len(causes)}
+    return {"wall time, s": wall_s, "controller, processor s": processor_s, "peak memory, MiB": memory_mib, "causes": len(causes)}
 
 
 def last_record(build: Build) -> Path:
@@ -292,7 +300,7 @@ def main() -> None:
     # The sessions of an sshd that has ended become our children, so that their processor time can be read.
     ctypes.CDLL(None).prctl(SET_CHILD_SUBREAPER, 1)
     with tempfile.TemporaryDirectory(prefix="whole-") as directory:
-        builds = both_builds(given.commit, Path(directory), SLOW_REPLAY)
+        builds = both_builds(given.commit, Path(directory), {"actions/collect.py": SLOW_REPLAY})
         for name in filter(chosen.__contains__, SCENARIOS):
             compare(name, builds, given.repeat)
 
