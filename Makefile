@@ -142,7 +142,6 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_commands.py --check
 	.venv/bin/python tools/generate_log_signatures.py --check
 	.venv/bin/python tools/generate_role_docs.py --check
-	.venv/bin/python tools/generate_layer_plays.py --check
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
 
@@ -150,7 +149,6 @@ generate: .venv/.run ## regenerate role READMEs, argument specs, the compiled co
 	.venv/bin/python tools/generate_commands.py
 	.venv/bin/python tools/generate_log_signatures.py
 	.venv/bin/python tools/generate_role_docs.py
-	.venv/bin/python tools/generate_layer_plays.py
 	.venv/bin/python tools/generate_fault_table.py
 	.venv/bin/python tools/generate_info_modules.py
 

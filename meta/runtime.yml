@@ -15,12 +15,7 @@ action_groups:
     - tunnel_zone_info
     - zookeeper_info
   run:
+    - check
     - collect
-    - compare
-    - connectivity
-    - diagnose
-    - judge
-    - path
-    - record
-    - repair
+    - plan
     - verdict

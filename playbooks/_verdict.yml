@@ -1,10 +1,8 @@
 ---
-# Set the exit code.
-#
-# With --limit, localhost is excluded and the failure counts against an inventory host, so choose an affected one.
+# Set the exit code. With --limit, the failure counts against a host of the inventory, so an affected one comes first (see _plan.yml).
 
 - name: Set the exit code
-  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['blamed'] | default('localhost') }}:localhost:all"
+  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_step']['affected_host'] | default('localhost', true) }}:all"
   gather_facts: false
   serial: 1
   become: false
@@ -12,8 +10,6 @@
   tasks:
     - name: Set the exit code
       midonet.diagnostics.verdict:
-        record: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['record'] | default('') }}"
-        diagnosed: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['diagnosed'] | default({}) }}"
       delegate_to: localhost
 
     - name: End the play after the first host

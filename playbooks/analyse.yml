@@ -4,9 +4,9 @@
 #
 #   ansible-playbook midonet.diagnostics.analyse -e midonet_record=records/2026-11-22T03-14-07
 
-- name: Open the record
-  ansible.builtin.import_playbook: _open.yml
-  vars: {midonet_run_state: reopen}
+- name: Run the steps
+  ansible.builtin.import_playbook: _steps.yml
+  vars: {midonet_playbook: analyse}
 
-- name: Report
-  ansible.builtin.import_playbook: _report.yml
+- name: Set the exit code
+  ansible.builtin.import_playbook: _verdict.yml

@@ -9,39 +9,9 @@
 #
 # Exits with 2 if something new is broken, or a connection is lost or newly open to the outside.
 
-# See _open.yml for "localhost:all" and the ignored errors.
-- name: Open a record
-  ansible.builtin.import_playbook: _open.yml
-  vars:
-    midonet_run_kind: compare
-    midonet_run_unneeded: &of_records "{{ midonet_since is not defined or midonet_before is defined or midonet_after is defined }}"
+- name: Run the steps
+  ansible.builtin.import_playbook: _steps.yml
+  vars: {midonet_playbook: compare}
 
-- name: Read the topology with its past
-  ansible.builtin.import_playbook: _topology.yml
-  vars: {midonet_run_offline: *of_records}
-
-- name: Close the record
-  ansible.builtin.import_playbook: _close.yml
-  vars: {midonet_run_offline: *of_records}
-
-- name: Compare
-  hosts: localhost:all
-  gather_facts: false
-  serial: 1
-  become: false
-  tags: [always]
-  tasks:
-    - name: Report the differences
-      midonet.diagnostics.compare:
-      delegate_to: localhost
-      register: midonet_compared
-      ignore_errors: true
-
-    - name: Set the exit code
-      ansible.builtin.fail:
-        msg: "{{ midonet_compared.summary }}"
-      when: midonet_compared is success and midonet_compared.exceeded
-
-    - name: End the play after the first host
-      ansible.builtin.meta: end_play
-      when: midonet_compared is success or midonet_compared.comparison | mandatory('nothing could be compared, for the reason above')
+- name: Set the exit code
+  ansible.builtin.import_playbook: _verdict.yml

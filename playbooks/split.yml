@@ -3,17 +3,9 @@
 #
 #   ansible-playbook midonet.diagnostics.split -i INVENTORY -e midonet_handover=HOST:/DIRECTORY
 
-- name: Open the record
-  ansible.builtin.import_playbook: _open.yml
-  vars: {midonet_run_kind: split}
+- name: Run the steps
+  ansible.builtin.import_playbook: _steps.yml
+  vars: {midonet_playbook: split}
 
-- name: Ask the hosts
-  ansible.builtin.import_playbook: _ask.yml
-
-- name: Close the record
-  ansible.builtin.import_playbook: _close.yml
-  vars: {midonet_run_kind: gather}
-
-- name: Store the plan
-  ansible.builtin.import_playbook: _handover.yml
-  vars: {midonet_run_state: store}
+- name: Set the exit code
+  ansible.builtin.import_playbook: _verdict.yml

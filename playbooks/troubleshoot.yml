@@ -5,22 +5,11 @@
 #
 # Each host runs two tasks, one per round of commands; nothing is changed on it. Then the checks of all roles are evaluated,
 # because they share the facts. Where readings disagree, those hosts are asked again. At last each layer's role reports on its groups.
+# plugins/plugin_utils/_controller/run/playbooks.py lists the steps of every playbook.
 
-- name: Open the record
-  ansible.builtin.import_playbook: _open.yml
-  vars: {midonet_run_kind: "{{ 'watch' if midonet_run_watches | default(false) else 'troubleshoot' }}"}
-
-- name: Collect, round 1
-  ansible.builtin.import_playbook: _collect_round_1.yml
-
-- name: Read the topology
-  ansible.builtin.import_playbook: _topology.yml
-
-- name: Collect, round 2
-  ansible.builtin.import_playbook: _collect_round_2.yml
-
-- name: Confirm what is only suspected
-  ansible.builtin.import_playbook: _second_look.yml
+- name: Run the steps
+  ansible.builtin.import_playbook: _steps.yml
+  vars: {midonet_playbook: troubleshoot}
 
 - name: "Underlay: links, addresses, routes, clocks, disks and the paths between hosts"
   hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}:\
@@ -117,7 +106,7 @@
       ansible.builtin.import_role: {name: midonet.diagnostics.vm, tasks_from: check, rolespec_validate: false}
 
 - name: "Connectivity: real packets through the agents and their tunnels"
-  hosts: "{{ hostvars['localhost']['ansible_facts']['midonet_run']['tested'] | default([]) or '!all' }}"
+  hosts: "{{ midonet_compute_group | default('compute') }}:{{ midonet_gateway_group | default('gateway') }}"
   gather_facts: false
   strategy: linear
   tags: [connectivity]
@@ -125,8 +114,8 @@
     - name: Run the role connectivity
       ansible.builtin.import_role: {name: midonet.diagnostics.connectivity, tasks_from: check, rolespec_validate: false}
 
-- name: Close the record
-  ansible.builtin.import_playbook: _close.yml
+- name: Name the causes and write the reports
+  ansible.builtin.import_playbook: _plan.yml
 
-- name: Report
-  ansible.builtin.import_playbook: _report.yml
+- name: Set the exit code
+  ansible.builtin.import_playbook: _verdict.yml

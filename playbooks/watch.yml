@@ -7,4 +7,4 @@
 
 - name: Troubleshoot, with a watch
   ansible.builtin.import_playbook: troubleshoot.yml
-  vars: {midonet_run_watches: true}
+  vars: {midonet_playbook: watch}

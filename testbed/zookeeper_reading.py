@@ -18,8 +18,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, readers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import as_datetime
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources import undo_log
 

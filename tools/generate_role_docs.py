@@ -94,7 +94,7 @@ def argument_specs(role: Role) -> str:
         options: dict[str, Any] = {
             "report_record": {
                 "type": "raw",
-                "description": ["The path of the record, as returned by M(midonet.diagnostics.record). Required."],
+                "description": ["The path of the record. Required."],
             }
         }
     else:

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Run one round of commands on one host and record the answer. Documented in plugins/modules/collect.py."""
+"""Run one host's job of a step. Documented in plugins/modules/collect.py."""
 
 from __future__ import annotations
 
-from ..plugin_utils._controller.actions.base import HostAction, load_action
+from ..plugin_utils._controller.actions.base import load_action
 
-ActionModule = load_action("collect", HostAction)
+ActionModule = load_action("collect")

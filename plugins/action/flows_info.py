@@ -10,8 +10,8 @@ from typing import Any
 from ansible.plugins.action.normal import ActionModule as OrdinaryModule
 
 from ..plugin_utils._controller.actions import dry_run
-from ..plugin_utils._controller.actions.errors import UserError, lacks_packages
 from ..plugin_utils._controller.actions.requirements import missing_packages
+from ..plugin_utils._controller.run.errors import UserError, lacks_packages
 
 if not missing_packages():
     from ..plugin_utils._controller.actions.query import Query, documented

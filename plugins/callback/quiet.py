@@ -60,11 +60,6 @@ def _runs(task: Any, *modules: str) -> bool:
     return str(task.action).endswith(tuple(f".{module}" for module in modules))
 
 
-def _asks_again(task: Any) -> bool:
-    """Whether a collect task repeats a round, for a wait or a second look. Those print their own progress."""
-    return bool(task.args.get("again") or task.args.get("look"))
-
-
 def _unpack(result: Any) -> tuple[dict[str, Any], str, Any]:
     """(data, host, task) of a result, in ansible-core 2.16 and in 2.21."""
     data = getattr(result, "result", None)
@@ -85,10 +80,11 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def __init__(self) -> None:
         exit_if_packages_are_missing()
         super().__init__()
-        self._play = ""
+        self._label = ""  # of the current round
+        self._pending: set[str] = set()  # its hosts that have no result yet
         self._states: Counter[str] = Counter()
         self._printed: set[str] = set()
-        self._run: dict[str, Any] = {}  # result of the task that opened the record
+        self._record = ""
         self._progress: Progress | None = None
         self._pid = os.getpid()
         self._ansible_sigint_handler: Any = None  # kept while ours is installed
@@ -113,26 +109,19 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._ad_hoc.v2_on_file_diff(result)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
-        self._end_play()
-        self._play = play.get_name().strip()
+        self._show_tables()
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        self._end_play()
+        self._show_tables()
+        self._end_round()
 
     def v2_playbook_on_no_hosts_remaining(self) -> None:
-        self._end_play()
+        self._show_tables()
+        self._end_round()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        if _runs(task, "collect") and _asks_again(task):
-            return
-        if _runs(task, "collect") and self._run and not task.args.get("topology"):
-            if self._progress is None:
-                watches = bool(task.args.get("watch"))
-                self._progress = Progress(self._run["hosts"], self._run["watch_s" if watches else "deadline"], watches=watches)
+        if self._progress and self._is_counted(host.get_name(), task):
             self._progress.asked(host.get_name(), time.monotonic())
-        elif _runs(task, "diagnose", "verdict"):
-            self._run = {}
-            self._release_sigint()
 
     def v2_runner_on_ok(self, result: Any) -> None:
         if self._add_to_table(result):
@@ -166,13 +155,13 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def _follow_run(self, result: Any) -> None:
         data, host, task = self._receive(result)
-        if _runs(task, "record") and playbook_named(data.get("kind", "")).shows_progress:
-            self._begin_run(dict(data))
-        if _runs(task, "collect") and data.get("state") in _STATES and data.get("asked") and not _asks_again(task):
-            self._states[data["state"]] += 1
-        if data.get("verdict"):
-            colour = "green" if data["verdict"] == "healthy" else "yellow"
-            self._say_once(data.get("summary") or data["msg"], colour)
+        if _runs(task, "plan") and data.get("counter"):
+            self._begin_round(data["counter"])
+        if _runs(task, "plan") and data.get("is_final"):
+            self._end_round()
+            self._release_sigint()
+        if _runs(task, "verdict") and data.get("verdict"):
+            self._say_once(data["summary"], "green" if data["verdict"] == "healthy" else "yellow")
         if self._display.verbosity > 1:
             self._say(f"ok: {host}: {task.get_name().strip()}: {_json(data)}")
 
@@ -182,7 +171,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             return
         data, host, task = self._receive(result)
         message = str(data.get("msg") or data.get("message") or _json(data))
-        if _runs(task, "verdict") or task.name == "Set the exit code":
+        if _runs(task, "verdict"):
             self._say_once(data.get("summary") or message, "red")  # the screen has shown the causes
         else:
             label = t("word.ignored" if ignore_errors else "word.error")
@@ -200,17 +189,34 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._say_once(f"{t('word.error')}: {message}", "bright red")
 
     def _receive(self, result: Any) -> tuple[dict[str, Any], str, Any]:
+        """Count a result if it belongs to the current round, and return it unpacked."""
         data, host, task = _unpack(result)
-        if self._progress:
-            self._progress.done(host, data.get("state") in ("complete", "partial"))
+        if self._is_counted(host, task):
+            self._pending.remove(host)
+            if data.get("asked"):
+                self._states[data["state"]] += 1
+            if self._progress:
+                self._progress.done(host, data.get("state") in ("complete", "partial"))
+            if not self._pending:
+                self._end_round()
         return data, host, task
 
-    def _begin_run(self, run: dict[str, Any]) -> None:
-        self._run = run
-        if playbook_named(run["kind"]).diagnoses and self._ansible_sigint_handler is None:
+    def _is_counted(self, host: str, task: Any) -> bool:
+        return host in self._pending and _runs(task, "collect") and not task.run_once
+
+    def _begin_round(self, counter: dict[str, Any]) -> None:
+        self._end_round()
+        self._label, self._pending = counter["label"], set(counter["hosts"])
+        playbook = playbook_named(counter["playbook"])
+        if not playbook.shows_progress:
+            return
+        if counter["record"] != self._record:
+            self._record = counter["record"]
+            deadline = t("progress.deadline", seconds=round(counter["deadline_s"]))
+            self._say(_progress_line(t("progress.asking"), len(self._pending), deadline))
+        if playbook.diagnoses and self._ansible_sigint_handler is None:
             self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._interrupted)
-        deadline = t("progress.deadline", seconds=round(run["deadline"]))
-        self._say(_progress_line(t("progress.asking"), run["hosts"], deadline))
+        self._progress = Progress(len(self._pending), counter["watch_s"] or counter["deadline_s"], watches=bool(counter["watch_s"]))
 
     def _release_sigint(self) -> None:
         if self._ansible_sigint_handler is not None:
@@ -229,7 +235,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             for stream in (0, 1, 2):
                 os.set_inheritable(stream, True)  # ansible-core 2.19 and later switch this off
             os.write(1, f"\n{t('progress.interrupted')}\n".encode())
-        options = json.dumps({"midonet_record": self._run["record"], "midonet_rules": "record"})
+        options = json.dumps({"midonet_record": self._record, "midonet_rules": "record"})
         command = [sys.executable, sys.argv[0], "midonet.diagnostics.analyse", "-i", "localhost,", "-e", options]
         os.execve(sys.executable, command, {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(Path(__file__).parents[5])})
 
@@ -238,26 +244,17 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._progress.erase()
         self._display.display(line, color=colour)
 
-    def _end_play(self) -> None:
-        """Print the summary of a collection round, or the table of the last task."""
-        self._show_tables()
+    def _end_round(self) -> None:
+        """Print the summary of a collection round."""
+        self._pending.clear()
         if self._progress:
             self._progress.stop()
             self._progress = None
         if self._states:
             hosts = sum(self._states.values())
             coverage = ", ".join(t(f"coverage.{state}", n=self._states[state]) for state in _STATES if self._states[state])
-            self._display.display(_progress_line(self._play_label(), hosts, coverage))
+            self._display.display(_progress_line(self._label, hosts, coverage))
         self._states.clear()
-
-    def _play_label(self) -> str:
-        """The play's name, shortened to its round if it is a collection round."""
-        if self._play == "Watch":
-            return t("progress.watched")
-        if not self._play.startswith("Collect"):
-            return self._play
-        round_number = self._play.rpartition(" ")[2]
-        return t("progress.round", n=round_number)
 
     def _say_once(self, text: str, colour: str) -> None:
         """Print a message only once, however many hosts report it."""

@@ -42,7 +42,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if data is None:
             data = result._result
         task = getattr(result, "task", None) or result._task
-        if str(task.action).endswith(".diagnose") and data.get("screen"):
+        if str(task.action).endswith(".plan") and data.get("screen"):
             self._screen_file = str(data["screen"])
 
     def v2_playbook_on_stats(self, stats: Any) -> None:

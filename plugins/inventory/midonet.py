@@ -99,8 +99,8 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 from ansible.utils.display import Display
 
 from ..plugin_utils._controller.actions.bytecode import cached_bytecode
-from ..plugin_utils._controller.actions.errors import RUN_FAILED
 from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
+from ..plugin_utils._controller.run.errors import RUN_FAILED
 
 if not missing_packages():
     with cached_bytecode():

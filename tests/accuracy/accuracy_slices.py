@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 
 from accuracy_harness import Record, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.slices import slice_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import SERVERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.slices import slice_of
 from simulator.simulate import World
 from simulator.write import pings
 

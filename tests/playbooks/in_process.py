@@ -15,7 +15,8 @@ from ansible.playbook.block import Block
 from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import actions
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import display, errors, settings
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import display, settings
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import errors
 
 from .shop import Ended
 

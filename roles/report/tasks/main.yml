@@ -1,17 +1,18 @@
 ---
 # Setting the exit code is a task of its own: it fails with one line, after everything has been written and shown.
 - name: Name the causes and write the reports
-  midonet.diagnostics.diagnose:
+  midonet.diagnostics.plan:
+    playbook: report
     record: "{{ report_record | default('', true) }}"
   delegate_to: localhost
   become: false
+  delegate_facts: true
+  run_once: true # noqa: run-once[task]
   register: report_diagnosed
   # If Ansible itself fails here, the verdict task finds no diagnosis and exits with a code other than 2.
   ignore_errors: true
 
 - name: Set the exit code
   midonet.diagnostics.verdict:
-    record: "{{ report_record | default('', true) }}"
-    diagnosed: "{{ report_diagnosed | default({}) }}"
   delegate_to: localhost
   become: false

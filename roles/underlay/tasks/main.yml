@@ -3,10 +3,6 @@
 #
 # README.md lists the commands and the checks. The fleet playbooks collect for all roles at once, and then only run check.yml.
 
-- name: Run the commands of commands.yml on each host, in two rounds
-  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: collect}
-  vars: {_common_layer: underlay}
-
-- name: Evaluate checks.yml, set underlay_findings, and fail hosts as underlay_fail_on says
-  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: evaluate}
+- name: Run commands.yml, evaluate checks.yml, set underlay_findings, and fail hosts as underlay_fail_on says
+  ansible.builtin.import_role: {name: midonet.diagnostics._common}
   vars: {_common_layer: underlay}

@@ -1,4 +1,4 @@
 ---
-- name: Evaluate checks.yml on the record of a fleet playbook
-  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: evaluate_run}
+- name: Show the results of checks.yml in a fleet playbook
+  ansible.builtin.import_role: {name: midonet.diagnostics._common, tasks_from: check}
   vars: {_common_layer: vm}

@@ -12,11 +12,12 @@ from pathlib import Path
 import pytest
 import recorded_cloud
 import recorded_nsdb
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common, lookup, neutron
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.options import HostOptions
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import common, lookup
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
 from nova_stand_in import TOKEN, openstack
 
 SERVERS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]

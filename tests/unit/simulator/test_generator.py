@@ -15,8 +15,8 @@ import yaml
 from accuracy_harness import faults_of, smallest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers
 from simulator import generate, inject, layout, traps, write
 from simulator.model import Generation, Host
 from simulator.printers import flows

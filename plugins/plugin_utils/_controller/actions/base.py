@@ -18,16 +18,17 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..run import errors
+from ..run.outcome import Outcome
 from ..texts import t
 from ..topology import progress
 from . import display as terminal
-from . import dry_run, errors
+from . import dry_run
 from .bytecode import cached_bytecode
-from .current_run import current_run
+from .current_run import load_outcome, save_outcome
 from .requirements import missing_packages
 
 _HERE = __name__.rpartition(".")[0]
-_RECORD_MODULE = f"{_HERE.rpartition('.')[0]}.record.record"
 
 display = Display()
 
@@ -44,12 +45,10 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     _supports_diff = False
     _supports_async = False
 
-    is_skipped_in_dry_run = False  # otherwise the action refuses midonet_dry_run
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Called by Ansible."""
         if missing_packages():
-            return self._ending(errors.lacks_packages(missing_packages()))
+            return self.on_error(errors.lacks_packages(missing_packages()))
         variables = task_vars or {}
         try:
             if C.DEFAULT_DEBUG:
@@ -59,14 +58,13 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             except AnsibleError as error:  # asynchronous use
                 raise errors.UserError(str(error)) from error
             result.update(changed=False)
-            is_dry_run = current_run().playbook.is_dry_run or dry_run.is_set(variables, self.template)
-            act = self.act_in_dry_run if is_dry_run else self.act
+            self.validate(variables)
             with progress.shown_by(self.say):
-                result.update(act(dict(self._task.args), variables))
+                result.update(self.act(dict(self._task.args), variables))
             return result
         except errors.UserError as error:
             display.vvv(errors.full_text(error))
-            return self._ending(errors.refused(error))
+            return self.on_error(errors.refused(error))
         except (Exception, SystemExit) as error:
             display.vvv(errors.full_text(error))
             return self.on_crash(error, variables)
@@ -75,27 +73,15 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         """Do the work and return the result of the task."""
         raise NotImplementedError
 
-    def act_in_dry_run(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Skip the tasks that follow once a dry run has written its scripts, and refuse all others."""
-        if self.is_skipped_in_dry_run and current_run().playbook.is_dry_run and not self.is_in_users_playbook():
-            return {"msg": "skipped in a dry run"}
-        raise errors.UserError(dry_run.UNSUPPORTED)
+    def validate(self, task_vars: Mapping[str, Any]) -> None:
+        """Raise UserError if the action must not run."""
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Result of the task when our own code failed."""
-        return self._ending(errors.crashed(error))
+        return self.on_error(errors.crashed(error))
 
-    def is_in_users_playbook(self) -> bool:
-        """Whether the task is an ordinary module, or belongs to a role that is used alone."""
-        return False
-
-    def _ending(self, result: dict[str, Any]) -> dict[str, Any]:
-        """Adapt an error's result to the task. In a user's playbook it fails normally, so that `rescue` works; ours exit with 4."""
-        if self.is_in_users_playbook():
-            return errors.as_failure(result)
-        # A task that runs once for all hosts cannot end with 4: it passes its problem to the next task, which can.
-        if self._task.run_once or self.BYPASS_HOST_LOOP:
-            return {"changed": False, "record": "", "problem": result["msg"]}
+    def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Adapt the result of an error, which gives exit code 4, to the task."""
         return result
 
     def template(self, value: Any) -> Any:
@@ -125,48 +111,51 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         return self._loader
 
 
-class FleetAction(BaseAction):
-    """An action in a fleet run. A crash is logged to the record and reported at the end, and the run continues."""
+class PlanAction(BaseAction):
+    """An action whose errors end the run. A task that runs once for all hosts cannot exit with 4, so it leaves that to the verdict."""
 
-    def record_path(self) -> str:
-        """The record that the task works on; empty if there is none."""
-        return str(self._task.args.get("record") or "")
+    def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
+        outcome = Outcome(is_final=True, error=result)
+        with contextlib.suppress(OSError):  # the verdict then finds no final outcome
+            save_outcome(outcome)
+        return self.end_of_run(outcome)
+
+    def end_of_run(self, outcome: Outcome) -> dict[str, Any]:
+        """Return the task's result when there is no further step."""
+        if outcome.error and not self._task.run_once:
+            return outcome.error
+        result = self.with_step(affected_host=outcome.affected_host)
+        if outcome.artifacts:  # as set_stats does
+            result["ansible_stats"] = {"data": outcome.artifacts, "per_host": False, "aggregate": False}
+        return {**result, "is_final": True, "screen": outcome.screen_file, "findings": outcome.guard.get("findings", [])}
+
+    @staticmethod
+    def with_step(**step: Any) -> dict[str, Any]:
+        """Return a result that sets the fact midonet_step. It has all keys, because Ansible may be set to merge dictionaries."""
+        nothing = {"title": "", "hosts": [], "fleet": [], "delegates": [], "strategy": "linear", "affected_host": ""}
+        return {"changed": False, "ansible_facts": {"midonet_step": nothing | step}}
+
+
+class FleetAction(BaseAction):
+    """An action in the middle of a run. A crash is logged to the record and reported at the end, and the run continues."""
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        record = self.record_path()
-        if not record:
-            return super().on_crash(error, task_vars)
         action = str(self._task.action).rpartition(".")[2]
-        errors.log_internal_error(record, f"{action} for {task_vars.get('inventory_hostname', '?')}", error)
-        reason = f"{errors.NAME} hit an internal error: {errors.reason_of(error)}"
-        self.note_crash(record, reason, task_vars)
-        return {"changed": False, "state": "failed", "reason": reason}
-
-    def note_crash(self, record: str, reason: str, task_vars: Mapping[str, Any]) -> None:
-        """Hook to record more details after a crash. Must not raise."""
-
-
-class HostAction(FleetAction):
-    """A fleet action for one host. A crash is recorded as the reason for its missing answer."""
-
-    def record_path(self) -> str:
-        return super().record_path() if "record" in self._task.args else current_run().record
-
-    def note_crash(self, record: str, reason: str, task_vars: Mapping[str, Any]) -> None:
-        if self._task.args.get("look"):  # the host's first answer holds
-            return
-        with contextlib.suppress(Exception):
-            record_module = importlib.import_module(_RECORD_MODULE)
-            host = self._task.args.get("host") or task_vars["inventory_hostname"]
-            round_number = int(self._task.args.get("round") or 1)
-            record_module.Record.for_writing(record).write_answer(host, (), round_number, "failed", reason, ())
+        with contextlib.suppress(errors.UserError):
+            if record := load_outcome().record:
+                errors.log_internal_error(record, f"{action} for {task_vars.get('inventory_hostname', '?')}", error)
+        return {"changed": False, "state": "failed", "msg": errors.crashed(error)["msg"]}
 
 
 class InfoAction(BaseAction):
     """Behaves like an ordinary module: invalid arguments and crashes fail the task, and only connection errors are unreachable."""
 
-    def is_in_users_playbook(self) -> bool:
-        return True
+    def validate(self, task_vars: Mapping[str, Any]) -> None:
+        if dry_run.is_set(task_vars, self.template):
+            raise errors.UserError(dry_run.UNSUPPORTED)
+
+    def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
+        return errors.as_failure(result)
 
 
 def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: Any) -> type[BaseAction]:

@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The record that this playbook run has open, and the cloud that its inventory names.
+"""The outcome of the current run, and the cloud that its inventory names.
 
-Tasks could name it with a variable, but Ansible compiles a task's templates again for each host. It is therefore noted in Ansible's
-private directory for the run.
+Both are in Ansible's private directory, because each task runs in a process of its own.
 """
 
 from __future__ import annotations
@@ -11,32 +10,23 @@ from __future__ import annotations
 import json
 import os
 from pathlib import Path
-from typing import NamedTuple
 
 from ansible import constants
 
-from ..record.playbooks import Playbook, playbook_named
+from ..run.errors import UserError
+from ..run.outcome import Outcome
 
 
-class CurrentRun(NamedTuple):
-    """The record's path, which is empty before one is opened, and the playbook that opened it."""
-
-    record: str
-    playbook: Playbook
+def save_outcome(outcome: Outcome) -> None:
+    private_file("outcome.json").write_text(json.dumps(vars(outcome)), encoding="utf-8")
 
 
-def begin(record: Path, playbook: Playbook) -> None:
-    """Make this the current run."""
-    private_file("run.json").write_text(json.dumps([str(record), playbook.name]), encoding="utf-8")
-
-
-def current_run() -> CurrentRun:
-    """The run that was begun last."""
+def load_outcome() -> Outcome:
+    """Return the outcome so far of the run that was begun last. Raises UserError if there is none."""
     try:
-        record, kind = json.loads(private_file("run.json").read_text(encoding="utf-8"))
+        return Outcome(**json.loads(private_file("outcome.json").read_text(encoding="utf-8")))
     except FileNotFoundError:
-        record = kind = ""
-    return CurrentRun(record, playbook_named(kind))
+        raise UserError("no record was opened: a run cannot begin in the middle, or without the tag always") from None
 
 
 def choose_cloud(name: str) -> None:

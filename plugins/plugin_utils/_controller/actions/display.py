@@ -7,11 +7,9 @@ Worker processes have no terminal, so its properties are read when this module i
 
 from __future__ import annotations
 
-import contextlib
 import os
 import shutil
 import sys
-from pathlib import Path
 from typing import Any
 
 from ansible.utils import color
@@ -48,13 +46,6 @@ def coloured(setting: str) -> bool:
     if setting == "auto":
         return _COLOURED and not os.environ.get("NO_COLOR")
     return setting == "always"
-
-
-def short_path(path: Path) -> str:
-    """The path relative to the working directory if it is below it."""
-    with contextlib.suppress(ValueError):
-        return str(path.relative_to(Path.cwd()))
-    return str(path)
 
 
 class _BrokenPipeSafe:

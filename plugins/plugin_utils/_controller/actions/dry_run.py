@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Detect midonet_dry_run. Every action does so before it acts, so this must work without the packages that options.py needs."""
+"""Detect midonet_dry_run. This must work without the packages that options.py needs."""
 
 from __future__ import annotations
 

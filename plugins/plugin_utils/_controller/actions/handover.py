@@ -7,60 +7,37 @@ from __future__ import annotations
 import re
 import secrets
 import shlex
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 from ansible.errors import AnsibleError
 
 from .base import BaseAction
-from .current_run import private_file
-from .errors import UserError, one_line
-
-
-def inbox() -> Path:
-    """Where fetched files are, until Ansible ends."""
-    return _private_directory("inbox")
-
-
-def outbox() -> Path:
-    """Where files wait to be stored."""
-    return _private_directory("outbox")
-
-
-def _private_directory(name: str) -> Path:
-    directory = private_file(name)
-    directory.mkdir(exist_ok=True)
-    return directory
 
 
 class Handover:
-    """place: HOST:/DIRECTORY. The action's task must be delegated to that host. Methods raise UserError."""
+    """place: HOST:/DIRECTORY. The action's task must be delegated to that host. Methods raise AnsibleError or OSError."""
 
     def __init__(self, action: BaseAction, place: str) -> None:
         self._action = action
-        self._place = place
         self._directory = place.partition(":")[2]
 
-    def fetch(self, wanted: re.Pattern[str]) -> None:
+    def fetch(self, wanted: re.Pattern[str], inbox: Path) -> None:
         """Copy the files with such names to the inbox."""
-        with self._reporting_errors():
-            names = self._run("ls", "-1", f"{self._directory}/").splitlines()
-            for name in filter(wanted.fullmatch, names):
-                self._action._connection.fetch_file(f"{self._directory}/{name}", str(inbox() / name))
+        names = self._run("ls", "-1", f"{self._directory}/").splitlines()
+        for name in filter(wanted.fullmatch, names):
+            self._action._connection.fetch_file(f"{self._directory}/{name}", str(inbox / name))
 
     def store(self, file: Path) -> None:
         """Add or replace a file. No other job sees a part of it, and no other account can read it."""
         scratch = f"{self._directory}/.part-{secrets.token_hex(8)}"
         part = f"{scratch}/{file.name}"
-        with self._reporting_errors():
-            self._run("mkdir", "-p", "-m", "700", scratch)
-            try:
-                self._action._connection.put_file(str(file), part)
-                self._run("chmod", "600", part)
-                self._run("mv", "-f", part, f"{self._directory}/{file.name}")
-            finally:
-                self._run("rm", "-rf", scratch)
+        self._run("mkdir", "-p", "-m", "700", scratch)
+        try:
+            self._action._connection.put_file(str(file), part)
+            self._run("chmod", "600", part)
+            self._run("mv", "-f", part, f"{self._directory}/{file.name}")
+        finally:
+            self._run("rm", "-rf", scratch)
 
     def _run(self, *words: str) -> str:
         # Ansible transfers files as the account that logs in, even with --become.
@@ -68,10 +45,3 @@ class Handover:
         if result["rc"]:
             raise AnsibleError(result["stderr"] or f"{words[0]} ended with {result['rc']}")
         return str(result["stdout"])
-
-    @contextmanager
-    def _reporting_errors(self) -> Iterator[None]:
-        try:
-            yield
-        except (AnsibleError, OSError) as error:
-            raise UserError(f"midonet_handover={self._place} cannot be used: {one_line(error)}") from error

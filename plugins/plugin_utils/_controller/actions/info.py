@@ -27,17 +27,19 @@ from ..model import UUID
 from ..network import ip
 from ..network.service import ANY
 from ..record.record import ANSWERED
+from ..run import common, nsdb_part, readers
+from ..run.errors import UserError, internal_error_result
 from ..run.garbage import without_garbage_collection
+from ..run.options import HostOptions
 from ..schema import did_you_mean
 from ..topology import sources
 from ..topology.explain.one_object import port_state, sides_of
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
 from ..trace.inquiry import Inquiry
-from . import collect, common, neutron, nsdb_part, readers
+from . import neutron
 from .base import BaseAction, InfoAction
-from .errors import UserError, internal_error_result
-from .options import HostOptions
+from .host import HostAnswer, TaskHost, list_neutron_on_controller
 from .query import Query, documented
 
 # Commands that a subsystem reads in addition to its COMMANDS.
@@ -338,7 +340,7 @@ class QueryRun:
     """Runs a query's commands on the task's host, and keeps their redacted output."""
 
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, named: bool) -> None:
-        self._host = collect.TaskHost.of(action, task_vars)
+        self._host = TaskHost.of(action, task_vars)
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._outputs: dict[tuple[str, int], Output] = {}
         self._instead_of_nsdb = _commands_instead_of_nsdb(query)
@@ -350,7 +352,7 @@ class QueryRun:
             self._groups = self._host.groups
             self._commands = [command for command in commands if _runs_by_default(command, self._host.groups)]
 
-    def ask_first_round(self) -> collect.HostAnswer:
+    def ask_first_round(self) -> HostAnswer:
         """Run the commands that need no parameters. The topology is fetched from the API only if NSDB could not be read."""
         commands = [command for command in self._commands if not command.needs and not self._answer_on_controller(command)]
         tries_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
@@ -369,11 +371,11 @@ class QueryRun:
         """Run the command on the controller if it is the Neutron listing. Returns True if that worked, so the host need not run it."""
         if command.id != readers.NEUTRON_COMMAND or self._host.options.replay:
             return False
-        output = collect.list_neutron_on_controller(command, self._host.options)
+        output = list_neutron_on_controller(command, self._host.options)
         self._outputs[output.item, output.round] = output
         return neutron.has_lists(output)
 
-    def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> collect.HostAnswer:
+    def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostAnswer:
         reads_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
         host = self._host.as_reader() if reads_nsdb else self._host
         answer = host.run(commands, round_number, params)
@@ -382,7 +384,7 @@ class QueryRun:
         return answer
 
     @without_garbage_collection()
-    def build_facts(self, first_answer: collect.HostAnswer) -> QueryFacts:
+    def build_facts(self, first_answer: HostAnswer) -> QueryFacts:
         """The facts from all output so far."""
         host = {**vars(first_answer), "name": self._host.name, "groups": self._groups, "address": self._address}
         facts = host_facts.build(self._outputs, host)

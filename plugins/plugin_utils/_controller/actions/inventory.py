@@ -10,12 +10,12 @@ from typing import Any
 
 from ..record.manifest import PlannedHost
 from ..record.untrusted import as_dict
+from ..run import layers
+from ..run.errors import UserError
+from ..run.options import GroupOptions, Template
+from ..run.state import Hosts
 from ..schema import did_you_mean
-from . import common, dry_run, layers
-from .errors import UserError
-from .options import GroupOptions, Template
-
-Hosts = dict[str, PlannedHost]  # by inventory name
+from . import dry_run
 
 
 class Inventory:
@@ -32,6 +32,10 @@ class Inventory:
         self._groups: Mapping[str, list[str]] = task_vars.get("groups", {})
         self.members = {group: set(self._groups.get(name) or ()) for group, name in self._group_names.items()}
         self.batch = set(task_vars.get("ansible_play_batch") or ())
+        self.available = set(task_vars.get("ansible_play_hosts_all") or ())
+        self.has_other_batches = not self.batch.issuperset(task_vars.get("ansible_play_hosts") or ())
+        # It is not templated, because it may use variables that the implicit localhost lacks. A host's variables may set it too.
+        self.is_replay = bool(task_vars.get("midonet_replay"))
         self.limit = task_vars.get("ansible_limit")
 
     def hosts_of_run(self, extra_vars: Collection[str], fallback: Sequence[str] = ()) -> Hosts:
@@ -52,7 +56,7 @@ class Inventory:
     def hosts_of_play(self, fallback: Sequence[str] = ()) -> Hosts:
         """The play's hosts with their groups. A host in none of the five groups gets the groups in `fallback`, or is left out."""
         hosts = {}
-        for host in sorted(common.play_hosts(self._vars)):
+        for host in sorted(self.available):
             groups = [group for group, members in self.members.items() if host in members] or list(fallback)
             if groups:
                 hosts[host] = _planned_host(self._variables_of(host), groups)
@@ -65,6 +69,7 @@ class Inventory:
             variables = self._vars["hostvars"].raw_get(host)
         if dry_run.is_set(variables, self._template) and not dry_run.is_set(self._vars, self._template):
             raise UserError(dry_run.PARTIAL)
+        self.is_replay |= bool(variables.get("midonet_replay"))
         return variables
 
     def hosts_of_batch(self, hosts: Hosts) -> Hosts:
@@ -73,11 +78,6 @@ class Inventory:
         Other computes are left out, because asking all of them in every batch would take quadratic time.
         """
         return {name: host for name, host in hosts.items() if name in self.batch or layers.REDUNDANT_GROUPS.intersection(host.groups)}
-
-    def left_out(self, asked: Collection[str], groups: Collection[str] = layers.GROUPS) -> list[str]:
-        """The members of these groups that are not in `asked`, sorted."""
-        members = {host for group in groups for host in self.members[group]}
-        return sorted(members.difference(asked))
 
     def _validate_group_options(self, extra_vars: Collection[str]) -> None:
         """Raise UserError if a midonet_*_group option names a group without hosts, or was not passed with -e."""

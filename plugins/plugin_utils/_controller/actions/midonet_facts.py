@@ -9,9 +9,9 @@ from typing import Any
 
 from ....module_utils._host.facts import SUBSYSTEMS, HostFacts
 from ....module_utils._host.subsets import ARGUMENTS, names_subsystems, result, wanted_subsystems
+from ..run.errors import UserError, internal_error_result
 from ..schema import schema_of
 from .base import BaseAction, InfoAction
-from .errors import UserError, internal_error_result
 from .info import InfoQuery, host_facts_of, validated
 from .query import Query
 

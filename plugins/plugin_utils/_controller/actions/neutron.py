@@ -19,11 +19,11 @@ from ....module_utils._host.collector.command import Command, Output
 from ..inventory.client import ApiError
 from ..inventory.login import ask_openstack, has_openstack_settings
 from ..record.record import Record
+from ..run import layers
+from ..run.readers import NEUTRON_COMMAND
 from ..texts import t
 from ..topology.sources.neutron import error_of
-from . import layers
 from .current_run import chosen_cloud, private_file
-from .readers import NEUTRON_COMMAND
 
 
 class Listing:

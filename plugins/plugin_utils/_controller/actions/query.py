@@ -15,8 +15,8 @@ from typing import Any
 import jmespath
 import yaml
 
+from ..run.errors import UserError, one_line
 from ..schema import Schema, did_you_mean, types_of
-from .errors import UserError, one_line
 
 _MODULES = f"{__name__.partition('.plugin_utils.')[0]}.modules"
 # The schema is unknown, so any field is allowed.

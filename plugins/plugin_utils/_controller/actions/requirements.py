@@ -17,7 +17,7 @@ from importlib import metadata
 from ansible.utils.display import Display
 
 from .. import COLLECTION
-from .errors import NAME, RUN_FAILED
+from ..run.errors import NAME, RUN_FAILED
 
 _FILE = COLLECTION / "meta" / "requirements.txt"
 _REQUIREMENT = re.compile(r"^([\w-]+)>=([\d.]+)", re.MULTILINE)

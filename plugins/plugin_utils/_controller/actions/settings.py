@@ -1,10 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Load a run's options, thresholds, waivers and custom checks."""
+"""Read and validate what Ansible knows about a run: its options, inventory, thresholds, waivers and custom checks."""
 
 from __future__ import annotations
 
 import os
+import tempfile
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -15,26 +16,132 @@ from ansible import constants as C
 from ansible import context
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_TRUE
 from ansible.playbook.task import Task
+from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
-from ..checks import load_limits, with_given
+from ..checks import with_given
 from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
-from ..record.playbooks import PLAYBOOKS, Playbook
-from ..record.record import Record
+from ..record.playbooks import PLAYBOOKS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
+from ..run import common, layers
+from ..run import options as public
 from ..run.connections import WAIVABLE
+from ..run.errors import UserError
+from ..run.options import Options
+from ..run.record_dir import short_path
 from ..run.rules import with_own_checks
+from ..run.state import Hosts, Invocation
+from ..run.steps import slices
 from ..schema import did_you_mean
-from ..texts import count
-from . import common, display, layers
-from . import options as public
+from ..texts import t
+from . import api_access, display, dry_run
 from .base import BaseAction
-from .errors import UserError
+from .current_run import chosen_cloud
 from .inventory import Inventory
-from .options import Options
 
+_SLOW_HOSTS = 200  # print a progress message above this size
 _BUILTIN_TAGS = {"all", "always", "never", "tagged", "untagged"}
+
+
+@common.as_user_error()
+def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Invocation:
+    """Describe the run that the action plan is to begin. Raises UserError for anything wrong that can be seen without a host."""
+    playbook = playbook_named(str(arguments["playbook"]))
+    if "record" in arguments:
+        task_vars = {**task_vars, "midonet_record": arguments["record"]}
+    settings = Settings(action, task_vars)
+    options, inventory, task = settings.options, settings.inventory, action._task
+    _validate_options(playbook, settings)
+    criteria = settings.criteria()
+    default_groups: Sequence[str] = ()
+    if playbook.is_role:
+        criteria.roles = [arguments["role"]]
+        default_groups = layers.ROLES[arguments["role"]][:1]
+        public.validate_fail_on(task_vars, action.template, criteria.roles)
+    hosts, is_tested = {}, False
+    if not options.is_offline(playbook) and not playbook.merges:
+        if len(inventory.available) > _SLOW_HOSTS:
+            action.say(t("progress.inventory", n=len(inventory.available)))
+        hosts = _hosts_to_ask(playbook, settings, default_groups)
+        is_tested = _wants_connectivity(playbook, settings, criteria)
+    given = command_line_options(settings.extra_vars, task) | settings.given_limits()
+    if is_tested and not task.check_mode:
+        given["midonet_connectivity"] = "true"
+    return Invocation(
+        playbook=playbook,
+        options=options,
+        criteria=criteria,
+        scratch=Path(tempfile.mkdtemp(dir=C.DEFAULT_LOCAL_TMP)),
+        log_in=api_access.log_in,
+        hosts=hosts,
+        default_groups=default_groups,
+        available=inventory.available,
+        members={**inventory.members, "all": set(task_vars.get("groups", {}).get("all", ()))},
+        given=given,
+        limits=settings.limits,
+        cloud=chosen_cloud(),
+        forks=int(task_vars.get("ansible_forks") or C.DEFAULT_FORKS),
+        width=display.width(),
+        is_coloured=display.coloured(options.color),
+        is_verbose=Display().verbosity > 0,
+        tests_connectivity=is_tested,
+        has_limit=bool(inventory.limit),
+        is_check_mode=bool(task.check_mode),
+        is_diff_mode=bool(task.diff),
+        is_replay=inventory.is_replay,
+        is_under_runner=is_in_worker(),
+    )
+
+
+def _validate_options(playbook: Playbook, settings: Settings) -> None:
+    """Raise UserError for an option that the playbook lacks, or would ignore."""
+    options = settings.options
+    if options.dry_run and ("dry_run" not in playbook.options or options.handover):
+        raise UserError(dry_run.UNSUPPORTED)
+    if options.is_offline(playbook) and not playbook.merges:
+        settings.refuse_unused(playbook_named("analyse"), TOOL_OPTIONS, ", and not on a record")
+        settings.refuse_unused(playbook, ["since"])
+        return
+    slices.validate_options(playbook, options, settings.extra_vars)
+    settings.refuse_unused(playbook, RESTRICTED_OPTIONS)
+    if "repair" in playbook.options and not (options.repair and options.object):
+        raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
+
+
+def _hosts_to_ask(playbook: Playbook, settings: Settings, default_groups: Sequence[str]) -> Hosts:
+    """Return the hosts of a new record: the play's, or a slice or a role's batch of them."""
+    options, inventory = settings.options, settings.inventory
+    if options.handover and not playbook.splits:
+        # AWX cuts the inventory without regard to groups, so any of them may be empty.
+        number, total = options.slice or (1, 1)
+        return slices.slice_of(inventory.hosts_of_play(), number, total)
+    hosts = inventory.hosts_of_run(settings.extra_vars, default_groups)
+    return inventory.hosts_of_batch(hosts) if playbook.is_role else hosts
+
+
+def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criteria) -> bool:
+    """Tell whether the run includes a connectivity test. Raises UserError if its options conflict or would be ignored."""
+    options = settings.options
+    is_wanted = (playbook.can_test and options.connectivity) or (playbook.is_role and criteria.roles == ["connectivity"])
+    for name in ("connectivity", "external_address", "external_target"):
+        if settings.is_asked_for(name) and not is_wanted and not playbook.is_role:
+            raise UserError(f"midonet_{name} needs the playbook connectivity, or midonet_connectivity=true in smoke, troubleshoot or watch")
+    if is_wanted:
+        _validate_connectivity(playbook, settings, criteria)
+    return is_wanted
+
+
+def _validate_connectivity(playbook: Playbook, settings: Settings, criteria: Criteria) -> None:
+    options = settings.options
+    if playbook.is_role and settings.inventory.has_other_batches:
+        raise UserError("the role connectivity needs all of its hosts at once: use it in a play without serial")
+    if options.dry_run:
+        raise UserError("midonet_dry_run does not cover the connectivity test; --check reads the hosts and shows what it would create")
+    if bool(options.external_address) != bool(options.external_target):
+        raise UserError("the test of the gateways needs both midonet_external_address and midonet_external_target")
+    if criteria.roles and "connectivity" not in criteria.roles:
+        raise UserError("the connectivity test would not be evaluated: add connectivity to the layers or tags")
 
 
 def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
@@ -83,19 +190,21 @@ def _inventory_sources(sources: Sequence[str] | None) -> list[str]:
     """The values of -i with short paths; empty for the default inventory. A source with a comma is a list of hosts."""
     if not sources or sources == C.DEFAULT_HOST_LIST:
         return []
-    return [source if "," in source else display.short_path(Path(source)) for source in sources]
+    return [source if "," in source else short_path(Path(source)) for source in sources]
 
 
 class Settings:
     """A run's options and the files they refer to. Methods raise UserError, or FileError for an invalid file."""
 
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
-        self._action = action
         self._vars = task_vars
         self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
-        self._default_limits = load_limits(layers.role_files("defaults", "main.yml"))
+        self._default_limits = common.default_limits()
         public.refuse_unknown(self.extra_vars, self._default_limits)
         self.options = public.read(Options, task_vars, action.template)
+        if dry_run.is_set(task_vars, action.template) and not self.options.dry_run:
+            raise UserError(dry_run.PARTIAL)
+        self.limits = public.given(task_vars, action.template, self._default_limits)
         self.inventory = Inventory(task_vars, self.options, action.template)
 
     def is_asked_for(self, field: str) -> bool:
@@ -112,11 +221,6 @@ class Settings:
     def given_limits(self) -> dict[str, Any]:
         """Return the thresholds that -e sets, as written."""
         return {name: value for name, value in self.extra_vars.items() if name in self._default_limits}
-
-    def _limits(self, recorded: Mapping[str, Any]) -> dict[str, Any]:
-        """The thresholds: from variables, else from a record, else the roles' defaults."""
-        given = public.given(self._vars, self._action.template, self._default_limits)
-        return with_given(self._default_limits, {**recorded, **given})
 
     def waivers(self) -> list[dict[str, Any]]:
         """The waivers as written, validated before the run."""
@@ -146,7 +250,8 @@ class Settings:
     def checks(self) -> list[dict[str, Any]]:
         """The custom checks as written, validated before the run."""
         files = self._custom_check_files()
-        with_own_checks(files)
+        if files:
+            with_own_checks(files)
         return [{"file": file.name, **yaml.safe_load(file.read_text("utf-8"))} for file in files]
 
     def _custom_check_files(self) -> list[Path]:
@@ -162,7 +267,7 @@ class Settings:
     def criteria(self) -> Criteria:
         """The criteria from this run's options and files, ignoring any record."""
         return Criteria(
-            limits=self._limits({}),
+            limits=with_given(self._default_limits, self.limits),
             waivers=self.waivers(),
             maintenance=self.maintenance(),
             checks=self.checks(),
@@ -172,37 +277,3 @@ class Settings:
             accept_incomplete=self.options.accept_incomplete,
             require=self.options.require,
         )
-
-    def criteria_for(self, record: Record, note_prefix: str = "") -> Criteria:
-        """The criteria for an existing record. Prints a note if its own differ from ours.
-
-        A record's waivers could hide findings, so its criteria only apply with midonet_rules=record. What the user has set for this run
-        still overrides them, and the options for the exit code are never taken from a record.
-        """
-        criteria = self.criteria()
-        recorded = record.original_run
-        differences = _describe_differences(recorded, criteria)
-        note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
-        if self.options.rules == "record":
-            note = f"used: {differences} that came with the record"
-            criteria.limits = self._limits(recorded.limits)
-            criteria.waivers = criteria.waivers or recorded.waivers
-            criteria.maintenance = criteria.maintenance or recorded.maintenance
-            criteria.checks = criteria.checks or recorded.checks
-            if criteria.roles == list(layers.ROLES):
-                criteria.roles = recorded.roles
-                criteria.options = recorded.options
-        if differences:
-            self._action.note(note_prefix + note)
-        return criteria
-
-
-def _describe_differences(recorded: Criteria, current: Criteria) -> str:
-    """The record's criteria that differ from the current ones, such as "2 waivers, 1 threshold"; empty if none do."""
-    differences = {
-        "waiver": sum(waiver not in current.waivers for waiver in recorded.waivers),
-        "maintenance declaration": sum(pattern not in current.maintenance for pattern in recorded.maintenance),
-        "check": sum(file not in current.checks for file in recorded.checks),
-        "threshold": sum(current.limits.get(name, value) != value for name, value in recorded.limits.items()),
-    }
-    return ", ".join(count(number, noun) for noun, number in differences.items() if number)

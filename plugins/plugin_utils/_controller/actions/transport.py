@@ -25,7 +25,7 @@ from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailur
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import Command, Params
 from ....module_utils._host.collector.stream import NOT_RUN, Answer, decode
-from .errors import printable
+from ..run.errors import printable
 
 # Extra time after the host deadline for connecting, privilege escalation and transfer.
 GRACE_S = 5.0

@@ -11,79 +11,43 @@ from collections.abc import Mapping, Sized
 from pathlib import Path
 from typing import Any
 
-from ..record.playbooks import playbook_named
-from ..record.record import ANSWERED, Record
-from ..texts import plain
-from . import errors
+from ..run import errors
+from ..run.outcome import Outcome
 from .base import BaseAction
+from .current_run import load_outcome
 
 # By threshold, the statuses that fail a host.
 _FAILING_STATUSES = {"fail": ("fail",), "warn": ("fail", "warn")}
 
 
 class ActionModule(BaseAction):
-    """Derives the verdict from a record, or from one role's findings."""
-
-    is_skipped_in_dry_run = True
-
-    def is_in_users_playbook(self) -> bool:
-        return "findings" in self._task.args
+    """Turns the outcome of a run into the result of its last task. With `fail_on`, a role that is used alone gets one for each host."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the task result that sets the exit code. `problem` is an earlier task's error, which is raised here.
+        outcome = load_outcome()
+        if outcome.error:
+            return self.on_error(outcome.error)
+        logged = errors.logged_internal_errors(outcome.record) if outcome.record else []
+        crashes = list(dict.fromkeys([*logged, *outcome.tool_errors]))
+        if not outcome.is_final:
+            crashes.append("the run has not reached its end")
+        if "fail_on" in arguments:
+            return _role_verdict({**outcome.guard, **arguments}, crashes, str(task_vars.get("inventory_hostname", "")))
+        if crashes or outcome.fails is None:
+            return _crash_verdict(outcome, crashes, is_logged=bool(logged))
+        message = outcome.message or outcome.summary
+        return {"failed": outcome.fails, "changed": outcome.changed, "verdict": outcome.verdict, "summary": outcome.summary, "msg": message}
 
-        There are three modes: a role used alone passes `findings` and gets a verdict for this host; a run that only gathers
-        passes its `kind`; any other run passes `diagnosed`, the result of the diagnosis.
-        """
-        if arguments.get("problem"):
-            raise errors.UserError(str(arguments["problem"]))
-        record = str(arguments.get("record") or "")
-        if not record and "findings" not in arguments:
-            raise errors.UserError("verdict: record is empty: open one with midonet.diagnostics.record first")
-        crashes = errors.logged_internal_errors(record)
-        log = Path(record) / errors.ERRORS
-        if "findings" in arguments:
-            crashes += arguments.get("tool_errors") or ()
-            return _role_verdict(arguments, crashes, str(task_vars.get("inventory_hostname", "")))
-        if not playbook_named(arguments.get("kind", "")).diagnoses:
-            return _gather_verdict(record, crashes, log)
-        return _run_verdict(arguments.get("diagnosed") or {}, crashes, log)
-
-
-def _gather_verdict(path: str, crashes: list[str], log: Path) -> dict[str, Any]:
-    """Fail on an internal error, or if no host answered. The parts of a sliced run must be handed over, so merge decides for them."""
-    if crashes:
-        return errors.crash_result(f"{crashes[0]}; see {log}")
-    record = Record.open(path)
-    silent = [host for host in record.hosts() if record.host(host).state not in ANSWERED]
-    if record.run.plan or record.run.playbook.splits or not silent:
-        return {"msg": "no internal errors"}
-    is_empty = len(silent) == len(record.hosts())
-    return {"failed": is_empty, "verdict": "incomplete", "msg": f"incomplete: nothing was collected from {plain.hosts(silent)}"}
+    def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Fail in the ordinary way in a user's playbook, so that `rescue` works."""
+        return errors.as_failure(result) if "fail_on" in self._task.args else result
 
 
-def _run_verdict(diagnosed: Mapping[str, Any], crashes: list[str], log: Path) -> dict[str, Any]:
-    """The verdict of the diagnosis, unless our own code failed along the way."""
-    failures = list(dict.fromkeys([*crashes, *diagnosed.get("tool_errors", ())]))
-    has_diagnosis = "outcome" in diagnosed
-    if has_diagnosis and not failures:
-        return {
-            "failed": diagnosed["exceeded"],
-            "verdict": diagnosed["outcome"],
-            "summary": diagnosed.get("last_line") or diagnosed["summary"],
-            "msg": _in_full(diagnosed),
-        }
-    reason = failures[0] if failures else "the diagnosis is missing"
-    report = "the report was still written" if has_diagnosis else "there is no report"
-    see_log = f"; see {log}" if crashes else ""
-    return errors.crash_result(f"{reason}{_and_more(failures)}; {report}{see_log}")
-
-
-def _in_full(diagnosed: Mapping[str, Any]) -> str:
-    """The verdict, and a line for each cause: AWX shows the last task's message as the result of a job."""
-    causes = zip(diagnosed.get("causes", ()), diagnosed.get("remedies", ()), strict=False)
-    lines = [f"{number}. {title}; fix: {remedy}" for number, (title, remedy) in enumerate(causes, 1)]
-    return "\n".join([diagnosed["summary"], *lines])
+def _crash_verdict(outcome: Outcome, crashes: list[str], is_logged: bool) -> dict[str, Any]:
+    reason = crashes[0] if crashes else "the diagnosis is missing"
+    report = "the report was still written" if outcome.message else "there is no report"
+    see_log = f"; see {Path(outcome.record) / errors.ERRORS}" if is_logged else ""
+    return errors.crash_result(f"{reason}{_and_more(crashes)}; {report}{see_log}")
 
 
 def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -> dict[str, Any]:

@@ -54,16 +54,6 @@ class MergedSlices(Struct):
     finished: str | None = None
 
 
-class Wait(Struct):
-    """The state of a smoke run that waits for the cloud to come up."""
-
-    since_s: float = 0  # since 1970
-    limit_s: int = 0
-    attempts: int = 0
-    up_s: dict[str, int | None] = {}  # by group of hosts, the seconds until it was up; None while it is not
-    asked_without_topology: list[str] = []  # the hosts of the last attempt, if it did not read the topology again
-
-
 class SoughtName(Struct):
     """A name or UUID in lower case, and its servers. A server that several hosts have is listed once for each."""
 
@@ -128,14 +118,12 @@ class Run(Criteria):
     connectivity: Annotated[bool, COERCED] = False  # it has a connectivity test
     turns: int = 1  # in which Ansible's forks get to all hosts
     watch_s: int = 0  # for each host
-    wait: Wait = field(default_factory=Wait)
 
     plan: SlicePlan | None = None
     slices: MergedSlices | None = None
     fleet_probes: bool = False  # its hosts sent their share of the whole fleet's pings, as slices must
 
     lookup: Lookup = field(default_factory=Lookup)
-    path: dict[str, list[str]] | None = None  # of locate and trace: the parameters by which hosts search their flows
     probe: Annotated[bool, COERCED] = False  # of locate and trace: hosts may send packets
 
     @property

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What each playbook does. Code asks this table, and never compares a playbook's name."""
+"""The properties of each playbook. Code asks this table, and never compares a playbook's name. run/playbooks.py has their stages."""
 
 from __future__ import annotations
 
@@ -24,7 +24,8 @@ class Playbook:
     splits: bool = False  # it asks the servers, and leaves the other hosts to slices
     watches: bool = False  # even without midonet_minutes
     is_brief: bool = False  # it leaves out round 2
-    is_dry_run: bool = False  # it only writes the scripts
+    is_offline: bool = False  # it never contacts a host
+    merges: bool = False
     is_role: bool = False  # one role in the user's own playbook, without a report
     reads_only_topology: bool = False
     fetches: str = ""  # a pattern for the files that it needs from midonet_handover
@@ -54,13 +55,14 @@ _NOT_FOR_REPAIR = (
 )  # fmt: skip
 
 # What a playbook becomes with midonet_dry_run.
-DRY_RUN = Playbook("plan", is_dry_run=True)
+DRY_RUN = Playbook("plan")
 
 PLAYBOOKS = (
     Playbook("troubleshoot", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, shows_early_causes=True),
     Playbook("smoke", options=("connectivity", "wait", "dry_run"), collects=True, shows_progress=True, is_brief=True),
     Playbook("watch", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, watches=True),
-    Playbook("analyse"),
+    Playbook("analyse", is_offline=True),
+    Playbook("report", is_offline=True),
     Playbook("repair", options=("repair", "object"), diagnoses=False, shows_progress=True, skipped_commands=_NOT_FOR_REPAIR),
     Playbook("compare", options=("since",), reads_only_topology=True),
     DRY_RUN,
@@ -69,7 +71,7 @@ PLAYBOOKS = (
     Playbook(
         "gather", options=("handover", "slice", "dry_run"), collects=True, diagnoses=False, shows_progress=True, fetches=r"plan\.tar\.gz"
     ),
-    Playbook("merge", options=("handover",), collects=True, fetches=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
+    Playbook("merge", options=("handover",), collects=True, merges=True, fetches=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
     Playbook("locate", options=("probe", "debug_minutes", "since"), question=("vm",), skipped_commands=("underlay.names",)),
     Playbook(
         "trace",

@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The steps from a record to its reports. PRIVATE to the collection: may change without notice.
+"""A run without Ansible: its order, its state, and the analysis of its record. PRIVATE to the collection: may change without notice.
 
-pipeline     the steps in their order
+playbooks    the stages of each playbook, in their order. They are in steps/, and share a RunState (state)
+pipeline     from a record to its reports
 rules        the checks, thresholds and waivers that apply to a record
 facts        the facts of its hosts, and the overview of them that the diagnosis needs
 stamps       whether the findings in a record are still valid

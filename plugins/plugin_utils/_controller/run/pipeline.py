@@ -45,7 +45,7 @@ from .early import EarlyCauses
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
 from .history import diagnose_with_history
-from .host_facts import devices_of, facts_of
+from .host_facts import facts_of
 from .reports import write_reports
 from .results import results_by_role, results_for_trace
 from .rules import Rules, limits_of, roles_of
@@ -75,7 +75,6 @@ def plan(record: Record, servers: Record | None = None, say: Callable[[str], Non
     params = {}
     to_watch = None
     with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it; round 2 must not be lost
-        facts.topology = devices_of(record)
         params = fleet.plan_whole(facts.hosts, facts.topology, record.run.fleet_probes)
         if record.run.watch_s:
             to_watch = fleet.plan_watch(facts.hosts, facts.topology)

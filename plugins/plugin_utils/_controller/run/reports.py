@@ -16,7 +16,6 @@ from ..checks.load import known_schemas
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.types import Diagnosis
 from ..model import Finding, crash_text
-from ..record.derived import Derived
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.affected_projects import AffectedProjects, affected_projects
@@ -32,7 +31,6 @@ from .facts import HostOverview
 from .host_facts import topology_of
 from .results import results_by_role
 from .rules import Rules, roles_of
-from .stamps import stamp_of_findings
 
 # A description goes on with special values after its first clause.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
@@ -48,7 +46,7 @@ def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]
     to_draw = _findings_to_draw(results, rules.details)
 
     def page() -> str:
-        return html(diagnosis, quote, hosts.labels, to_draw, meanings(rules.checks), drawings_for(diagnosis, record, rules))
+        return html(diagnosis, quote, hosts.labels, to_draw, meanings(rules.checks), _drawings(diagnosis, record))
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
@@ -68,13 +66,10 @@ def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]
     return errors
 
 
-def drawings_for(diagnosis: Diagnosis, record: Record, rules: Rules) -> AffectedProjects | None:
-    """The projects that the causes hurt; None if they hurt nobody. They are kept, because a large topology takes seconds to load."""
-    hurting = [cause for cause in diagnosis["causes"] if cause["impact"]["vm_count"]]
-    if not hurting:
-        return None
-    stamp = stamp_of_findings([rules.stamp, [(cause["number"], cause["title"], cause["impact"]) for cause in hurting]])
-    return Derived(record, "drawings", AffectedProjects, stamp).or_else(lambda: affected_projects(topology_of(record), hurting))
+def _drawings(diagnosis: Diagnosis, record: Record) -> AffectedProjects | None:
+    """Draw the projects that the causes affect; None if there are none."""
+    with_impact = [cause for cause in diagnosis["causes"] if cause["impact"]["vm_count"]]
+    return affected_projects(topology_of(record), with_impact) if with_impact else None
 
 
 def _junit_report(diagnosis: Diagnosis, results: Collection[CheckResults], hosts: HostOverview) -> str:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import layers, options
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import layers, options
 
 ROOT = Path(__file__).resolve().parents[4]
 PLAYBOOKS = {path.stem: yaml.safe_load(path.read_text()) for path in (ROOT / "playbooks").glob("*.yml")}

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, common
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import select
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import playbook_named
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import common
 
 
 def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:

@@ -7,9 +7,9 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import readers, second_look
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent.processing import FLOW_LIFETIME_S
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import confirm as second_look
 from nova_edits import NO_DOMAIN, no_tap, record_with
 
 

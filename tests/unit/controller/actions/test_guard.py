@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import base, errors
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import base
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import errors
 
 
 def boom():

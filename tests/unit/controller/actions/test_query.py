@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import query
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 
 PORT = {"name": {"type": "string"}, "number": {"type": "integer"}, "dropped": {"type": ["integer", "null"]}}
 SCHEMA = {

@@ -10,9 +10,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, neutron, readers, waiting
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import record as record_action
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, neutron
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import records as record_action
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 
 GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
 HOSTS = ("a1", "a2", "c1", "c2", "g1", "z1", "z2")

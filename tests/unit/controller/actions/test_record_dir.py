@@ -7,8 +7,8 @@ import shutil
 from collections import namedtuple
 from pathlib import Path
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.record_dir import has_room, last_healthy, prune
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.record_dir import has_room, last_healthy, prune
 
 Usage = namedtuple("Usage", "total used free")
 

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.modules import reachability_info as module
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, reachability_info
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from support import Run
 from test_topology_fallback import cloud
 

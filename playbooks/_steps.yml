@@ -1,0 +1,45 @@
+---
+# Run the steps of the playbook midonet_playbook. plugins/plugin_utils/_controller/run/playbooks.py lists them in their order.
+#
+# Ansible forks for each host of a play and each task, even to skip it. So a step is a play whose hosts the step before has computed.
+
+- name: Begin the run
+  ansible.builtin.import_playbook: _plan.yml
+  vars: {midonet_begin: "{{ midonet_playbook | default('') }}"}
+
+- &step
+  name: "{{ _common_step.title | default('No further step', true) }}"
+  hosts: "{{ _common_step.hosts | default('!all', true) }}"
+  strategy: &strategy "{{ _common_step.strategy | default('linear') }}"
+  gather_facts: false
+  any_errors_fatal: false
+  tags: [always]
+  vars: &variables
+    _common_step: "{{ hostvars['localhost']['ansible_facts']['midonet_step'] | default({}) }}"
+  tasks:
+    - name: Run the step, and plan the next
+      ansible.builtin.import_tasks: ../roles/_common/tasks/step.yml
+
+# Ansible cannot repeat a play, so it is listed often enough for most runs. Once there is no step, it has no hosts.
+- *step
+- *step
+- *step
+- *step
+- *step
+- *step
+- *step
+- *step
+- *step
+- *step
+
+# A longer run, such as one that waits, takes its remaining steps in one play over all of its hosts.
+- name: Any remaining steps
+  hosts: "{{ _common_step.fleet | default('!all', true) }}"
+  strategy: *strategy
+  gather_facts: false
+  any_errors_fatal: false
+  tags: [always]
+  vars: *variables
+  tasks:
+    - name: Run the remaining steps
+      ansible.builtin.import_tasks: ../roles/_common/tasks/steps.yml

@@ -1,9 +1,0 @@
-# Copyright (c) the MidoNet diagnostics authors
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find virtual machines and follow packets between them. Documented in plugins/modules/path.py."""
-
-from __future__ import annotations
-
-from ..plugin_utils._controller.actions.base import load_action
-
-ActionModule = load_action("path")

@@ -1,0 +1,196 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Run commands on a task's host, or replay them, and redact their output."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from msgspec import structs
+
+from ....module_utils._host.api.rest import RETIRED, RULES
+from ....module_utils._host.collector import script
+from ....module_utils._host.collector.command import Command, Output
+from ....module_utils._host.collector.stream import Answer
+from ....module_utils._host.evidence import FINISHED
+from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
+from ..record.record import AnswerState, Record
+from ..run import common, readers
+from ..run import options as public
+from ..run.errors import one_line
+from ..run.options import HostOptions
+from . import neutron, nsdb_call
+from .base import BaseAction
+from .transport import HostSlow, NotReached, Transport
+
+# Made in the parent process, so that all workers of a run give the same secret the same pseudonym.
+_RUN_KEY = secrets.token_bytes(32)
+
+_COMMANDS_NAMED = 3  # in the reason for a partial answer
+
+
+@dataclass(frozen=True)
+class HostAnswer:
+    """One host's answer in one collection round."""
+
+    state: AnswerState
+    reason: str = ""
+    outputs: tuple[Output, ...] = ()
+    clock: Mapping[str, Any] | None = None
+    generation: str | None = None  # as the collector saw it; "legacy" or "v5"
+
+    def count_finished(self) -> int:
+        """How many commands ran to their end."""
+        return sum(output.state in FINISHED for output in self.outputs)
+
+
+@dataclass(frozen=True)
+class TaskHost:
+    """The host that a task runs on. groups: which of the five it is in."""
+
+    action: BaseAction
+    variables: Mapping[str, Any]
+    options: HostOptions
+    name: str
+    groups: list[str]
+
+    @classmethod
+    def of(cls, action: BaseAction, task_vars: Mapping[str, Any], default_groups: Sequence[str] = ()) -> TaskHost:
+        """Raises UserError for an invalid option."""
+        options = public.read(HostOptions, task_vars, action.template)
+        groups = [group for group, name in options.group_names.items() if name in task_vars.get("group_names", ())]
+        # Before 2.19, a templated name is of a subclass that str() keeps, and that msgspec cannot encode.
+        name = "".join(str(task_vars["inventory_hostname"]))
+        return cls(action, task_vars, options, name, groups or list(default_groups))
+
+    def with_options(self, **changes: Any) -> TaskHost:
+        return replace(self, options=structs.replace(self.options, **changes))
+
+    def as_reader(self) -> TaskHost:
+        """With twice the deadline, because reading NSDB or Neutron is one call for the whole cloud."""
+        return self.with_options(host_deadline=2 * self.options.host_deadline)
+
+    def commands(self, *command_ids: str) -> list[Command]:
+        """These commands with the host's limits, unless midonet_skip_evidence names them."""
+        return [command for command in common.commands_of_run(self.options) if command.id in command_ids]
+
+    def run(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostAnswer:
+        """The host's redacted answer. Without commands, it is not contacted."""
+        if not commands:
+            return HostAnswer("complete")
+        answer = ask(self.action, self.variables, self.name, commands, round_number, params or {}, self.options)
+        return redact(answer, commands, self.options)
+
+    def save(self, record: Record, round_number: int, answer: HostAnswer) -> None:
+        """Write the host's answer of one round. Raises RecordError."""
+        record.write_answer(self.name, self.groups, round_number, **vars(answer))
+
+    def add_to_round_1(self, record: Record, answer: HostAnswer) -> tuple[Output, ...]:
+        """Save and return further outputs. A host that has answered before keeps its state, because another may stand in for it."""
+        if record.host(self.name).rounds:
+            record.forget_outputs(self.name, [output.item for output in answer.outputs])
+            record.add_evidence(self.name, answer.outputs)
+        else:
+            self.save(record, 1, answer)
+        return answer.outputs
+
+
+def list_neutron_on_controller(command: Command, options: HostOptions) -> Output:
+    """The redacted output of the command that lists Neutron, with the controller's login."""
+    output = neutron.list_on_controller(command)
+    if not output.stdout:  # the reason is our own text, and redaction would garble what it says about a login
+        return output
+    return redact(HostAnswer("complete", outputs=(output,)), [command], options).outputs[0]
+
+
+def redact(answer: HostAnswer, commands: list[Command], options: HostOptions) -> HostAnswer:
+    """The answer without secrets. It becomes partial if there was too much output to redact."""
+    pseudonymiser = Pseudonymiser(key_of(options.pseudonym_key))
+    reason = pseudonymiser.scrub_text(answer.reason)
+    allowed_s = nsdb_call.time_to_redact_s(answer.outputs, options.host_deadline)
+    outputs = tuple(pseudonymiser.scrub_all(answer.outputs, commands, allowed_s))
+    if any(output.reason == TOO_MUCH for output in outputs):
+        return replace(answer, state="partial", reason=unanswered(outputs), outputs=outputs)
+    return replace(answer, reason=reason, outputs=outputs)
+
+
+def key_of(user_key: str) -> bytes:
+    """The pseudonym key: the user's, or a random one for this run."""
+    return user_key.encode() if user_key else _RUN_KEY
+
+
+def ask(
+    action: BaseAction,
+    task_vars: Mapping[str, Any],
+    host: str,
+    commands: list[Command],
+    round_number: int,
+    params: Mapping[str, Any],
+    options: HostOptions,
+) -> HostAnswer:
+    """The host's answer, over its connection or from the record that midonet_replay names."""
+    if options.replay:
+        return replay(options.replay, host, commands, round_number)
+    optional_params = {name: getattr(options, name) for name in script.OPTIONAL if getattr(options, name, None) is not None}
+    token_key = Pseudonymiser(key_of(options.pseudonym_key)).host_key
+    transport = Transport(action, task_vars)
+
+    def call(chosen: Sequence[Command], deadline_s: float) -> Answer:
+        return transport.run(chosen, {**params, **optional_params}, deadline_s, round_number, token_key)
+
+    try:
+        answer = nsdb_call.run(call, commands, options.host_deadline, action.say)
+    except NotReached as error:
+        return HostAnswer("not_reached", one_line(error))
+    except HostSlow as error:
+        return HostAnswer("failed", one_line(error))
+    reason = unanswered(answer.outputs) if answer.complete else one_line(answer.reason)
+    state: AnswerState = "complete" if answer.complete and not reason else "partial"
+    return HostAnswer(state, reason, tuple(answer.outputs), answer.clock, answer.generation)
+
+
+def unanswered(outputs: Iterable[Output]) -> str:
+    """List the unfinished commands in one line; empty if all finished."""
+    outputs = list(outputs)
+    unfinished = [output for output in outputs if output.state not in FINISHED]
+    if not unfinished:
+        return ""
+    unfinished.sort(key=lambda output: (output.state == "not_run", output.item))  # those that started come first
+    names = ", ".join(output.item for output in unfinished[:_COMMANDS_NAMED])
+    if len(unfinished) > _COMMANDS_NAMED:
+        names += f" and {len(unfinished) - _COMMANDS_NAMED} more"
+    return f"{len(unfinished)} of {len(outputs)} commands timed out or were not run: {names}"
+
+
+def replay(source: str, host: str, commands: Iterable[Command], round_number: int) -> HostAnswer:
+    """Read the host's answer from an earlier record, with its original status and clock."""
+    record = common.open_record(source)
+    if host not in record.hosts():
+        return HostAnswer("not_reached", f"{source} does not contain this host")
+    entry = record.host(host)
+    recorded = _with_neutron_in_round_1(_with_retired_listings(record.outputs(host)))
+    outputs = tuple(recorded[command.id, round_number] for command in commands if (command.id, round_number) in recorded)
+    state: AnswerState = entry.state
+    reason = entry.rounds.get(round_number, entry.reason)
+    round_was_complete = round_number in entry.rounds and not reason
+    if state == "partial" and round_was_complete:
+        state = "complete"
+    return HostAnswer(state, reason, outputs, dict(entry.clock) or None, entry.generation)
+
+
+def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
+    """An older record has Neutron's lists in round 2."""
+    late = recorded.get((readers.NEUTRON_COMMAND, 2))
+    return {(late.item, 1): replace(late, round=1), **recorded} if late else recorded
+
+
+def _with_retired_listings(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
+    """An older record of locate or trace has the rules under commands that no longer exist. Replay them as today's."""
+    retired = [output for output in recorded.values() if output.item in RETIRED]
+    if not retired or (RULES, 1) in recorded:
+        return recorded
+    rules = replace(retired[0], item=RULES, round=1, stdout="\n".join(output.stdout for output in retired))
+    return {**recorded, (RULES, 1): rules}

@@ -1,0 +1,89 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Begin a run, or get its next step from the planner, and tell the next play which hosts it has."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from ansible import constants
+
+from ..record.playbooks import playbook_named
+from ..record.untrusted import as_dict
+from ..run.errors import one_line
+from ..run.jobs import Result, Step
+from ..run.outcome import Outcome
+from . import assignments, planner
+from .assignments import Assignment, Dispatch
+from .base import PlanAction
+from .current_run import load_outcome, save_outcome
+from .settings import read_invocation
+
+# Ansible would take other names for patterns, so those hosts get their jobs by delegation.
+_PLAIN_NAME = re.compile(r"[\w.@+-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:]+")
+
+
+class ActionModule(PlanAction):
+    """Sets the fact midonet_step, which playbooks/_steps.yml reads."""
+
+    def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        finished = assignments.take_all()
+        if arguments.get("playbook"):
+            invocation = read_invocation(self, arguments, task_vars)
+            save_outcome(Outcome())
+            planner.start(invocation, ansible_pid=os.getppid())
+        if not load_outcome().is_final:
+            results = {assignment.host: assignment.result or _ansible_error(assignment, task_vars) for assignment in finished}
+            dispatch = planner.next_step(results, self.say)
+            if dispatch.step:
+                return self._assign(dispatch.step, dispatch, task_vars)
+        return self.end_of_run(load_outcome())
+
+    def _assign(self, step: Step, dispatch: Dispatch, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Write the jobs for the workers, and return the task's result."""
+        is_role = playbook_named(dispatch.run.playbook).is_role
+        batch = set(task_vars["ansible_play_batch"])
+
+        def is_in_play(host: str) -> bool:
+            return host in batch if is_role else bool(_PLAIN_NAME.fullmatch(host))
+
+        parallel = list(filter(is_in_play, step.jobs))
+        delegated = [(host, job) for host, job in step.jobs.items() if not is_in_play(host)] + step.then
+        for host in parallel:
+            Assignment(dispatch.run, step.confirmation, host, step.jobs[host]).save()
+        for position, (host, job) in enumerate(delegated):
+            Assignment(dispatch.run, step.confirmation, host, job, position).save()
+        if not parallel and not delegated:
+            return self.with_step()
+
+        # This task's host is in every play, so that the next step is planned even if no other host can run a task.
+        own_host = task_vars["inventory_hostname"]
+        strategy = constants.DEFAULT_STRATEGY
+        result = self.with_step(
+            title=step.title,
+            hosts=[own_host, *parallel],
+            fleet=[own_host, *filter(_PLAIN_NAME.fullmatch, dispatch.fleet)],
+            delegates=[host for host, _job in delegated],
+            strategy=strategy if strategy.endswith("linear") else "linear",  # Mitogen has a linear strategy of its own
+        )
+        if step.counter:
+            counted = step.counter._replace(hosts=list(filter(is_in_play, step.counter.hosts)))
+            run = dispatch.run
+            result["counter"] = {**counted._asdict(), "deadline_s": dispatch.deadline_s, "playbook": run.playbook, "record": run.record}
+        return result
+
+
+def _ansible_error(assignment: Assignment, task_vars: Mapping[str, Any]) -> Result:
+    """Return the result of a job whose task failed, with Ansible's message."""
+    registered = {}
+    with contextlib.suppress(Exception):  # the host's variables are invalid, or the task has not run
+        if assignment.position is None:
+            registered = as_dict(task_vars["hostvars"].raw_get(assignment.host).get("_common_collected"))
+        else:
+            registered = as_dict(task_vars["_common_delegated"])
+            registered = as_dict(registered["results"][assignment.position])
+    return Result(error=one_line(registered.get("msg") or "Ansible gave no reason"))

@@ -1,0 +1,148 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Make one attempt to read the topology. run/readers.py lists the sources, and decides which are still worth trying."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import replace
+from typing import Literal
+
+from ....module_utils._host.collector import nsdb_journal
+from ....module_utils._host.collector.command import Output
+from ..record.playbooks import Playbook
+from ..record.record import ANSWERED, Record
+from ..run import common, nsdb_part, readers
+from ..run import options as public
+from ..run.host_facts import topology_of
+from ..run.nsdb_files import Accepts, preceded_by
+from ..run.server_names import directory_of_lookup
+from ..texts import t
+from ..texts.plain import plain
+from ..trace.inquiry import Inquiry, needs_whole
+from . import neutron
+from .host import HostAnswer, TaskHost, list_neutron_on_controller
+
+
+class TopologyReader:
+    """Saves what it reads in the record."""
+
+    def __init__(self, record: Record, playbook: Playbook) -> None:
+        self._record = record
+        self._playbook = playbook
+
+    def read(self, host: TaskHost, source: readers.Source) -> None:
+        """Make this host's attempt to read the topology, unless it is no longer needed. The first attempt asks Neutron."""
+        record = self._record
+        replayed = host.options.replay
+        progress = readers.Progress.of(record)
+        listing = neutron.Listing(record)
+        if progress.wants_neutron and not replayed:
+            progress.wants_neutron = False
+            self._list_neutron(host.as_reader())
+
+        if progress.wants(host.name, source) and not record.failed_to_answer(host.name):
+            match source:
+                case "part" | "nsdb":
+                    self._read_as_client(host.as_reader(), source, progress, with_copies=listing.has_succeeded())
+                case "api":
+                    self._read_api(host, progress)
+                case _:
+                    self._read_files(host, source, progress)
+            if replayed:
+                self._replay_beside_reading(host, progress)
+
+        if progress.reader and (lists := listing.take()):
+            record.add_evidence(progress.reader, [lists])
+            progress.reading_s += lists.duration_ms / 1000
+        progress.save(record)
+
+    def _replay_beside_reading(self, host: TaskHost, progress: readers.Progress) -> None:
+        """Take over Neutron's lists, which are kept with the reader, and a reading without a quorum."""
+        record = self._record
+        progress.is_replayed = True
+        progress.is_final = not common.open_record(host.options.replay).looks()
+        wanted = [item for item in (readers.NEUTRON_COMMAND, readers.FILES_COMMAND) if not record.has_output(host.name, item)]
+        record.add_evidence(host.name, host.run(host.commands(*wanted)).outputs)
+
+    def _list_neutron(self, host: TaskHost) -> None:
+        commands = host.commands(readers.NEUTRON_COMMAND)
+        if not commands:
+            return
+        output = list_neutron_on_controller(commands[0], host.options)
+        if not neutron.has_lists(output) and "api" in host.groups:
+            answer = host.run(commands)
+            if answer.state not in ANSWERED and not self._record.host(host.name).rounds:  # so that nothing waits for it again
+                host.save(self._record, 1, answer)
+            of_host = next(iter(answer.outputs), Output(readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {answer.reason}"))
+            output = of_host if neutron.has_lists(of_host) else neutron.failure_of_both(output, of_host)
+        neutron.Listing(self._record).keep(output)
+
+    def _read_api(self, host: TaskHost, progress: readers.Progress) -> None:
+        """Fetch and save the API lists that round 1 skipped. An API that failed in round 1 is not asked again."""
+        earlier = {} if host.name in progress.outdated else self._record.outputs(host.name)
+        brief_listing = earlier.pop((readers.LISTING_COMMAND, 1), None)
+        if brief_listing and brief_listing.state != "ok":
+            return
+        missing = [command_id for command_id in (*readers.API_LISTS, *readers.API_DETAILS) if (command_id, 1) not in earlier]
+        commands = host.commands(*missing)
+        outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
+        has_listed = any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
+        progress.add(host.name, "api", outputs, succeeded=has_listed)
+        if has_listed and progress.nsdb_failure:
+            host.action.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
+
+    def _read_as_client(self, host: TaskHost, source: readers.Source, progress: readers.Progress, with_copies: bool) -> None:
+        """Read and save NSDB, or the part of it around the VMs of locate and trace."""
+        inquiries = self._inquiries(host) if source == "part" else []
+        if source == "part" and not inquiries:
+            return
+        commands = [nsdb_part.narrowed(command, inquiries, with_copies) for command in host.commands(readers.NSDB_COMMAND)]
+        outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
+        if inquiries and nsdb_part.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), inquiries):
+            progress.needs_whole = True
+            return
+        progress.add(host.name, "nsdb", outputs, succeeded=readers.has_read_nsdb(outputs))
+        if progress.source and progress.ensemble.failure:
+            host.action.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
+
+    def _inquiries(self, host: TaskHost) -> list[Inquiry]:
+        """The run's question, unless it is about the past too, which no part has."""
+        options = public.read(public.Options, host.variables, host.action.template)
+        names = options.question(self._playbook)
+        if not names or options.since:
+            return []
+        return [Inquiry(names, options.service).with_servers(directory_of_lookup(self._record.run.lookup))]
+
+    def _read_files(self, host: TaskHost, source: Literal["root"] | Accepts, progress: readers.Progress) -> None:
+        """Make one of the attempts at ZooKeeper's files. Skipping either of the two commands turns them off."""
+        as_client, from_files = host.commands(readers.NSDB_COMMAND), host.commands(readers.FILES_COMMAND)
+        if not as_client or not from_files:
+            return
+        if host.options.replay:
+            answer = host.run(as_client)
+            if any("history" in nsdb_journal.header_of(output) for output in answer.outputs):
+                self._keep_reading(host, source, answer, progress)
+        elif source == "root":
+            for output in host.run([preceded_by("nsdb_question=+root", as_client[0])]).outputs:
+                progress.ensemble.add_root(output)
+        else:
+            self._ask_member(host.as_reader(), source, progress)
+
+    def _ask_member(self, host: TaskHost, accepts: Accepts, progress: readers.Progress) -> None:
+        """Let a ZooKeeper server read its files. Of a reading that fails, no node is kept."""
+        ensemble = progress.ensemble
+        since = public.read_one("midonet_since", host.variables, host.action.template)
+        began = time.monotonic()
+        answer = host.run([ensemble.requested(command, host.name, accepts, since) for command in host.commands(readers.FILES_COMMAND)])
+        output = next(iter(answer.outputs), Output(readers.FILES_COMMAND, state="not_run", reason=answer.reason))
+        if output.state != "ok" or output.truncated:
+            ensemble.add_failure(host.name, accepts, output, time.monotonic() - began)
+        elif accepts == "unconfirmed":
+            host.add_to_round_1(self._record, answer)
+        else:
+            self._keep_reading(host, accepts, replace(answer, outputs=(replace(output, item=readers.NSDB_COMMAND),)), progress)
+
+    def _keep_reading(self, host: TaskHost, source: readers.Source, answer: HostAnswer, progress: readers.Progress) -> None:
+        progress.add(host.name, "nsdb", host.add_to_round_1(self._record, answer), succeeded=True)
+        progress.of_files = readers.Attempt(host=host.name, source=source)

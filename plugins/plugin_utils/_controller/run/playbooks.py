@@ -1,0 +1,139 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The order of a run: the stages of each playbook, and the loop that runs them.
+
+A stage is a function in steps/. It works on the controller, and yields a Step whenever hosts have to do something. A stage whose
+option is not set does nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+
+from ..schema import FileError
+from . import errors
+from .jobs import LAYER_PLAYS, Step
+from .state import Invocation, RunState
+from .steps import check, collect, compare, confirm, connectivity, records, repair, report, slices, vms, waiting, watch
+
+Stage = Callable[[RunState], Iterable[Step] | None]
+
+_TROUBLESHOOT: Sequence[Stage] = (
+    records.create,
+    collect.round_1_and_topology,
+    confirm.start_verifying_intents,  # of a large cloud, in the background
+    collect.plan_round_2,  # also shows the causes that are certain already
+    connectivity.begin_test,  # with midonet_connectivity
+    watch.watch,  # with midonet_minutes, and in the playbook watch
+    connectivity.end_test,
+    collect.round_2,  # its counters cover the test and the watch, and neither round sees the objects of the test
+    confirm.check_and_confirm,  # evaluates all checks, and collects again where a finding is unconfirmed
+    check.show_layers,  # the plays of the layers in troubleshoot.yml run here
+    records.close,
+    report.diagnose,
+)
+_INSPECT_VMS: Sequence[Stage] = (
+    records.create,
+    vms.resolve_names,  # with Nova, or else with libvirt on all compute hosts
+    collect.topology,  # only the part around the VMs, if that is enough
+    vms.choose_hosts,
+    collect.round_1,
+    vms.start_tools,  # with midonet_capture and the other opt-in tools
+    collect.plan_round_2,
+    collect.round_2,  # samples the flows of the VMs
+    vms.undo_tools,
+    confirm.check_and_confirm,
+    records.close,
+)
+
+STAGES: dict[str, Sequence[Stage]] = {
+    "troubleshoot": _TROUBLESHOOT,  # the playbook connectivity only sets its option
+    "watch": _TROUBLESHOOT,
+    "smoke": (
+        records.create,
+        collect.round_1_and_topology,
+        waiting.wait_until_healthy,  # with midonet_wait
+        confirm.start_verifying_intents,
+        connectivity.begin_test,
+        connectivity.end_test,
+        confirm.check_and_confirm,
+        check.show_layers,
+        records.close,
+        report.diagnose,
+    ),
+    "role": (  # one layer's role in a playbook of the user's
+        records.create,
+        collect.round_1_and_topology,
+        collect.plan_round_2,
+        connectivity.begin_test,
+        connectivity.end_test,
+        collect.round_2,
+        confirm.check_and_confirm,
+        check.show_role,
+    ),
+    "locate": (*_INSPECT_VMS, vms.show_status),
+    "trace": (*_INSPECT_VMS, vms.show_trace),
+    "compare": (records.create, collect.topology, records.close, compare.compare),
+    "repair": (records.create, collect.round_1, collect.topology, repair.repair),
+    "split": (
+        records.create,
+        collect.round_1_and_topology,
+        collect.plan_round_2,
+        collect.round_2,
+        records.close,
+        report.summarize_collection,
+        slices.store,
+    ),
+    "gather": (
+        slices.fetch,  # with midonet_handover
+        records.create,
+        collect.round_1_and_topology,
+        confirm.start_verifying_intents,
+        collect.plan_round_2,
+        collect.round_2,
+        confirm.check_and_confirm,  # a slice leaves this to merge
+        records.close,
+        report.summarize_collection,
+        slices.store,
+    ),
+    "merge": (slices.fetch, records.merge, confirm.check_and_confirm, records.close, report.diagnose, slices.store),
+}
+
+# If the options name existing records, no host is contacted.
+OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
+    "analyse": (records.reopen, report.diagnose),
+    "report": (records.open_unchanged, report.diagnose),  # the role
+    "locate": (records.reopen, vms.show_status),
+    "trace": (records.reopen, vms.show_trace),
+    "compare": (compare.compare,),
+    "merge": (records.merge, report.diagnose),
+}
+
+
+def stages_of(invocation: Invocation) -> Sequence[Stage]:
+    """Return the row of the tables that applies to a run."""
+    if invocation.options.dry_run:
+        return (records.create,)
+    table = OFFLINE_STAGES if invocation.options.is_offline(invocation.playbook) else STAGES
+    return table[invocation.playbook.name]
+
+
+def steps_of(run: RunState) -> Iterator[Step]:
+    """Run the stages in order, and yield their steps. Errors are not raised, but become part of the run's outcome.
+
+    A mistake of the user's ends the run. After a crash of our own code it goes on, to undo its changes and to report what it can.
+    """
+    outcome = run.outcome
+    for stage in stages_of(run.invocation):
+        try:
+            yield from (step for step in stage(run) or () if step.jobs or step.then or step is LAYER_PLAYS)
+        except (errors.UserError, FileError) as error:
+            outcome.error = errors.refused(error)
+            break
+        except (Exception, SystemExit) as error:
+            if not outcome.record:
+                outcome.error = errors.crashed(error)
+                break
+            outcome.tool_errors.append(f"{stage.__name__}: {errors.reason_of(error)}")
+            errors.log_internal_error(outcome.record, stage.__name__, error)
+    outcome.is_final = True

@@ -1,0 +1,99 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The directory that holds the records: free space, names for new records, and the removal of old ones."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shutil
+from datetime import datetime
+from pathlib import Path
+
+from ..record.files import Directory
+from ..record.names import records_in
+from ..record.record import JSON_CAP, Record, RecordError
+from .errors import NAME, UserError
+
+# A generous estimate of a record's size.
+_BYTES_PER_RUN = 2_000_000
+_BYTES_PER_HOST = 400_000
+
+_RECORDS_SEARCHED = 20  # for a healthy one
+
+_ABANDONED_S = 86400  # after which an unfinished record no longer belongs to a running playbook
+
+
+def has_room(directory: Path, hosts: int) -> bool:
+    """Whether `directory`, which need not exist yet, has room for a record of this size. True if it is not on a disk."""
+    existing = next(path for path in (directory, *directory.parents) if path.exists())
+    disk = shutil.disk_usage(existing)
+    if not disk.total:
+        return True
+    needed = _BYTES_PER_RUN + hosts * _BYTES_PER_HOST
+    return os.access(existing, os.W_OK) and disk.free >= needed
+
+
+def last_healthy(directory: Path) -> str:
+    """The newest record in `directory` without a fault or a gap; empty if there is none."""
+    newest = sorted(directory.glob("*/diagnosis.json"), reverse=True)[:_RECORDS_SEARCHED]
+    for file in newest:
+        with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
+            content, _truncated = Directory(file.parent).read(file.name, cap=JSON_CAP)
+            verdict = json.loads(content)["verdict"]
+            if verdict["outcome"] in ("healthy", "unexplained") and verdict["scope"] == "":
+                return str(file.parent)
+    # After a long outage, none of these is healthy, but the newest manifest still names the last record that was.
+    with contextlib.suppress(RecordError, OSError, IndexError):
+        remembered = directory / Path(Record.open(newest[0].parent).run.last_healthy).name
+        if remembered in records_in(directory):
+            return str(remembered)
+    return ""
+
+
+def free_path(directory: Path) -> Path:
+    """An unused path for a record that is named after the local time."""
+    return unused_path(directory, datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
+
+
+def unused_path(directory: Path, name: str) -> Path:
+    """Reserve a name, adding a number if it is taken. The directory is created immediately, because slices start concurrently."""
+    for number in range(1, 100):
+        path = directory / (name if number == 1 else f"{name}-{number}")
+        try:
+            path.mkdir(mode=0o700, parents=True)
+        except FileExistsError:
+            continue
+        except OSError:
+            pass  # Record.create explains it
+        return path
+    raise UserError(f"{directory} already has 99 records named {name}")
+
+
+def prune(latest: Path, keep: int | None) -> None:
+    """Delete all but the last `keep` records up to `latest`, except the last healthy one and those still being written. Never raises."""
+    records = records_in(latest.parent)
+    if not keep or latest not in records:
+        return
+    up_to_latest = records[: records.index(latest) + 1]
+    healthy = Path(last_healthy(latest.parent))
+    for path in up_to_latest[:-keep]:
+        with contextlib.suppress(RecordError, OSError):
+            if path != healthy and _may_delete(path, latest):
+                shutil.rmtree(path)
+
+
+def _may_delete(path: Path, latest: Path) -> bool:
+    """Whether this collection wrote the record, and has finished or abandoned it."""
+    run = Record.open(path).run
+    age_s = latest.stat().st_mtime - path.stat().st_mtime
+    is_abandoned = run.finished is None and age_s > _ABANDONED_S
+    return run.tool.name == NAME and (bool(run.finished) or is_abandoned)
+
+
+def short_path(path: Path) -> str:
+    """The path relative to the working directory if it is below it."""
+    with contextlib.suppress(ValueError):
+        return str(path.relative_to(Path.cwd()))
+    return str(path)

@@ -1,0 +1,121 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Sum up each layer's findings."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
+
+from ...checks import Check
+from ...diagnosis.types import Diagnosis
+from ...model import Finding
+from ...record.findings import CheckResults
+from ...report.screen import screen
+from ...texts import count, plain, t
+from .. import layers, pipeline
+from ..jobs import LAYER_PLAYS, Step
+from ..rules import Rules, collection_checks, roles_of
+from ..state import Invocation, RunState
+
+_STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
+
+
+def show_layers(run: RunState) -> Iterator[Step]:
+    """Prepare a line for each layer, and let the layers' plays print them."""
+    for role in roles_of(run.record):
+        if role != "connectivity" or run.invocation.tests_connectivity:
+            run.outcome.layers[role] = _progress_line(pipeline.evaluate(run.record, role))
+    yield LAYER_PLAYS
+
+
+def show_role(run: RunState) -> None:
+    """Print the counts and the causes of a role that is used alone, and keep what decides which hosts fail."""
+    (role,) = roles_of(run.record)
+    results = pipeline.evaluate(run.record, role)
+    if line := _progress_line(results):
+        run.say(line)
+    diagnosis = pipeline.diagnose(run.record)
+    if diagnosis["causes"]:
+        run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured))
+    run.outcome.tool_errors += diagnosis["tool_errors"]
+    run.outcome.guard = _for_verdict(run, role, _causes_first(results.not_quiet(), diagnosis))
+
+
+def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[str, Any]:
+    """Return the findings of a role that is used alone, and what else decides which hosts fail."""
+    record = run.record
+    rules = Rules.of(record, same_run=True)
+    _note_checks_of_other_roles(run, rules.checks, role)
+    needed_for = {check.id: check.definition.report.needed_for for check in rules.checks}
+    groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
+    how_to_ask = _how_to_ask(run.invocation, record.hosts(), groups)
+    entries = [_as_dict(finding, needed_for.get(finding.check, ()), how_to_ask) for finding in findings if finding.status != "skipped"]
+
+    asked = {group: record.hosts_in(group) for group in groups}
+    left_out = {group: run.invocation.left_out(hosts, [group]) for group, hosts in asked.items() if hosts}
+    unvouched = pipeline.unvouched_members(record, left_out)
+    return {
+        "findings": entries,
+        "members": asked,
+        "accept_incomplete": record.run.accept_incomplete,
+        # The refusal for each group that has members of unknown state.
+        "unasked": {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unvouched.items()},
+        # The members that must not be counted on, whether they were asked or not.
+        "out_of_service": {group: list(filter(rules.is_out_of_service, asked[group] + others)) for group, others in left_out.items()},
+    }
+
+
+def _note_checks_of_other_roles(run: RunState, checks: Iterable[Check], role: str) -> None:
+    """Print a note for each custom check that belongs to another role, so that none is skipped silently."""
+    ours = {check.id for check in collection_checks()}
+    for check in checks:
+        if check.id not in ours and check.role != role:
+            run.note(t("guard.other_check", check=check.id, role=check.role))
+
+
+def _causes_first(findings: Iterable[Finding], diagnosis: Diagnosis) -> list[Finding]:
+    """Sort the findings by check, root causes first, because a failed host's message names only its first finding."""
+    causes = {finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]}
+    return sorted(findings, key=lambda finding: (finding.check not in causes, finding.check))
+
+
+def _progress_line(results: CheckResults) -> str:
+    counts: Counter[str] = sum(map(Counter, results.counts.values()), Counter())
+    phrases = ", ".join(t(f"progress.{status}", n=counts[status]) for status in _STATUSES_SHOWN if counts[status])
+    if not phrases and not results.hosts:
+        return ""
+    host_count = count(results.hosts, "host") if results.hosts else ""
+    return f"{results.role} {host_count:>{20 - len(results.role)}}  {phrases or t('progress.nothing')}"
+
+
+def _how_to_ask(invocation: Invocation, asked: Sequence[str], groups: Sequence[str]) -> str:
+    """Advice to include the unasked hosts of these groups, or else the unasked API hosts, which most roles need; "" if there are none."""
+    left_out = invocation.left_out(asked, groups) or invocation.left_out(asked, ["api"])
+    if not left_out:
+        return ""
+    return t("guard.add_to_limit" if invocation.has_limit else "guard.add_to_play", hosts=plain.hosts(left_out))
+
+
+def _as_dict(finding: Finding, needed_for: Sequence[str], how_to_ask: str) -> dict[str, Any]:
+    """Convert a finding to a dictionary for playbooks."""
+    subject = finding.subject
+    if finding.is_unsettled and not needed_for:
+        needed_for = ["connections"]
+    message, remedy = finding.message, finding.remedy
+    if finding.status in ("unknown", "error"):
+        message = finding.reason
+    if finding.status == "unknown" and needed_for:
+        remedy = remedy or how_to_ask
+    return {
+        "check": finding.check,
+        "status": finding.status,
+        "host": subject.host,
+        "subject": str(subject),
+        "message": message,
+        "remedy": remedy,
+        "reason": finding.reason,
+        "needed_for": list(needed_for),
+        "waived": finding.waiver is not None,
+    }

@@ -1,0 +1,67 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Report the differences between two records, or between a record and its own past."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ...record.record import Record
+from ...report.comparison_screen import comparison_screen
+from ...texts import t
+from ...texts.plain import moment
+from ...topology.access.past import Past
+from ...topology.model.history import LAST_HOUR
+from .. import common, errors, lookup, pipeline, readers
+from ..record_dir import short_path
+from ..state import RunState
+from .records import criteria_for
+
+
+def compare(run: RunState) -> None:
+    """Evaluate any remaining checks in both records, and print the differences."""
+    options = run.options
+    if options.before and options.since:
+        raise errors.UserError("compare takes either midonet_before or midonet_since")
+    before = None if options.since else _open_side("before", options.before)
+    after = run.record if run.outcome.record else _open_side("after", options.after)
+    comparison = _compare(run, before, after)
+    run.say("\n" + comparison_screen(comparison, run.invocation.width, run.invocation.is_coloured) + "\n")
+    run.note(short_path(after.path / "comparison.html"), "report")
+    run.outcome.fails = comparison["verdict"]["exceeded"]
+    run.outcome.summary = _why_failed(comparison) if run.outcome.fails else ""
+
+
+def _compare(run: RunState, before: Record | None, after: Record) -> dict[str, Any]:
+    options = run.options
+    if before and before.path.resolve() == after.path.resolve():
+        raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
+    for record in filter(None, (before, after)):
+        record.assume({"judged_by": criteria_for(run, record, f"{short_path(record.path)}: ")})
+    earlier = before or common.past_of(after, options.since or LAST_HOUR)
+    # Nova knows only the present, so it is not asked about a record of an earlier run.
+    is_live = not options.after and not readers.Progress.of(after).is_replayed
+    if is_live and isinstance(earlier, Past):
+        lookup.ask_for_states(after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), run.invocation.cloud, run.note)
+    return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
+
+
+def _why_failed(comparison: Mapping[str, Any]) -> str:
+    """The last line of a comparison that ends with exit code 2."""
+    when = moment(comparison["before"]["started"])
+    new_causes = comparison["causes"]["new"]
+    gaps = comparison["verdict"]["gaps"]
+    if not new_causes and comparison["connections"]["counts"]:
+        return t("connections.verdict", when=when)
+    if not new_causes and gaps:
+        return t("verdict.line_incomplete", reason=gaps[0], more=len(gaps) - 1)
+    return t("compare.verdict", n=len(new_causes), when=when)
+
+
+def _open_side(name: str, path: str) -> Record:
+    """Open the record "before" or "after"."""
+    if not path:
+        example = "-e midonet_before=PATH -e midonet_after=PATH"
+        raise errors.UserError(f"midonet_{name} is missing: specify two records with {example}, or a time with -e midonet_since=2h")
+    return common.open_record(path)

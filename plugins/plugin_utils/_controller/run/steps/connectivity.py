@@ -1,0 +1,233 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Plan the steps of a connectivity test.
+
+Whatever keeps the test from a host is recorded as the reason why its command connectivity.start was not run, which makes the run
+incomplete.
+"""
+
+from __future__ import annotations
+
+import math
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Generator, Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from .....module_utils._host.collector.command import Output
+from .....module_utils._host.connectivity.results import PROBE, START, STOP
+from ...connectivity.plan import NONE, CannotTest, Member, Plan, choose_peers
+from ...inventory.client import ApiError
+from ...record.record import Record
+from ...texts import plain, t
+from .. import layers, pipeline
+from ..errors import UserError, one_line
+from ..jobs import Job, RunTestCommand, Step
+from ..state import ConnectivityTest, RunState
+from .slices import NO_CONNECTIVITY
+
+_CREATE = "connectivity.create"
+_REMOVE = "connectivity.remove"
+_TRY_THE_CONTROLLER = (os.EX_UNAVAILABLE, os.EX_NOPERM)
+# Endpoints expire before their ports, or the end of a late test would look like lost packets.
+_EXPIRY_MARGIN_S = 15
+# A command on an agent's host takes at most this many times its patience, which is how long it waits for one thing.
+_WAITS_PER_COMMAND = 7
+_SHORTEST_PATIENCE_S = 10
+_SECONDS_PER_PEER = 1
+_API_SECONDS_PER_HOST = 2
+# A host can send to no more peers in a second. The others watch it from their end.
+_MOST_WATCHED = 100
+
+
+def begin_test(run: RunState) -> Iterator[Step]:
+    """Create the test network, start the endpoints on the agents' hosts, and send the probes. In check mode, only show the plan."""
+    if not run.invocation.tests_connectivity:
+        return
+    _refuse_slice(run)
+    try:
+        plan, obstacles = pipeline.plan_connectivity(run.record, run.options.external_address)
+    except CannotTest as problem:
+        _give_up(run, run.record.hosts_in("compute", "gateway"), str(problem))
+        return
+    _announce(run, plan)
+    if run.invocation.is_check_mode:
+        return
+    for host, obstacle in obstacles.items():
+        _leave_out(run, host, obstacle)
+    turn_s = 2 * _WAITS_PER_COMMAND * _patience_s(run) + run.record.run.watch_s
+    lifetime_s = _api_timeout_s(run, plan) + run.record.run.turns * turn_s
+    lifetime_s += _SECONDS_PER_PEER * len(plan.agents)  # a gateway has every host as a peer
+    _tell(run, t("connectivity.expiry", seconds=lifetime_s))
+    test = run.test = ConnectivityTest(plan, time.time() + lifetime_s)
+
+    output = yield from _create_network(run, test, lifetime_s)
+    lines = [line.split() for line in output.stdout.splitlines()]
+    _tell_of_earlier_tests(run, lines)
+    if output.state == "ok":
+        yield from _send_probes(run, test, list(_members(run.record, plan, lines)))
+    else:
+        _give_up(run, list(plan.agents), _why_failed(output))
+
+
+def end_test(run: RunState) -> Iterator[Step]:
+    """Note what has arrived, stop the endpoints, and remove the test network."""
+    test = run.test
+    if test is None:
+        return
+    plan = test.plan
+    yield Step("Stop the endpoints of the test", _agent_jobs(run, test, STOP, test.params))
+    if test.is_created_by_controller:
+        output = _run_on_controller(run, plan, "remove")
+    elif plan.api_host:
+        output = yield from _run_on_api_host(run, plan, "Remove the test network", _REMOVE, {})
+    else:
+        return
+    if output.state != "ok" or output.stderr:
+        _tell(run, t("connectivity.not_removed", run=plan.run, why=_why_failed(output)))
+    for host in plan.agents:
+        if not run.record.has_output(host, START):
+            _leave_out(run, host, t("connectivity.not_started"))
+
+
+def _refuse_slice(run: RunState) -> None:
+    """Raise UserError in a sliced job. AWX does not say that a job is one: it only cuts the inventory."""
+    record = run.record
+    if not record.run.connectivity or record.run.playbook.is_role or not run.invocation.is_under_runner:
+        return
+    absent = pipeline.absent_agents(record)
+    # Hosts that were not asked cannot be matched with NSDB's, whose names may differ, so they are only counted.
+    excluded = run.invocation.left_out(record.hosts(), ("compute", "gateway"))
+    if len(absent) > len(excluded):
+        why = "which is more than its limit excludes" if excluded else "as a slice does"
+        raise UserError(f"this job lacks {plain.hosts(absent)}, {why}; {NO_CONNECTIVITY}")
+
+
+def _create_network(run: RunState, test: ConnectivityTest, lifetime_s: int) -> Generator[Step, None, Output]:
+    """Create the test's virtual topology with objects.py, and return its output.
+
+    The controller takes over if the API host is missing or has no access. Once objects.py prints "creating", it is not run again.
+    """
+    plan = test.plan
+    external, hosts = plan.external_parameter(), plan.hosts_parameter()
+    obstacle = t("connectivity.no_api_host")
+    if plan.api_host:
+        params = {"test_lifetime": lifetime_s, "test_external_port": external, "test_hosts": hosts}
+        output = yield from _run_on_api_host(run, plan, "Create the test network", _CREATE, params)
+        if output.exit_code not in _TRY_THE_CONTROLLER or "creating" in output.stdout:
+            return output
+        obstacle = f"{plan.api_host}: {_why_failed(output)}"
+    output = _run_on_controller(run, plan, "create", str(lifetime_s), external, *hosts)
+    test.is_created_by_controller = "creating" in output.stdout
+    return replace(output, reason=t("connectivity.neither", api_host=obstacle, controller=_why_failed(output)))
+
+
+def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -> Iterator[Step]:
+    """Start the endpoints, and let them send. Only hosts with a working agent are paired, so that a dead one spoils no other test."""
+    plan = test.plan
+    for host, _zone, _rack in members:
+        test.params[host] = {
+            "test_run": plan.run,
+            "test_endpoints": plan.endpoints_parameter(host),
+            "test_uplinks": plan.uplinks_parameter(host),
+            "test_patience": _patience_s(run),
+            "test_target": run.options.external_target or NONE,
+        }
+    for host in plan.agents.keys() - test.params.keys():
+        _leave_out(run, host, t("connectivity.no_zone"))
+    yield Step("Start the endpoints of the test", _agent_jobs(run, test, START, test.params))
+
+    working = [member for member in members if pipeline.has_working_endpoints(run.record, member.host)]
+    peers = choose_peers(working, run.record.hosts_in("gateway"))
+    for host, others in peers.items():
+        test.params[host]["test_peers"] = [plan.agents[name].addresses for name in (host, *others)]
+        test.params[host]["test_watched"] = [plan.agents[name].address("a") for name in others[:_MOST_WATCHED]]
+    _tell(run, t("connectivity.sending", n=sum(map(len, peers.values())) // 2))
+    yield Step("Send the probes", _agent_jobs(run, test, PROBE, peers))
+
+
+def _agent_jobs(run: RunState, test: ConnectivityTest, command_id: str, hosts: Iterable[str]) -> dict[str, Job]:
+    def job(params: dict[str, Any]) -> Job:
+        timeout_s = _WAITS_PER_COMMAND * _patience_s(run) + _SECONDS_PER_PEER * len(params.get("test_peers", ()))
+        return RunTestCommand(command_id, params, timeout_s, test.expires_s - _EXPIRY_MARGIN_S)
+
+    return {host: job(test.params[host]) for host in sorted(hosts)}
+
+
+def _run_on_api_host(run: RunState, plan: Plan, title: str, command_id: str, params: Mapping[str, Any]) -> Generator[Step, None, Output]:
+    step = Step(title, {plan.api_host: RunTestCommand(command_id, {"test_run": plan.run, **params}, _api_timeout_s(run, plan))})
+    yield step
+    not_run = Output(command_id, state="not_run", reason=step.results[plan.api_host].error)
+    return run.record.outputs_beside(plan.api_host, command_id).get((command_id, 1), not_run)
+
+
+def _patience_s(run: RunState) -> int:
+    return max(_SHORTEST_PATIENCE_S, math.ceil(run.options.host_deadline / 3))
+
+
+def _api_timeout_s(run: RunState, plan: Plan) -> int:
+    return int(run.options.host_deadline) + _API_SECONDS_PER_HOST * len(plan.agents)
+
+
+def _announce(run: RunState, plan: Plan) -> None:
+    verb = t("connectivity.would" if run.invocation.is_check_mode else "connectivity.will")
+    _tell(run, t("connectivity.objects", verb=verb, run=plan.run, ports=2 * len(plan.agents)))
+    _tell(run, t("connectivity.endpoints", verb=verb, run=plan.run, hosts=plain.hosts(plan.agents)))
+    if plan.external:
+        _tell(run, t("connectivity.external", verb=verb, **vars(plan.external)))
+
+
+def _tell_of_earlier_tests(run: RunState, lines: list[list[str]]) -> None:
+    for words in lines:
+        match words:
+            case ["expired", test_id]:
+                _tell(run, t("connectivity.expired", run=test_id))
+            case ["kept", test_id, *reason]:
+                _tell(run, t("connectivity.kept", run=test_id, why=" ".join(reason)))
+
+
+def _members(record: Record, plan: Plan, lines: list[list[str]]) -> Iterator[Member]:
+    names = {agent.host_id: name for name, agent in plan.agents.items()}
+    for words in lines:
+        match words:
+            case ["member", host_id, zone, address] if host_id in names:
+                host = names[host_id]
+                yield Member(host, zone, record.planned(host).labels.get("rack") or plan.agents[host].subnets.get(address, ""))
+
+
+def _run_on_controller(run: RunState, plan: Plan, action: str, *arguments: str) -> Output:
+    """Run objects.py here, with the inventory plugin's credentials. If the run is killed, its objects stay until the next test."""
+    command_id = f"connectivity.{action}"
+    if run.invocation.is_replay:
+        return Output(command_id, state="not_run", reason=t("connectivity.replay"))
+    program = layers.role_file("connectivity", "files", "objects.py")
+    try:
+        client = run.invocation.log_in()
+    except ApiError as error:
+        return Output(command_id, state="not_run", reason=str(error))
+    environment = {**os.environ, "MIDONET_TEST_URL": client.url, "MIDONET_TEST_TOKEN": client.token}
+    command_line = [sys.executable, "-I", str(program), action, plan.run, *arguments]
+    process = subprocess.run(command_line, env=environment, capture_output=True, text=True, check=False)
+    return Output(command_id, state="failed" if process.returncode else "ok", stdout=process.stdout, stderr=process.stderr)
+
+
+def _give_up(run: RunState, hosts: list[str], problem: str) -> None:
+    _tell(run, t("connectivity.not_run", why=problem))
+    for host in hosts:
+        _leave_out(run, host, problem)
+
+
+def _leave_out(run: RunState, host: str, reason: str) -> None:
+    run.record.add_evidence(host, [Output(START, state="not_run", reason=reason)])
+
+
+def _tell(run: RunState, text: str) -> None:
+    run.note(plain.plain(text), "test")
+
+
+def _why_failed(output: Output) -> str:
+    last_error = output.stderr.strip().rpartition("\n")[2]
+    return one_line(output.reason or last_error or t("connectivity.unfinished"))

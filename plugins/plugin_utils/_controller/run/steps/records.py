@@ -1,0 +1,328 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Create, open, merge and close the record of a run."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import secrets
+import subprocess
+import tempfile
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from datetime import datetime, timezone
+from fnmatch import filter as fnfilter
+from pathlib import Path
+from typing import Any
+
+import yaml
+from msgspec import structs
+
+from .....module_utils._host.collector.command import Command
+from .....module_utils._host.collector.script import compile_script
+from .....module_utils._host.collector.stream import NOT_RUN, decode
+from .....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
+from ... import COLLECTION
+from ...checks import with_given
+from ...record import merge as merging
+from ...record.commands import select
+from ...record.files import Directory
+from ...record.manifest import Criteria, PlannedHost, Tool
+from ...record.names import records_in
+from ...record.playbooks import DRY_RUN, playbook_named
+from ...record.record import Record, RecordError
+from ...schema import did_you_mean
+from ...texts import count, plain, t
+from .. import common, layers, lookup, readers
+from .. import options as public
+from ..errors import NAME, UserError, one_line
+from ..options import Options
+from ..record_dir import free_path, has_room, last_healthy, short_path, unused_path
+from ..state import Invocation, RunState
+from . import slices, watch
+
+# Servers take longest, and an interrupted run needs them most.
+_SERVERS_FIRST = ("api", "zookeeper", "cassandra", "gateway", "compute")
+_FOR_EVER_S = 1e9
+_SLOW_HOSTS = 200  # print a progress message above this size
+_MAX_NOTES = 5  # lines to print about a merge
+
+
+def create(run: RunState) -> None:
+    """Create the record, with the scripts that its hosts are going to run. A dry run ends with a list of those."""
+    invocation, options = run.invocation, run.options
+    if invocation.playbook.question:
+        run.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
+    commands = common.commands_of_run(options)
+    manifest = _manifest(invocation)
+    record = Record.create(_new_path(run, len(manifest["hosts"])), manifest)
+    script_lines = write_scripts(record, commands, record.run.hosts.values(), options.host_deadline)
+    run.open(record)
+    if options.dry_run:
+        run.say("\n".join([*script_lines, t("progress.planned")]))
+        run.outcome.fails = False
+        return
+    if invocation.playbook.asks_fleet:
+        run.hosts = list(dict.fromkeys(host for group in _SERVERS_FIRST for host in record.hosts_in(group)))
+    _find_maintenance(run)
+
+
+def _manifest(invocation: Invocation) -> dict[str, Any]:
+    options, criteria = invocation.options, invocation.criteria
+    playbook = DRY_RUN if options.dry_run else invocation.playbook
+    hosts, plan = invocation.hosts, None
+    if options.handover:
+        hosts, plan = slices.share_of(invocation)
+        playbook = playbook_named("gather")  # from here on, split only gathers its share
+    if options.wait and "wait" in playbook.options:  # hosts are asked at different times on purpose
+        criteria = structs.replace(criteria, limits={**criteria.limits, "report_evidence_apart_s": _FOR_EVER_S})
+    return {
+        **structs.asdict(criteria),
+        "tool": Tool(NAME, version()),
+        "kind": playbook.name,
+        "started": now(),
+        "finished": None,
+        "given": invocation.given,
+        "options": {"layers": options.layers, "host_deadline": options.host_deadline},
+        "last_healthy": last_healthy(public.record_dir(options.record_dir)),
+        "hosts": hosts,
+        "left_out": len(invocation.left_out(invocation.hosts)),
+        "plan": plan,
+        "connectivity": invocation.tests_connectivity and not invocation.is_check_mode,
+        "turns": invocation.turns(len(hosts)),
+        "watch_s": watch.seconds_per_host(invocation),
+    }
+
+
+def _find_maintenance(run: RunState) -> None:
+    """Ask Nova for disabled hosts. A maintenance pattern without a match only gets a note, as a slice has a partial inventory."""
+    known = run.invocation.members.get("all", ())
+    for pattern in run.record.run.maintenance:
+        if not fnfilter(known, pattern):
+            run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, known, lists_known=False))
+    if run.record.run.playbook.asks_fleet and not run.invocation.is_replay:
+        lookup.ask_for_maintenance(run.record, run.invocation.cloud, run.note)
+
+
+def open_unchanged(run: RunState) -> None:
+    """Open an existing record, with the criteria that it was last analysed by."""
+    run.open(record_named(run.options))
+
+
+def reopen(run: RunState) -> None:
+    """Open an existing record for a new analysis. Use a copy if it is read-only or must be anonymised."""
+    record = record_named(run.options)
+    if len(record.hosts()) > _SLOW_HOSTS:
+        run.say(t("progress.analysing", n=len(record.hosts())))
+    criteria = criteria_for(run, record)
+    directory = _with_room(run, record.path, len(record.hosts()))
+    if run.options.anonymise:
+        parent = directory.parent if directory == record.path else directory
+        run.open(_anonymise(run, record, criteria, parent))
+        return
+    if directory != record.path:
+        record = merging.copied(record, free_path(directory))
+    judged_by = structs.asdict(criteria)
+    if record.path.parent.resolve() != public.record_dir("").resolve():
+        # The run after a fix must find this record beside its own.
+        judged_by["record_dir"] = short_path(record.path.parent)
+    record.update_manifest({"judged_by": judged_by})
+    run.open(Record.open(record.path))  # without the problems of the criteria that were just replaced
+
+
+def merge(run: RunState) -> None:
+    """Merge what was handed over, or records given as directories, tar archives or directories of records."""
+    if run.options.handover:
+        record, notes = slices.merge_fetched(run, _new_path(run, 0), now())
+        record.update_manifest({"given": run.invocation.given})
+    else:
+        with merging.opened(_expand_record_paths(run.options.records)) as records:
+            record, notes = merging.merge(records, _new_path(run, 0))
+    for note in notes[:_MAX_NOTES]:
+        run.note(one_line(note))
+    if len(notes) > _MAX_NOTES:
+        run.note(f"… and {len(notes) - _MAX_NOTES} more")
+    run.note(short_path(record.path), "record")
+    record.update_manifest({"judged_by": criteria_for(run, record)})
+    run.open(record)
+
+
+def close(run: RunState) -> None:
+    """Mark the run as finished in the manifest."""
+    raise_if_collector_is_broken(run.record)
+    with contextlib.suppress(RecordError):
+        run.record.update_manifest({"finished": now()})
+
+
+def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criteria:
+    """Return the criteria for an existing record. Prints a note if its own differ from ours.
+
+    A record's waivers could hide findings, so its criteria only apply with midonet_rules=record. What the user has set for this run
+    still overrides them, and the options for the exit code are never taken from a record.
+    """
+    criteria = structs.replace(run.invocation.criteria)
+    recorded = record.original_run
+    differences = _describe_differences(recorded, criteria)
+    note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
+    if run.options.rules == "record":
+        note = f"used: {differences} that came with the record"
+        criteria.limits = with_given(common.default_limits(), {**recorded.limits, **run.invocation.limits})
+        criteria.waivers = criteria.waivers or recorded.waivers
+        criteria.maintenance = criteria.maintenance or recorded.maintenance
+        criteria.checks = criteria.checks or recorded.checks
+        if criteria.roles == list(layers.ROLES):
+            criteria.roles = recorded.roles
+            criteria.options = recorded.options
+    if differences:
+        run.note(note_prefix + note)
+    return criteria
+
+
+def _describe_differences(recorded: Criteria, current: Criteria) -> str:
+    """The record's criteria that differ from the current ones, such as "2 waivers, 1 threshold"; empty if none do."""
+    differences = {
+        "waiver": sum(waiver not in current.waivers for waiver in recorded.waivers),
+        "maintenance declaration": sum(pattern not in current.maintenance for pattern in recorded.maintenance),
+        "check": sum(file not in current.checks for file in recorded.checks),
+        "threshold": sum(current.limits.get(name, value) != value for name, value in recorded.limits.items()),
+    }
+    return ", ".join(count(number, noun) for noun, number in differences.items() if number)
+
+
+def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Path) -> Record:
+    """Return an anonymised copy, to be analysed by these criteria. The aliases are saved next to it."""
+    target = unused_path(directory, f"{record.path.name}-anonymised")
+    copy, aliases = merging.anonymised(record, target)
+    aliases_file = f"{target.name}.aliases.json"
+    with contextlib.suppress(OSError):
+        Directory(directory).write(aliases_file, data=json.dumps(aliases.given, indent=1, sort_keys=True).encode())
+    run.note(f"{short_path(target)} contains none of your names or addresses", "record")
+    run.note(f"{short_path(directory / aliases_file)} maps the aliases back: keep it private")
+    # Host name patterns would not match the aliases.
+    waivers = []
+    for waiver in criteria.waivers or record.original_run.waivers:
+        hosts = fnfilter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
+        waivers += [{**waiver, "host": host} for host in hosts]
+    maintenance = [host for pattern in criteria.maintenance for host in fnfilter(record.hosts(), pattern)]
+    criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance)
+    copy.update_manifest({"judged_by": merging.rewrite_json(criteria, aliases.rewrite)})
+    return copy
+
+
+def _new_path(run: RunState, hosts: int) -> Path:
+    """Reserve the directory for a new record of that many hosts."""
+    return free_path(_with_room(run, public.record_dir(run.options.record_dir), hosts))
+
+
+def _with_room(run: RunState, directory: Path, hosts: int) -> Path:
+    """The directory, or a fallback if its disk is full or read-only."""
+    if has_room(directory, hosts):
+        return directory
+    for parent in ("/dev/shm", tempfile.gettempdir()):
+        if has_room(Path(parent), hosts):
+            fallback = Path(tempfile.mkdtemp(prefix="midonet-", dir=parent))
+            in_memory = " (in memory)" if "shm" in parent else ""
+            run.note(f"{directory} is full or read-only; the record is kept in {fallback}{in_memory}")
+            return fallback
+    return directory
+
+
+def _expand_record_paths(paths: Iterable[str]) -> list[str]:
+    """Replace each directory of records with its records. Raises UserError if there is none, or if one is named twice."""
+    expanded: list[str] = []
+    for path in paths:
+        records = [str(record) for record in records_in(Path(path))]
+        expanded += records or [str(path)]
+    if not expanded:
+        raise UserError("no records specified: use -e midonet_records=PATH,PATH,…")
+    for path in expanded:
+        if expanded.count(path) > 1:
+            raise UserError(f"midonet_records: {path} is named twice")
+    return expanded
+
+
+def record_named(options: Options) -> Record:
+    """Resolve midonet_record as a path, or as a name in the record directory."""
+    path = options.record
+    in_record_dir = public.record_dir(options.record_dir) / path
+    if path and not Path(path).exists() and in_record_dir.is_dir():
+        return common.open_record(in_record_dir)
+    return common.open_record(path)
+
+
+def raise_if_collector_is_broken(record: Record) -> None:
+    """Raise RuntimeError if the collector ran on no host and also fails locally."""
+    answers = map(record.host, record.hosts())
+    ran_nowhere = all(answer.state == "failed" and answer.reason.startswith(NOT_RUN) for answer in answers)
+    if not record.hosts() or not ran_nowhere:
+        return
+    local_error = try_collector()
+    if local_error:
+        raise RuntimeError(f"the collector does not run on the controller either: {local_error}")
+
+
+def try_collector() -> str:
+    """Run the collector locally with no commands. Returns a one-line error, or an empty string."""
+    nonce = secrets.token_hex(16)
+    script = compile_script((), nonce, 5.0, {})
+    try:
+        process = subprocess.run(
+            ["/bin/sh", "-s"], input=script.encode("utf-8", "surrogateescape"), capture_output=True, timeout=10, check=False
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return one_line(error)
+    if decode(process.stdout, nonce, ()).complete:
+        return ""
+    return one_line(process.stderr.decode("utf-8", "replace")) or f"exit code {process.returncode} and no output"
+
+
+def now() -> str:
+    """Return the time as the manifest has it."""
+    return datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S+00:00")
+
+
+def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[PlannedHost], deadline_s: float) -> list[str]:
+    """Save the script of each round and group combination, and those that read the topology, for auditing.
+
+    Returns one line per script. Per-host values, such as ping targets, appear as upper-case placeholders.
+    """
+    lines = []
+    placeholders = {name: name.upper() for command in commands for name in command.needs}
+
+    def write(name: str, selected: Sequence[Command], host_count: int) -> None:
+        file = f"plan/{name}.sh"
+        record.write_text(file, compile_script(selected, "0" * 32, deadline_s, placeholders))
+        counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
+        lines.append(f"{counts}  {short_path(record.path / file)}")
+
+    hosts_per_combination = Counter(tuple(sorted(host.groups)) for host in hosts)
+    for groups, host_count in sorted(hosts_per_combination.items()):
+        for round_number in (1, 2):
+            selected = readers.without_api_details(select(commands, groups, round_number, params=placeholders))
+            write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
+    if record.run.watch_s:
+        write("watch", [command for command in commands if command.id == WATCH_COMMAND], hosts_per_combination.total())
+    by_source = {
+        "nsdb": (readers.NSDB_COMMAND,),
+        "files": (readers.FILES_COMMAND,),
+        "api": readers.API_DETAILS,
+        "neutron": (readers.NEUTRON_COMMAND,),
+    }
+    for source, command_ids in by_source.items():
+        selected = [command for command in commands if command.id in command_ids]
+        if any(common.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
+            write(f"topology-{source}", selected, 1)
+    return lines
+
+
+def version() -> str:
+    """The installed version of the collection; empty in a working tree."""
+    for name in ("MANIFEST.json", "galaxy.yml"):
+        file = COLLECTION / name
+        with contextlib.suppress(OSError, ValueError, KeyError, TypeError, yaml.YAMLError):
+            data = yaml.safe_load(file.read_text("utf-8"))
+            if name == "MANIFEST.json":
+                data = data["collection_info"]
+            return str(data["version"])
+    return ""

@@ -1,0 +1,78 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The last stage of the playbook repair."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import warnings
+from collections.abc import Sequence
+from functools import partial
+from http import HTTPStatus
+from typing import Any
+
+from ...inventory.client import ApiError
+from ...inventory.login import ask_openstack
+from ...texts import t
+from ...texts.plain import plain
+from ...topology.explain.api_repairs import Request
+from .. import repair as repairs
+from ..errors import UserError
+from ..facts import LoadedFacts
+from ..state import RunState
+
+_TIMEOUT_S = 60
+
+
+def repair(run: RunState) -> None:
+    """Find the fault again in what this run has just collected, send the requests that fix it, and discard the record."""
+    name, uuid = str(run.options.repair), str(run.options.object)
+    facts = LoadedFacts(run.record)
+    try:
+        if run.invocation.is_replay:
+            raise UserError(t("repair.replay"))
+        fault, requests = repairs.find(facts, name, uuid)
+        run.note(plain(fault) or t("repair.no_fault", name=name, uuid=uuid), "repair")
+        if requests:
+            _send(run, requests, set(facts.topology.zones))
+    except ApiError as error:
+        raise UserError(t("repair.refused", why=plain(error))) from None
+    finally:
+        shutil.rmtree(run.record.path, ignore_errors=True)
+    run.outcome.changed = bool(requests)
+    run.outcome.fails = False
+
+
+def _send(run: RunState, requests: Sequence[Request], zones: set[str]) -> None:
+    """Raises ApiError before the first change, and UserError from then on."""
+    midonet = run.invocation.log_in()
+    if zones != {zone.get("id") for zone in midonet.objects("/tunnel_zones", "TunnelZone-v1")}:
+        raise ApiError(t("repair.other_cloud", url=midonet.url))
+    openstack = ask_openstack(run.invocation.cloud, _TIMEOUT_S, "logging in", lambda connection: connection)
+    neutron = partial(_ask_neutron, openstack)
+    for request, body in repairs.prepare(requests, neutron):
+        run.note(f"{request.method} /{request.path}", "neutron" if request.is_for_neutron else "midonet")
+        if body and run.invocation.is_diff_mode:
+            run.say(json.dumps(body, indent=2, sort_keys=True))
+        if run.invocation.is_check_mode:
+            continue
+        try:
+            repairs.send(request, body, midonet, neutron)
+        except ApiError as error:
+            raise UserError(t("repair.stopped", why=plain(error))) from None
+    run.note(t("repair.checked" if run.invocation.is_check_mode else "repair.done", n=len(requests)), "repair")
+
+
+def _ask_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
+    try:
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")  # openstacksdk's would reach the screen
+            response = openstack.network.request(f"/{path}", method, json=body, raise_exc=False)
+        if response.status_code == HTTPStatus.OK:
+            return response.json()
+    except Exception as error:  # its text may quote a token
+        raise ApiError(f"Neutron did not answer ({type(error).__name__})") from None
+    if response.status_code != HTTPStatus.NOT_FOUND:
+        raise ApiError(f"Neutron answered {response.status_code} for {path}")
+    return None

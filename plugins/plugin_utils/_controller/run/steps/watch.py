@@ -1,0 +1,43 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Plan a watch."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...texts import t
+from ..errors import UserError
+from ..jobs import Counter, Job, Step, Watch
+from ..state import Invocation, RunState
+from .collect import answering_hosts
+
+_DEFAULT_S = 600
+_SHORTEST_TURN_S = 30
+
+
+def watch(run: RunState) -> Iterator[Step]:
+    """Sample paths, links and sessions on each host, and the tunnels too if a connectivity test has given it endpoints."""
+    if not run.watch:
+        return
+    seconds, turns = run.record.run.watch_s, run.record.run.turns
+    run.note(t("watch.turns" if turns > 1 else "watch.plan", n=len(run.hosts), seconds=seconds, turns=turns), "watch")
+    of_test = run.test.params if run.test else {}
+    hosts = list(filter(run.watch.get, answering_hosts(run)))
+    jobs: dict[str, Job] = {host: Watch(seconds, {**run.watch[host], **of_test.get(host, {})}) for host in hosts}
+    yield Step("Watch", jobs, counter=Counter(t("progress.watched"), hosts, seconds))
+
+
+def seconds_per_host(invocation: Invocation) -> int:
+    """Return each host's share of the watch; 0 without one. Raises UserError if there are too few forks for a useful share."""
+    total_s = _DEFAULT_S if invocation.playbook.watches else 0
+    if invocation.options.minutes and "minutes" in invocation.playbook.options:
+        total_s = round(invocation.options.minutes * 60)
+    if not total_s:
+        return 0
+    hosts = len(invocation.hosts)
+    turns = invocation.turns(hosts)
+    if turns > 1 and total_s < turns * _SHORTEST_TURN_S:
+        advice = "raise --forks or midonet_minutes, or use --limit"
+        raise UserError(f"{total_s} s is too short to watch {hosts} hosts in {turns} turns: {advice}")
+    return total_s // turns

@@ -1,0 +1,29 @@
+---
+# Errors of a host, including Ansible's own such as an undefined variable, are recorded by the last task.
+
+# This task has no templates, because each would be compiled again for every host.
+- name: Run the host's job
+  midonet.diagnostics.collect:
+  register: _common_collected # noqa: var-naming[no-role-prefix]
+  ignore_errors: true
+  ignore_unreachable: true
+
+- name: Run the jobs that take turns, and those of hosts outside this play
+  midonet.diagnostics.collect:
+    position: "{{ _common_position }}"
+  loop: "{{ _common_step.delegates }}"
+  loop_control: {loop_var: _common_delegate, index_var: _common_position}
+  delegate_to: "{{ _common_delegate }}"
+  run_once: true # noqa: run-once[task]
+  register: _common_delegated # noqa: var-naming[no-role-prefix]
+  ignore_errors: true
+  ignore_unreachable: true
+
+- name: Plan the next step
+  midonet.diagnostics.plan:
+  delegate_to: localhost
+  delegate_facts: true
+  become: false
+  run_once: true # noqa: run-once[task]
+  register: _common_planned # noqa: var-naming[no-role-prefix]
+  ignore_errors: true # if Ansible itself fails here, the verdict finds an unfinished run
