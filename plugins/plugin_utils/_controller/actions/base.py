@@ -19,6 +19,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..run import errors
+from ..run.garbage import without_garbage_collection
 from ..run.outcome import Outcome
 from ..texts import t
 from ..topology import progress
@@ -170,7 +171,7 @@ def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: A
     if missing_packages():
         return type("ActionModule", (BaseAction,), attributes)  # its run() names them
     try:
-        with cached_bytecode():
+        with cached_bytecode(), without_garbage_collection():
             action_class: type[BaseAction] = importlib.import_module(f"{_HERE}.{name}").ActionModule
     except (Exception, SystemExit) as error:
         failure = error

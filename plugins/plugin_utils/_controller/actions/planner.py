@@ -17,13 +17,16 @@ import socket
 import threading
 import time
 from collections.abc import Callable, Mapping
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 import msgspec
 
+from ..fleet.log_meanings import known_messages
 from ..run.jobs import Result
 from ..run.playbooks import steps_of
+from ..run.rules import collection_edges
 from ..run.state import Invocation, RunState
 from ..topology import progress
 from . import assignments
@@ -79,6 +82,7 @@ class _Planner:
         with progress.shown_by(self._send):
             for step in steps_of(run):
                 self._reply(assignments.Dispatch(step, assignments.RunInfo.of(run), list(run.invocation.hosts), run.options.host_deadline))
+                _warm_up()
                 step.results = self._receive(listener)
         self._reply(assignments.Dispatch())
 
@@ -96,6 +100,14 @@ class _Planner:
             self._connection.sendall(assignments.encode(message))
         except OSError:  # the task was interrupted, and no stage may go on without it
             os._exit(1)
+
+
+@cache
+def _warm_up() -> None:
+    """Compile the checks while the hosts run their first step. The stage that needs them reports any error."""
+    with contextlib.suppress(Exception):
+        collection_edges()
+        known_messages()
 
 
 def _at_address(operation: Callable[[str], Any]) -> None:

@@ -51,6 +51,7 @@ class Verification:
     def __init__(self, record: Record) -> None:
         self._record = record
         self._topology = topology_of(record)
+        self._topology.rules.load()  # both processes need them
         self._names = dict(self._topology.directory.servers)
         self._messages, sender = multiprocessing.Pipe(duplex=False)
         self._process = multiprocessing.get_context("fork").Process(target=self._verify, args=(sender,), daemon=True)
