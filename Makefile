@@ -281,7 +281,7 @@ bench-living: .venv/.lint ## diagnose a cloud of 2,000 ports that keeps changing
 
 .PHONY: bench-large
 bench-large: .venv/.lint ## whole commands on 300 hosts and 10,000 ports, against an earlier commit (Java and ZooKeeper; over an hour)
-	.venv/bin/python benchmarks/large.py 35c90b8f $(ARGS)
+	.venv/bin/python benchmarks/large.py 317e7abd $(ARGS)
 
 matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 2.20, 2.21 and 2.22, where their Pythons exist
 	@for core in $(matrix); do $(MAKE) matrix-$$core || exit 1; done

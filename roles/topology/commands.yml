@@ -9,7 +9,7 @@ commands:
     groups: [compute, gateway, zookeeper, api]
     cost: heavy
     # A quarter of the time is left for the last reply. A large cloud gets more time and a higher cap: see actions/nsdb_call.py.
-    # actions/nsdb_part.py sets nsdb_question.
+    # run/nsdb_part.py sets nsdb_question.
     command: |
       c_now
       left=$((soft - t < c_timeout ? soft - t : c_timeout))
@@ -27,7 +27,7 @@ commands:
       Python, and access to dataDir. A confirmed reading is kept as topology.nsdb.
     groups: [zookeeper]
     cost: heavy
-    # actions/nsdb_files.py sets NSDB_REQUEST.
+    # run/nsdb_files.py sets NSDB_REQUEST.
     command: |
       c_now
       left=$((soft - t < c_timeout ? soft - t : c_timeout))

@@ -48,7 +48,7 @@ ANSWERED: tuple[AnswerState, ...] = ("complete", "partial")
 
 T = TypeVar("T")
 
-# Where crashes of our own code are logged while hosts are queried; see actions/errors.py.
+# Where crashes of our own code are logged while hosts are queried; see run/errors.py.
 ERROR_LOG = "errors.log"
 EVIDENCE_SUFFIX = ".evidence"
 LOOKS = "looks"

@@ -27,7 +27,7 @@ class Row(NamedTuple):
 
 
 def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str, of_past: Notes = ()) -> str:
-    """A complete HTML document. ports and verdict are the `ports` and `answer` of the module `path`; date is in ISO 8601."""
+    """A complete HTML document. ports and verdict are as for server_screen(); date is in ISO 8601."""
     # A backtick in a tenant's name must not start a command.
     reasons = [reason(stage, index == 0).replace("`", "'") + f". {stage['fix']}" for index, stage in enumerate(verdict["deciding"])]
     answer = Row(verdict["move"], _SIGN_OF_OUTCOME[verdict["outcome"]], " ".join(reasons))

@@ -8,8 +8,8 @@
     render      the diagnosis → report.html, report.md, affected.csv, junit.xml, screen.txt
     compare     two records → comparison.json, comparison.html
 
-Findings are kept in the record and made again only when one of their inputs has changed, so steps can run in different processes, or be
-left to `diagnose`. Facts live in the memory of the process that evaluates. A crash in our own code is caught where it happens and
+Findings are kept in the record and made again only when one of their inputs has changed, so a later run can use them.
+A crash in our own code is caught where it happens and
 reported in the diagnosis; the rest goes on. No Ansible here.
 PRIVATE to the collection: may change without notice.
 """
