@@ -121,9 +121,13 @@ class Record:
 
     def memo(self, name: str, stamp: object, build: Callable[[], T]) -> T:
         """The result of `build`, which stays in memory with this object for as long as the stamp is the same."""
-        if name not in self._memos or self._memos[name][0] != stamp:
+        if not self.has_memo(name, stamp):
+            self._memos.pop(name, None)  # it may be large
             self._memos[name] = stamp, build()
         return cast(T, self._memos[name][1])
+
+    def has_memo(self, name: str, stamp: object) -> bool:
+        return name in self._memos and self._memos[name][0] == stamp
 
     # ---- making one
 
@@ -233,12 +237,14 @@ class Record:
 
     def planned(self, name: str) -> PlannedHost:
         """A host's entry in the manifest; empty if it has none. Unlike host(), this reads no file."""
+        if self._for_one_host:
+            return PlannedHost()
         return self.run.hosts.get(name) or PlannedHost()
 
     def host(self, name: str) -> HostEntry:
         """How `name` answered. KeyError for a name that is not in hosts()."""
         directory = self.directory(name)
-        planned = PlannedHost() if self._for_one_host else self.planned(name)
+        planned = self.planned(name)
         answer = self._host_file(directory)
         unstated = "" if answer.state else "host.json does not say how the host answered"
         return HostEntry(
@@ -376,6 +382,10 @@ class Record:
         """A cheap fingerprint of a host's evidence, from file sizes and times. It differs between copies of a record."""
         stamps = self.files.stamps("hosts", self.directory(name))
         return " ".join(f"{file}:{stamp}" for file, stamp in stamps.items() if is_answer_file(file))
+
+    def stamp_beside(self, name: str, command_id: str) -> str | None:
+        """Return the fingerprint of the file that holds this command; None if the host has no such file."""
+        return self.files.stamps("hosts", self.directory(name)).get(evidence_file_of(command_id))
 
     # ---- files
 

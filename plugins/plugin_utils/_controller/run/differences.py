@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compare the firewalls of suspected hosts with those of their peers. Facts are built again only for these hosts."""
+"""Compare the firewalls of suspected hosts with those of their peers."""
 
 from __future__ import annotations
 

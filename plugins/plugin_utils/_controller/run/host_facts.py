@@ -2,41 +2,60 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """From the evidence of hosts to their facts: the first step of pipeline.py. Facts are never stored in the record.
 
-PRIVATE to the collection.
+Facts and topology are cached with the Record object. Callers share them, and must not change them.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from functools import partial
 from typing import Any
 
 from ....module_utils._host import facts
+from ....module_utils._host.evidence import NO_ANSWER, Evidence
+from ....module_utils._host.services.daemons import why_unanswered
 from ..model import crash_text
 from ..record.record import Record, RecordError, evidence_file_of
 from ..topology import loading
 from ..topology.model import Topology
 from .garbage import without_garbage_collection
 from .server_names import directory_of
+from .subsystem_cache import SubsystemCache
 
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
+_SNAPSHOT_COMMAND = "topology.nsdb"  # its file has the output of the other sources too
+_API_PROBE = "api.http"  # explains why the API returned no topology
 
 
 def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.HostFacts:
-    """The facts of one host. skip: subsystems to leave unknown."""
-    return facts.build(*_read_answer(record, host, skip))
+    """Return the facts of one host. skip: subsystems that may be left unknown."""
+    if skip and not record.has_memo(*_facts_key(record, host)):
+        return facts.build(*_read_answer(record, host, skip))
+    return _cached_facts(record, [host])[0]
 
 
 @without_garbage_collection()
 def topology_of(record: Record) -> Topology:
-    """The cloud's virtual topology. Callers share it for as long as its evidence stays the same, and must not change it."""
-    with record.files.holding("hosts"):
-        stamps = {host: record.stamp(host) for host in record.hosts() if _may_have_read_topology(record, host)}
-    topology = record.memo("topology", stamps, lambda: loading.load(_read_answer(record, host) for host in stamps))
-    # Any compute host's answer may add names.
-    topology.directory = record.memo("names", (stamps, record.stamp_of_run()), lambda: directory_of(record))
+    """Return the cloud's virtual topology."""
+    readers = topology_key(record)
+    topology = record.memo("topology", readers, lambda: loading.load(_read_answer(record, host) for host in readers))
+    topology.directory = directory_of(record)
     if topology.last_known:
         topology.last_known.directory = topology.directory
     return topology
+
+
+def topology_key(record: Record) -> dict[str, object]:
+    """Return the topology's cache key, by host that may have read it. It does not cover the names of VMs."""
+    with record.files.holding("hosts"):
+        return {host: _reader_key(record, host) for host in record.hosts() if _may_have_read_topology(record, host)}
+
+
+def _reader_key(record: Record, host: str) -> object:
+    entry = record.host(host)
+    failure = (entry.state, entry.reason) if entry.state in NO_ANSWER else None
+    api_failure = why_unanswered(Evidence(record.outputs_beside(host, _API_PROBE), {}), _API_PROBE)
+    return record.stamp_beside(host, _SNAPSHOT_COMMAND), entry.groups, failure, api_failure
 
 
 def devices_of(record: Record) -> Topology:
@@ -46,7 +65,7 @@ def devices_of(record: Record) -> Topology:
 
 
 def _may_have_read_topology(record: Record, host: str) -> bool:
-    return "api" in record.planned(host).groups or evidence_file_of("topology.nsdb") in record.evidence_files(record.directory(host))
+    return "api" in record.planned(host).groups or evidence_file_of(_SNAPSHOT_COMMAND) in record.evidence_files(record.directory(host))
 
 
 def facts_of_hosts(record: Record, errors: list[str]) -> Iterator[facts.HostFacts]:
@@ -59,7 +78,7 @@ def facts_of_hosts(record: Record, errors: list[str]) -> Iterator[facts.HostFact
 def _facts_of_some(record: Record, hosts: Sequence[str], errors: list[str]) -> list[facts.HostFacts]:
     try:
         with record.files.holding("hosts"):
-            return facts.build_each([_read_answer(record, host) for host in hosts])
+            return _cached_facts(record, hosts)
     except RecordError:
         raise
     except Exception as error:
@@ -67,6 +86,20 @@ def _facts_of_some(record: Record, hosts: Sequence[str], errors: list[str]) -> l
             return [built for host in hosts for built in _facts_of_some(record, [host], errors)]
         errors.append(f"facts of {hosts[0]}: {crash_text(error)}")
         return []
+
+
+def _cached_facts(record: Record, hosts: Sequence[str]) -> list[facts.HostFacts]:
+    """Return the facts of these hosts, and read only the hosts whose files have changed."""
+    keys = {host: _facts_key(record, host) for host in hosts}
+    changed = [host for host in hosts if not record.has_memo(*keys[host])]
+    subsystems = record.memo("subsystems", None, SubsystemCache)
+    built = facts.build_each([_read_answer(record, host) for host in changed], subsystems.build)
+    by_host = dict(zip(changed, built, strict=True))
+    return [record.memo(*keys[host], partial(by_host.__getitem__, host)) for host in hosts]
+
+
+def _facts_key(record: Record, host: str) -> tuple[str, object]:
+    return f"facts of {host}", (record.stamp(host), record.planned(host))
 
 
 def _read_answer(record: Record, host: str, skip: Collection[str] = ()) -> tuple[Any, dict[str, Any]]:

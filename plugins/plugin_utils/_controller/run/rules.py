@@ -23,7 +23,7 @@ from ..diagnosis.waivers import WaiverRule, load_waivers
 from ..fleet.log_meanings import known_messages
 from ..model import Finding
 from ..record.names import safe_name
-from ..record.record import Record
+from ..record.record import Record, to_json
 from ..report.pictures import checks_drawn
 from ..schema import FileError
 from . import stamps
@@ -57,15 +57,21 @@ class Rules:
     @classmethod
     def of(cls, record: Record, same_run: bool = False) -> Rules:
         """same_run: trust the stamp of the evidence that this run has already taken."""
+        stamp_of_facts = stamps.stamp_of_facts(record, same_run)
+        confirmations = [(stamps.stamp_of_facts(look, same_run), look.run.lookup) for look in record.looks()]
+        key = stamp_of_facts, confirmations, to_json(record.run)
+        return record.memo("rules", key, lambda: cls._load(record, stamp_of_facts, confirmations))
+
+    @classmethod
+    def _load(cls, record: Record, stamp_of_facts: str, confirmations: object) -> Rules:
         run = record.run
         limits = limits_of(record)
         today = day_of(record)
-        stamp_of_facts = stamps.stamp_of_facts(record, same_run)
         maintenance = [*run.maintenance, *sorted(set(run.nova.disabled).intersection(record.hosts()))]
         inputs = (
             stamp_of_facts,
             run.lookup,
-            [(stamps.stamp_of_facts(look, same_run), look.run.lookup) for look in record.looks()],
+            confirmations,
             [path.read_text("utf-8") for path in _check_files()],
             known_messages(),
             str(texts.catalogue()),
@@ -75,7 +81,7 @@ class Rules:
             limits,
             str(today),
         )
-        checks, edges = _checks_for(record)
+        checks, edges = record.memo("checks", run.checks, lambda: _checks_for(record))
         return cls(
             checks=_assigned_to_roles(_applicable(checks, record), record),
             edges=edges,

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils._host.evidence import Outputs
@@ -13,7 +13,7 @@ from ..inventory.servers import Server
 from ..model import Vm
 from ..record.derived import Derived
 from ..record.manifest import Lookup
-from ..record.record import Record
+from ..record.record import Record, to_json
 from ..topology.explain import names
 from ..topology.model import Directory, Owner
 
@@ -43,13 +43,18 @@ def directory_of_lookup(lookup: Lookup) -> Directory:
 
 def directory_of(record: Record) -> Directory:
     """All names in a record. What was looked up comes first, because Nova's names are newer than libvirt's."""
-    directory = directory_of_lookup(record.run.lookup)
     with record.files.holding("hosts"):
-        for host in record.hosts():
-            if outputs := record.outputs_beside(host, LIBVIRT_COMMAND):
-                servers, _is_complete = servers_on(host, outputs)
-                directory.add(map(owner_of, servers))
+        stamps = {host: stamp for host in record.hosts() if (stamp := record.stamp_beside(host, LIBVIRT_COMMAND))}
+        in_libvirt = record.memo("libvirt", stamps, lambda: list(_owners_in_libvirt(record, stamps)))
+    directory = record.memo("names", (stamps, to_json(record.run.lookup)), lambda: directory_of_lookup(record.run.lookup))
+    directory.add(in_libvirt)
     return directory
+
+
+def _owners_in_libvirt(record: Record, hosts: Iterable[str]) -> Iterator[Owner]:
+    for host in hosts:
+        servers, _is_complete = servers_on(host, record.outputs_beside(host, LIBVIRT_COMMAND))
+        yield from map(owner_of, servers)
 
 
 def servers_on(host: str, outputs: Outputs) -> tuple[list[Server], bool]:
