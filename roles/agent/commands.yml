@@ -72,6 +72,7 @@ commands:
     lane: slow
     timeout: 5
     cap: 4096
+    only_for: [agent, nsdb]
     redact: table
 
   - id: agent.files
@@ -132,6 +133,7 @@ commands:
         tail -c 400000 "$file" |
         grep -E 'NetlinkMeter|packetsOnHold|packetQueue|acketsProcessed|packetsDropped' | cut -d, -f1-5 | tail -n 250
     cap: 65536
+    only_for: [overlay, agent, bgp]
     redact: table
 
   - id: agent.tracers

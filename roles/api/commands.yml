@@ -25,6 +25,7 @@ commands:
     after: api.http
     lane: slow
     timeout: 16
+    only_for: [api]
     redact: api
 
   - id: api.config

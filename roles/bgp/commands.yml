@@ -146,6 +146,7 @@ commands:
     lane: slow
     timeout: 8
     cap: 98304
+    only_for: [bgp]
     redact: log
     scrub: [quagga_secrets]
 

@@ -42,6 +42,7 @@ commands:
     lane: slow
     timeout: 8
     cap: 98304
+    only_for: [cassandra, nsdb, agent, api]
     redact: log
     scrub: [ini_secrets]
 
@@ -71,6 +72,7 @@ commands:
     java: true
     timeout: 20
     cap: 131072
+    only_for: [cassandra, nsdb]
     redact: java_tool
 
   - id: cassandra.compactions

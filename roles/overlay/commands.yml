@@ -23,6 +23,7 @@ commands:
     command: run_python "$(include read_datapath.py)" features
     timeout: 10
     cap: 16384
+    only_for: [overlay]
     redact: table
 
   - id: overlay.flow_sample
@@ -35,6 +36,7 @@ commands:
     command: run_python "$(include sample_flows.py)" "$sample_size $sample_addresses"
     timeout: 15
     cap: 65536
+    only_for: [overlay, agent, bgp]
     redact: table
 
   - id: overlay.path

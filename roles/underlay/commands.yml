@@ -63,6 +63,7 @@ commands:
       section builtin
       grep -E '/(openvswitch|vxlan)\.ko' "/lib/modules/$(uname -r)/modules.builtin"
     cap: 131072
+    only_for: [underlay]
     redact: table
 
   - id: underlay.clock
@@ -80,6 +81,7 @@ commands:
     lane: slow
     timeout: 5
     cap: 16384
+    only_for: [underlay]
     redact: table
 
   - id: underlay.firewall
@@ -109,6 +111,7 @@ commands:
       ! is_loaded xfrm_user || ip xfrm policy list 2>/dev/null
       true
     cap: 262144
+    only_for: [underlay]
     redact: table
     example: ""
 
@@ -141,6 +144,7 @@ commands:
     lane: slow
     timeout: 5
     cap: 262144
+    only_for: [underlay, overlay, bgp, topology, vm]
     redact: table
 
   - id: underlay.security
@@ -150,6 +154,7 @@ commands:
     lane: slow
     timeout: 5
     cap: 262144
+    only_for: [underlay]
     redact: denials
 
   - id: underlay.kernel_log
@@ -168,6 +173,7 @@ commands:
     lane: slow
     timeout: 5
     cap: 131072
+    only_for: [underlay, overlay, bgp]
     redact: kernel_log
 
   - id: underlay.names
@@ -201,6 +207,7 @@ commands:
     priority: normal
     timeout: 15
     cap: 65536
+    only_for: [underlay]
     redact: table
 
   - id: underlay.ping_full_size
@@ -223,6 +230,7 @@ commands:
     priority: normal
     timeout: 15
     cap: 65536
+    only_for: [underlay]
     redact: table
 
   - id: underlay.ping_servers
@@ -244,6 +252,7 @@ commands:
     priority: normal
     timeout: 15
     cap: 65536
+    only_for: [underlay]
     redact: table
 
   - id: underlay.watch
@@ -275,6 +284,7 @@ commands:
         /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count
     rounds: [1, 2]
     cap: 524288
+    only_for: [underlay, bgp]
     redact: table
 
   - id: underlay.queues
@@ -286,6 +296,7 @@ commands:
       true
     rounds: [1, 2]
     cap: 524288
+    only_for: [underlay]
     redact: table
     example: |
       qdisc noqueue 0: dev lo root refcnt 2

@@ -126,5 +126,6 @@ commands:
     lane: slow
     timeout: 8
     cap: 98304
+    only_for: [zookeeper, nsdb, agent, api]
     redact: log
     scrub: [ini_secrets]

@@ -86,6 +86,7 @@ class DiagnosisInput:
     changes_source: str = ""
     last_known: str = ""
     cut_off: frozenset[str] = frozenset()  # the silent hosts that an interrupted run did not wait for
+    lacks_layers: Sequence[str] = ()  # the hosts that skipped commands which this analysis needs
 
     @property
     def silent(self) -> set[str]:

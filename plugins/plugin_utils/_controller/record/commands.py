@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from functools import lru_cache
 from pathlib import Path
 from typing import Annotated, Any, Literal
@@ -57,6 +57,7 @@ class _Entry(Strict, frozen=True):
     cap_bytes: Annotated[int, Meta(ge=1, le=64 * 1024 * 1024)] = field(default=Command.cap_bytes, name="cap")  # of standard output
     lane: Literal["serial", "slow"] = "serial"  # slow: in the background, beside the others
     needs: tuple[_Variable, ...] = ()  # parameters that the controller supplies; without one of them the command is left out
+    only_for: tuple[Text, ...] = ()  # the layers that need it; empty for all
     scrub: tuple[_ScrubRule, ...] = ()  # rules that take secrets out before the output leaves the host
     settings: tuple[Text, ...] | None = None  # patterns of the only settings whose values are kept, because facts read them
     arguments: tuple[Text, ...] | None = None  # the Java properties that are kept, besides the class and the heap
@@ -101,7 +102,17 @@ def with_labels(reason: str) -> str:
 
 @lru_cache(maxsize=1)
 def _labels() -> dict[str, str]:
-    return {entry.id: entry.label for path in COLLECTION.glob("roles/*/commands.yml") for entry in _read_entries(path) if entry.label}
+    return {entry.id: entry.label for entry in _own_entries() if entry.label}
+
+
+def only_for_other_layers(layers: Collection[str]) -> set[str]:
+    """Return the IDs of the commands whose `only_for` names none of these layers."""
+    return {entry.id for entry in _own_entries() if entry.only_for and set(entry.only_for).isdisjoint(layers)}
+
+
+@lru_cache(maxsize=1)
+def _own_entries() -> list[_Entry]:
+    return [entry for path in COLLECTION.glob("roles/*/commands.yml") for entry in _read_entries(path)]
 
 
 def _read_entries(path: Path) -> Iterator[_Entry]:

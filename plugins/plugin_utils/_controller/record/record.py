@@ -75,6 +75,7 @@ class HostEntry:
     rounds   the rounds in which it answered at least something, each with why something is missing there (empty: nothing is)
     clock    {"skew_s": host minus controller, "skew_error_s": how wrong that may be}, empty when not measured
     generation  of MidoNet, "legacy" or "v5", as the collector saw it on the host; None when it did not
+    skipped  IDs of the commands that the run's layers did not need
     """
 
     name: str
@@ -86,6 +87,7 @@ class HostEntry:
     address: str = ""
     directory: str = ""
     generation: str | None = None
+    skipped: tuple[str, ...] = ()
 
 
 class _Round(Struct):
@@ -107,6 +109,7 @@ class HostFile(Struct):
     rounds: list[_Round] = []  # all in which it was asked
     clock: dict[str, int | float | None] | None = None
     generation: Literal["legacy", "v5", "A", "B"] | None = None
+    skipped: list[str] = []
 
 
 class Record:
@@ -257,6 +260,7 @@ class Record:
             address=planned.address or "",
             directory=directory,
             generation=EARLIER_GENERATIONS.get(answer.generation or "", answer.generation),
+            skipped=tuple(answer.skipped),
         )
 
     def was_asked(self, name: str) -> bool:
@@ -315,6 +319,7 @@ class Record:
         outputs: Iterable[Output],
         clock: Mapping[str, Any] | None = None,
         generation: str | None = None,
+        skipped: Iterable[str] = (),
     ) -> None:
         """Add what `host` answered in one round. Each host has one writer at a time; different hosts may have different ones."""
         directory = safe_name(host)
@@ -326,6 +331,7 @@ class Record:
         rounds.sort(key=lambda entry: entry.round)
         answer = structs.replace(earlier, name=host, groups=sorted(groups), rounds=rounds, generation=generation or earlier.generation)
         answer.state, answer.reason = _overall_state(rounds)
+        answer.skipped = sorted({*earlier.skipped, *skipped})
         if clock:
             answer.clock = dict(clock)
         self.write_json(f"hosts/{directory}/host.json", answer)

@@ -24,7 +24,7 @@ from ..record.record import ERROR_LOG, Record
 from ..topology.model import group_by
 from .differences import with_differences
 from .facts import HostOverview
-from .rules import Rules, collection_checks
+from .rules import Rules, collection_checks, unneeded_commands
 from .server_names import with_late_names
 
 # In the error log, each entry begins with this, the time and a one-line summary.
@@ -136,6 +136,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
 
     run = record.run
     suppression = _suppression(record, rules, overview, results)
+    unneeded = unneeded_commands(record, rules)
     login, options = as_given(command_line(record), collection_checks()[-1].limits)
     return DiagnosisInput(
         run=run,
@@ -160,6 +161,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         changes_source=overview.changes_source,
         last_known=overview.last_known,
         cut_off=frozenset(host for host in silent if run.is_interrupted and not record.failed_to_answer(host)),
+        lacks_layers=[host for host in answered if not unneeded.issuperset(record.host(host).skipped)],
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
         needed=_needed_checks(rules, suppression.impact),
         scope=scope(run),

@@ -22,6 +22,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.waivers import WaiverRule, load_waivers
 from ..fleet.log_meanings import known_messages
 from ..model import Finding
+from ..record.commands import only_for_other_layers
 from ..record.names import safe_name
 from ..record.record import Record, to_json
 from ..report.pictures import checks_drawn
@@ -31,6 +32,8 @@ from .garbage import without_garbage_collection
 
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"
+# The underlay looks for broken files in the errors of every command.
+_ROLE_OF_EVERY_COMMAND = "underlay"
 _HOST_ANSWERED = "meta.host.answered"
 _FACTS_OF_EVERY_RULE = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
 
@@ -137,6 +140,16 @@ def roles_of(record: Record) -> list[str]:
     """The roles that the record's manifest names, in its order; all roles if it names none."""
     named = dict.fromkeys(record.run.roles)
     return [role for role in named if role in roles()] or list(roles())
+
+
+def unneeded_commands(record: Record, rules: Rules) -> set[str]:
+    """Return the IDs of the commands that the run's layers do not need. Whoever skips them must tell Record.write_answer()."""
+    run, layers = record.run, roles_of(record)
+    only_checks_layers = run.playbook.diagnoses and run.playbook.asks_fleet and not run.watch_s and not run.connectivity
+    custom_checks = {check.id for check in rules.checks_of(*layers)} - {check.id for check in collection_checks()}
+    if only_checks_layers and not custom_checks and _ROLE_OF_EVERY_COMMAND not in layers:
+        return only_for_other_layers(layers)
+    return set()
 
 
 def role_of(check: Check) -> str:

@@ -318,6 +318,8 @@ gap:
   unaccounted_fix: run midonet.diagnostics.locate with -e midonet_vm={port}, and without --limit
   interrupted: the run was interrupted
   interrupted_fix: run again and let it finish
+  other_layers: only some layers were collected from {hosts}
+  other_layers_fix: run again with all layers
   nothing: no check produced a result
   nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there

@@ -121,6 +121,7 @@ def test_the_files_have_their_format(record: Record) -> None:
     planned = {name: {"groups": ["compute"], "address": "192.0.2.1", "directory": name} for name in ("compute1", "compute2")}
     assert record.read_json("manifest.json") == {**manifest(), "format": 1, "hosts": planned}
     assert record.read_json("hosts/compute1/host.json") == {
+        "skipped": [],
         "format": 1,
         "name": "compute1",
         "groups": ["compute"],

@@ -1,0 +1,97 @@
+"""A run of some layers skips commands (`only_for` in commands.yml), and still finds the same."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands, merge
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles, unneeded_commands
+from real_records import real_records
+
+RECORDS = real_records()
+LAYERS = [role for role in roles() if role not in ("underlay", "report")]
+CUSTOM_CHECK = {
+    "id": "site.clock",
+    "asserts": "The clock is synchronised.",
+    "layer": "underlay",
+    "subjects": "facts.clock",
+    "subject": {"kind": "host"},
+    "fails_when": "not synced",
+    "message": "{host} is not synchronised",
+    "remedy": "Start the time daemon.",
+}
+
+
+def skip_unneeded(record: Record) -> None:
+    unneeded = unneeded_commands(record, Rules.of(record))
+    for part in (record, *record.looks()):
+        for host in part.hosts():
+            part.forget_outputs(host, unneeded)
+
+
+def results(record: Record) -> dict[str, Any]:
+    diagnosis = pipeline.diagnose(record)
+    overview = HostOverview.of(record, Rules.of(record))
+    findings = (finding for role in record.run.roles for finding in pipeline.evaluate(record, role).not_quiet())
+    return {
+        "findings": [(finding.check, finding.subject, finding.status, finding.remedy) for finding in findings],
+        "counts": diagnosis["counts"]["by_layer"],
+        "causes": [(cause["title"], cause["certainty"], cause["impact"]) for cause in diagnosis["causes"]],
+        "verdict": diagnosis["verdict"]["outcome"],
+        "functions": [function["state"] for function in diagnosis["functions"]],
+        "impact": (overview.vms, overview.groups, overview.providers),
+        "round 2": pipeline.plan(record).params,
+    }
+
+
+@pytest.mark.parametrize("layer", LAYERS)
+@pytest.mark.parametrize("name", ["demo-broken", pytest.param("demo-healthy", marks=pytest.mark.slow)])
+def test_a_layer_finds_the_same_without_the_unneeded_commands(name: str, layer: str, tmp_path: Path) -> None:
+    record = Record.open(RECORDS[name].unpack(tmp_path))
+    record.assume({"roles": [layer, "report"], "judged_by": {}})
+    expected = results(record)
+    skip_unneeded(record)
+    assert results(record) == expected
+
+
+def test_only_for_names_layers_and_breaks_no_sequence() -> None:
+    entries = commands._own_entries()
+    assert {layer for entry in entries for layer in entry.only_for} <= set(roles())
+    assert commands.only_for_other_layers([]).isdisjoint(entry.after for entry in entries)
+
+
+@pytest.mark.parametrize(
+    ("manifest", "skips"),
+    [
+        ({}, True),
+        ({"kind": "role", "roles": ["bgp"]}, True),
+        ({"roles": []}, False),
+        ({"roles": ["underlay", "report"]}, False),
+        ({"kind": "trace"}, False),
+        ({"kind": "gather"}, False),
+        ({"watch_s": 60}, False),
+        ({"connectivity": True}, False),
+        ({"checks": [{"checks": [CUSTOM_CHECK]}]}, False),
+    ],
+)
+def test_which_runs_skip_commands(manifest: dict[str, Any], skips: bool, tmp_path: Path) -> None:
+    record = Record.create(tmp_path, {"kind": "troubleshoot", "roles": ["bgp", "report"], **manifest})
+    assert bool(unneeded_commands(record, Rules.of(record))) == skips
+
+
+def test_a_skipped_command_makes_an_analysis_of_all_layers_incomplete(tmp_path: Path) -> None:
+    record = Record.open(RECORDS["demo-healthy"].unpack(tmp_path))
+    assert pipeline.diagnose(record)["verdict"]["outcome"] == "healthy"
+    host = record.host(record.hosts()[0])
+    record.write_answer(host.name, host.groups, 1, "complete", "", [], skipped=["underlay.ipsec"])
+    record.write_answer(host.name, host.groups, 2, "complete", "", [])
+    anonymised, _aliases = merge.anonymised(record, tmp_path / "copy")
+    for analysed in (record, anonymised):
+        assert pipeline.diagnose(analysed)["verdict"]["outcome"] == "incomplete"
+        analysed.assume({"judged_by": {"roles": ["zookeeper", "report"]}})
+        assert pipeline.diagnose(analysed)["verdict"]["outcome"] == "healthy"
