@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import traceback
 from functools import lru_cache
-from typing import Any, Callable, Literal, Mapping, Sequence, TypedDict, cast
+from typing import Any, Literal, Mapping, Sequence, TypedDict, cast
 
 from .agent.facts import Agent, Metadata
 from .agent.files import Files
@@ -140,19 +140,17 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
     host     its record entry: name, groups, state (complete, partial, not_reached, failed), reason, clock;
              optionally "skip" (subsystems to leave unknown)
     """
-    return build_each([(outputs, host)], build_subsystem)[0]
+    return build_each([(outputs, host)])[0]
 
 
-def build_each(
-    answers: Sequence[tuple[Outputs, Mapping[str, Any]]], build_one: Callable[[str, Outputs, Mapping[str, Any]], tuple[Any, About]]
-) -> list[HostFacts]:
+def build_each(answers: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostFacts]:
     """Like build() for several hosts. Going subsystem by subsystem keeps the CPU's caches warm, which saves a fifth of the time."""
     answers = [(outputs, _with_actual_groups(outputs, host)) for outputs, host in answers]
     all_facts: list[dict[str, Any]] = [{"about": {}} for _answer in answers]
     for name in SUBSYSTEMS:
         for (outputs, host), facts in zip(answers, all_facts):
             visible_outputs = {} if name in host.get("skip", ()) else outputs
-            facts[name], facts["about"][name] = build_one(name, visible_outputs, host)
+            facts[name], facts["about"][name] = build_subsystem(name, visible_outputs, host)
     return cast("list[HostFacts]", all_facts)
 
 

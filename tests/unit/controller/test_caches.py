@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.numbers import number_secrets
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, server_names, subsystem_cache
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, server_names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules
@@ -52,20 +52,20 @@ def test_cached_facts_equal_fresh_ones(name: str, tmp_path: Path) -> None:
     assert topology_of(record).origin == topology_of(Record.open(record.path)).origin
 
 
-def test_a_run_parses_unchanged_subsystems_once(tmp_path: Path) -> None:
+def test_a_run_parses_each_host_once_after_round_2(tmp_path: Path) -> None:
     source, record = after_round_1("demo-broken", tmp_path)
     topology = topology_of(record)
     collect(source, record, 2)
     number_secrets(record)
+    expected = uncached_facts(record)
     with (
-        mock.patch.object(subsystem_cache, "build_subsystem", wraps=facts.build_subsystem) as build,
+        mock.patch.object(facts, "build_subsystem", wraps=facts.build_subsystem) as build,
         mock.patch.object(server_names, "servers_on") as read_names,
     ):
         pipeline.render(record, pipeline.diagnose(record))
-        assert [facts_of(record, host, skip={"links"}) for host in record.hosts()] == uncached_facts(record)
+        assert [facts_of(record, host, skip={"links"}) for host in record.hosts()] == expected
     rebuilt = [call.args[0] for call in build.call_args_list]
     assert rebuilt.count("links") == len(record.hosts())
-    assert {"addresses", "routes", "kernel_log", "libvirt"}.isdisjoint(rebuilt)
     assert topology_of(record) is topology and not read_names.called
 
 

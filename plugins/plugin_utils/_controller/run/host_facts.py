@@ -20,7 +20,6 @@ from ..topology import loading
 from ..topology.model import Topology
 from .garbage import without_garbage_collection
 from .server_names import directory_of
-from .subsystem_cache import SubsystemCache
 
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
 _SNAPSHOT_COMMAND = "topology.nsdb"  # its file has the output of the other sources too
@@ -92,8 +91,7 @@ def _cached_facts(record: Record, hosts: Sequence[str]) -> list[facts.HostFacts]
     """Return the facts of these hosts, and read only the hosts whose files have changed."""
     keys = {host: _facts_key(record, host) for host in hosts}
     changed = [host for host in hosts if not record.has_memo(*keys[host])]
-    subsystems = record.memo("subsystems", None, SubsystemCache)
-    built = facts.build_each([_read_answer(record, host) for host in changed], subsystems.build)
+    built = facts.build_each([_read_answer(record, host) for host in changed])
     by_host = dict(zip(changed, built, strict=True))
     return [record.memo(*keys[host], partial(by_host.__getitem__, host)) for host in hosts]
 
