@@ -28,7 +28,7 @@ CUSTOM_CHECK = {
 
 
 def skip_unneeded(record: Record) -> None:
-    unneeded = unneeded_commands(record, Rules.of(record))
+    unneeded = unneeded_commands(record)
     for part in (record, *record.looks()):
         for host in part.hosts():
             part.forget_outputs(host, unneeded)
@@ -81,7 +81,7 @@ def test_only_for_names_layers_and_breaks_no_sequence() -> None:
 )
 def test_which_runs_skip_commands(manifest: dict[str, Any], skips: bool, tmp_path: Path) -> None:
     record = Record.create(tmp_path, {"kind": "troubleshoot", "roles": ["bgp", "report"], **manifest})
-    assert bool(unneeded_commands(record, Rules.of(record))) == skips
+    assert bool(unneeded_commands(record)) == skips
 
 
 def test_a_skipped_command_makes_an_analysis_of_all_layers_incomplete(tmp_path: Path) -> None:

@@ -15,13 +15,12 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Container
 from typing import Any, Dict, NamedTuple
 
 from ..parsing.json_text import get_int, get_object, get_objects, get_str, get_strings
 from ..parsing.lines import outcome
 from ..parsing.parsed import Parsed, Unread
-from ..parsing.sections import Section, sections, spans
+from ..parsing.sections import Section, sections
 
 Node = Dict[str, Any]
 
@@ -74,17 +73,6 @@ def parse(text: str) -> Parsed[Tree]:
         history=get_object(about, "history") or None,
     )
     return outcome(text, tree, True, unread)
-
-
-def without(text: str, kinds: Container[str]) -> str:
-    """The text of a reading that had left out these kinds of node. A text without a header is returned as it is."""
-    parts = {name: text[start:end] for name, _line, start, end in spans(text) if name and name not in kinds}
-    about = _decode(parts.get("reading", ""))
-    if not isinstance(about, dict):
-        return text
-    listed = {kind: count for kind, count in get_object(about, "listed").items() if kind not in kinds}
-    parts["reading"] = json.dumps({**about, "listed": listed, "history": None}) + "\n"
-    return "".join(f"### {name}\n{part}" for name, part in parts.items())
 
 
 def _part(about: Node) -> Part:

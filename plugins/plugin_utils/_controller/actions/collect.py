@@ -158,9 +158,12 @@ class ActionModule(FleetAction):
         commands = self._choose_commands(host, job)
         if not commands:
             return _task_result("complete", "")
+        skipped = [command.id for command in commands if command.id in self._run.skipped_commands]
+        commands = [command for command in commands if command.id not in skipped]
         if job.number == 2 and not host.options.replay:
             time.sleep(sample_pause_s(commands, time.time() - self._record.answered_at(host.name)))
         answer = host.run(commands, job.number, job.params)
+        answer = replace(answer, skipped=(*answer.skipped, *skipped))
         try:
             if job.replaces_earlier:
                 self._record.forget_answer(host.name, keep=readers.READING)
@@ -209,8 +212,7 @@ class ActionModule(FleetAction):
         commands = common.commands_of_run(host.options)
         if job.tools:
             return [command for command in commands if command.id in job.tools and common.runs_on(command, host.groups)]
-        needed = (command for command in commands if command.id not in self._run.skipped_commands)
-        commands = select(needed, host.groups, job.number, params=job.params)
+        commands = select(commands, host.groups, job.number, params=job.params)
         if not host.options.replay:  # a replay keeps the details: they cost the API nothing, and older records have them on each API host
             commands = readers.without_api_details(commands)
         return adapt_to_playbook(commands, playbook_named(self._run.playbook))

@@ -41,6 +41,7 @@ class HostAnswer:
     outputs: tuple[Output, ...] = ()
     clock: Mapping[str, Any] | None = None
     generation: str | None = None  # as the collector saw it; "legacy" or "v5"
+    skipped: tuple[str, ...] = ()  # IDs of the commands that the run's layers do not need
 
     def count_finished(self) -> int:
         """How many commands ran to their end."""
@@ -178,7 +179,7 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     round_was_complete = round_number in entry.rounds and not reason
     if state == "partial" and round_was_complete:
         state = "complete"
-    return HostAnswer(state, reason, outputs, dict(entry.clock) or None, entry.generation)
+    return HostAnswer(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped)
 
 
 def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:

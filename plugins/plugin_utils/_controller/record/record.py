@@ -17,9 +17,7 @@ collection: may change without notice.
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Callable, Collection, Iterable, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import takewhile
@@ -323,7 +321,7 @@ class Record:
     ) -> None:
         """Add what `host` answered in one round. Each host has one writer at a time; different hosts may have different ones."""
         directory = safe_name(host)
-        self._append_evidence(host, outputs)
+        self.add_evidence(host, outputs)
 
         earlier = self._host_file(directory)
         rounds = [entry for entry in earlier.rounds if entry.round != round]
@@ -335,14 +333,6 @@ class Record:
         if clock:
             answer.clock = dict(clock)
         self.write_json(f"hosts/{directory}/host.json", answer)
-        with suppress(OSError):  # for stamp_of_run()
-            os.utime(self.path / "hosts", follow_symlinks=False)
-
-    def add_evidence(self, host: str, outputs: Iterable[Output]) -> None:
-        """Add outputs that belong to no round of collection, and so leave the host's state as it is."""
-        self._append_evidence(host, outputs)
-        with suppress(OSError):  # for stamp_of_run()
-            os.utime(self.path / "hosts", follow_symlinks=False)
 
     def forget_answer(self, host: str, keep: Collection[str] = ()) -> None:
         """Drop what `host` has answered so far, to make way for a newer answer. keep: commands whose output stays."""
@@ -351,7 +341,7 @@ class Record:
         kept = [output for output in self.outputs(host).values() if output.item in keep] if has_any else []
         for file in self.evidence_files(directory):
             self.write_text(f"hosts/{directory}/{file}", text.append("", [], host))
-        self._append_evidence(host, kept)
+        self.add_evidence(host, kept)
         self.write_json(f"hosts/{directory}/host.json", {})
 
     def forget_outputs(self, host: str, command_ids: Collection[str]) -> None:
@@ -364,7 +354,8 @@ class Record:
             if len(kept) < len(outputs):
                 self.write_text(path, text.append("", kept, host))
 
-    def _append_evidence(self, host: str, outputs: Iterable[Output]) -> None:
+    def add_evidence(self, host: str, outputs: Iterable[Output]) -> None:
+        """Add outputs, and leave the host's state as it is."""
         by_file: dict[str, list[Output]] = {}
         for output in outputs:
             by_file.setdefault(evidence_file_of(output.item), []).append(output)
@@ -378,11 +369,6 @@ class Record:
     def answered_at(self, host: str) -> float:
         """When the host's last answer was written, in seconds since 1970. Raises OSError if there is none."""
         return (self.path / "hosts" / self.directory(host) / "host.json").stat().st_mtime
-
-    def stamp_of_run(self) -> str:
-        """Changes whenever a run writes the manifest or an answer. Unlike stamp(), it misses evidence that is edited by hand."""
-        stamps = self.files.stamps()
-        return f"{stamps.get('manifest.json')} {stamps.get('hosts')}"
 
     def stamp(self, name: str) -> str:
         """A cheap fingerprint of a host's evidence, from file sizes and times. It differs between copies of a record."""

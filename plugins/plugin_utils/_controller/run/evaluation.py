@@ -30,7 +30,7 @@ def evaluate(
     verification  of the intents, if it has been started
     Raises FileError when a file of checks, thresholds or waivers is wrong.
     """
-    facts, roles, rules = LoadedFacts(record), roles_of(record), Rules.of(record, same_run=True)
+    facts, roles, rules = LoadedFacts(record), roles_of(record), Rules.of(record)
 
     def next_pass(review: Review) -> Questions | None:
         consider_looks(review, facts, rules)
@@ -60,7 +60,7 @@ def evaluate(
         if review.looks_taken:
             gc.collect()  # the topology of the last pass
         yield questions
-    keep_results(review, record, Rules.of(record, same_run=True))  # the cache key must cover the passes
+    keep_results(review, record, Rules.of(record))  # the cache key must cover the passes
 
 
 def _is_urgent(review: Review, questions: Questions) -> bool:

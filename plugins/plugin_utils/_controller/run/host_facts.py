@@ -36,7 +36,7 @@ def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.Hos
 @without_garbage_collection()
 def topology_of(record: Record) -> Topology:
     """Return the cloud's virtual topology."""
-    readers = topology_key(record)
+    readers = _topology_key(record)
     topology = record.memo("topology", readers, lambda: loading.load(_read_answer(record, host) for host in readers))
     topology.directory = directory_of(record)
     if topology.last_known:
@@ -44,7 +44,7 @@ def topology_of(record: Record) -> Topology:
     return topology
 
 
-def topology_key(record: Record) -> dict[str, object]:
+def _topology_key(record: Record) -> dict[str, object]:
     """Return the topology's cache key, by host that may have read it. It does not cover the names of VMs."""
     with record.files.holding("hosts"):
         return {host: _reader_key(record, host) for host in record.hosts() if _may_have_read_topology(record, host)}
@@ -55,12 +55,6 @@ def _reader_key(record: Record, host: str) -> object:
     failure = (entry.state, entry.reason) if entry.state in NO_ANSWER else None
     api_failure = why_unanswered(Evidence(record.outputs_beside(host, _API_PROBE), {}), _API_PROBE)
     return record.stamp_beside(host, _SNAPSHOT_COMMAND), entry.groups, failure, api_failure
-
-
-def devices_of(record: Record) -> Topology:
-    """The topology as far as round 2 depends on it: hosts, zones, devices and ports. That is a small part of a reading."""
-    answers = [_read_answer(record, host) for host in record.hosts() if _may_have_read_topology(record, host)]
-    return loading.load((loading.without_filters(outputs), host) for outputs, host in answers)
 
 
 def _may_have_read_topology(record: Record, host: str) -> bool:

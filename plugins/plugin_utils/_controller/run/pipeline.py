@@ -130,7 +130,7 @@ def evaluate(record: Record, role: str) -> CheckResults:
 
     Raises FileError when a file of checks, thresholds or waivers is wrong.
     """
-    rules = Rules.of(record, same_run=True)
+    rules = Rules.of(record)
     return results_by_role(record, [role], rules)[role]
 
 

@@ -41,7 +41,7 @@ def is_verified(record: Record) -> bool:
 
 def _cache(snapshot: Record, run: Record) -> Derived[list[TopologyProblem]]:
     # No threshold or waiver changes the result, but the run's names of VMs do.
-    inputs = [(stamps.stamp_of_facts(record, same_run=False), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
+    inputs = [(stamps.stamp_of_facts(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
     return Derived(snapshot, "promises", list[TopologyProblem], stamps.stamp_of_findings(inputs))
 
 

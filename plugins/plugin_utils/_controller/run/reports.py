@@ -39,7 +39,7 @@ _LONGEST_DESCRIPTION = 90
 
 def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]:
     """Returns one line for each report that crashed. Raises RecordError when the record cannot be written."""
-    rules = Rules.of(record, same_run=True)
+    rules = Rules.of(record)
     results = results_by_role(record, roles_of(record), rules).values()
     hosts = HostOverview.of(record, rules)
     quote = _quotes_from(record)

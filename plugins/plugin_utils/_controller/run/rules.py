@@ -58,10 +58,10 @@ class Rules:
     stamp_of_facts: str
 
     @classmethod
-    def of(cls, record: Record, same_run: bool = False) -> Rules:
-        """same_run: trust the stamp of the evidence that this run has already taken."""
-        stamp_of_facts = stamps.stamp_of_facts(record, same_run)
-        confirmations = [(stamps.stamp_of_facts(look, same_run), look.run.lookup) for look in record.looks()]
+    def of(cls, record: Record) -> Rules:
+        """Return the rules of a record. Raises FileError if its own checks or waivers are wrong."""
+        stamp_of_facts = stamps.stamp_of_facts(record)
+        confirmations = [(stamps.stamp_of_facts(look), look.run.lookup) for look in record.looks()]
         key = stamp_of_facts, confirmations, to_json(record.run)
         return record.memo("rules", key, lambda: cls._load(record, stamp_of_facts, confirmations))
 
@@ -142,12 +142,11 @@ def roles_of(record: Record) -> list[str]:
     return [role for role in named if role in roles()] or list(roles())
 
 
-def unneeded_commands(record: Record, rules: Rules) -> set[str]:
+def unneeded_commands(record: Record) -> set[str]:
     """Return the IDs of the commands that the run's layers do not need. Whoever skips them must tell Record.write_answer()."""
     run, layers = record.run, roles_of(record)
     only_checks_layers = run.playbook.diagnoses and run.playbook.asks_fleet and not run.watch_s and not run.connectivity
-    custom_checks = {check.id for check in rules.checks_of(*layers)} - {check.id for check in collection_checks()}
-    if only_checks_layers and not custom_checks and _ROLE_OF_EVERY_COMMAND not in layers:
+    if only_checks_layers and not run.checks and _ROLE_OF_EVERY_COMMAND not in layers:
         return only_for_other_layers(layers)
     return set()
 

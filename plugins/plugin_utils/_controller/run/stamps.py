@@ -4,16 +4,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import hashlib
 import json
 from functools import cache
 
 from .. import COLLECTION
-from ..record.record import Record, RecordError, to_json
-from ..record.untrusted import as_dict
-
-_STAMP_FILE = "findings/stamp"
+from ..record.record import Record, to_json
 
 
 @cache
@@ -26,14 +22,8 @@ def code_version() -> str:
     return digest.hexdigest()[:16]
 
 
-def stamp_of_facts(record: Record, same_run: bool) -> str:
-    """Changes when the evidence does, or the code that reads it. same_run: do not look at every file again if this run already has."""
-    run = f"{code_version()} {record.stamp_of_run()}"
-    if same_run:
-        stored = as_dict(record.read_json(_STAMP_FILE, derived=True)).get(run)
-        if stored:
-            return str(stored)
-
+def stamp_of_facts(record: Record) -> str:
+    """Changes when the evidence does, or the code that reads it."""
     digest = hashlib.sha256(code_version().encode())
     digest.update(to_json([record.run.hosts, record.run.nova]).encode())
     # Problems are kept with the facts, and must go when the manifest is fixed.
@@ -41,10 +31,7 @@ def stamp_of_facts(record: Record, same_run: bool) -> str:
     with record.files.holding("hosts"):
         for host in record.hosts():
             digest.update(f"\n{host!r} {record.stamp(host)}".encode("utf-8", "surrogatepass"))
-    stamp = digest.hexdigest()
-    with contextlib.suppress(RecordError):
-        record.write_json(_STAMP_FILE, {run: stamp})
-    return stamp
+    return digest.hexdigest()
 
 
 def stamp_of_findings(inputs: object) -> str:

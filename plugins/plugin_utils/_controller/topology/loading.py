@@ -6,22 +6,18 @@ from __future__ import annotations
 
 import textwrap
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ....module_utils._host.api.rest import RULES
 from ....module_utils._host.evidence import Output, Outputs, first_line
 from ....module_utils._host.facts import About, build_subsystem
-from ....module_utils._host.topology import nsdb_nodes
 from . import sources
 from .model import Topology
-from .sources import neutron
 from .sources.nsdb import COMMAND as NSDB_COMMAND
 from .sources.nsdb import FILES_COMMAND, last_known
 
 _LONGEST_REASON = 240  # characters for each host: the reason is repeated in findings about every host
 _MOST_REASONS = 3
-_BULKY_KINDS = ("Chain", "Rule", "IPAddrGroup", "SecurityGroup", "Dhcp", "MacEntry", "ArpEntry", "changes", "history")
 
 
 class _Attempt(NamedTuple):
@@ -56,14 +52,6 @@ def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
     if not topology.ports.was_read:
         topology.last_known = _last_known(answers)
     return topology
-
-
-def without_filters(outputs: Outputs) -> Outputs:
-    """A host's outputs, as if it had read neither the filters, nor the tables of bridges, nor the past, and had not asked Neutron."""
-    kept = {key: output for key, output in outputs.items() if output.item not in (neutron.COMMAND, FILES_COMMAND)}
-    if reading := kept.get((NSDB_COMMAND, 1)):
-        kept[NSDB_COMMAND, 1] = replace(reading, stdout=nsdb_nodes.without(reading.stdout, _BULKY_KINDS))
-    return kept
 
 
 def _last_known(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology | None:

@@ -46,7 +46,7 @@ def show_role(run: RunState) -> None:
 def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[str, Any]:
     """Return the findings of a role that is used alone, and what else decides which hosts fail."""
     record = run.record
-    rules = Rules.of(record, same_run=True)
+    rules = Rules.of(record)
     _note_checks_of_other_roles(run, rules.checks, role)
     needed_for = {check.id: check.definition.report.needed_for for check in rules.checks}
     groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))

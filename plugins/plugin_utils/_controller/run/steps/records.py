@@ -39,6 +39,7 @@ from .. import options as public
 from ..errors import NAME, UserError, one_line
 from ..options import Options
 from ..record_dir import free_path, has_room, last_healthy, short_path, unused_path
+from ..rules import unneeded_commands
 from ..state import Invocation, RunState
 from . import slices, watch
 
@@ -57,6 +58,8 @@ def create(run: RunState) -> None:
     commands = common.commands_of_run(options)
     manifest = _manifest(invocation)
     record = Record.create(_new_path(run, len(manifest["hosts"])), manifest)
+    run.skipped_commands = unneeded_commands(record) if invocation.playbook.diagnoses else ()
+    commands = [command for command in commands if command.id not in run.skipped_commands]
     script_lines = write_scripts(record, commands, record.run.hosts.values(), options.host_deadline)
     run.open(record)
     if options.dry_run:
