@@ -3,7 +3,7 @@
 """Read the part of a topology of 5.x that packets between the ends of a question can meet.
 
 It follows routes and tables for the ends' addresses, and ignores filters, so it reads more than a packet needs. Where it reads too little,
-the controller's simulation notices, and the whole is read.
+the controller's simulation notices, and the whole is read. The UUID of a host adds the ports of its bindings and taps, without their paths.
 """
 
 from nsdb_kinds import NEUTRON, V5_BY_NAME, is_uuid, texts_in
@@ -64,8 +64,9 @@ class PartReading(object):
         """Print the part. Raises the errors of the session."""
         objects = self.objects
         search = Search(tree)
-        search.run(self.names)
         self.print_whole(WHOLE_KINDS)
+        named_hosts = self.names.intersection(objects.printed["Host"])
+        search.run(self.names - named_hosts)
         ends = self.print_candidates(search.found)
         self.print_interfaces(ends)
         if len(ends) <= MOST_PORTS_PER_NAME * len(self.names):
@@ -76,8 +77,9 @@ class PartReading(object):
             if len(uplinks) > 1:  # a reply may need the flow state of another gateway
                 self.print_whole(["PortGroup"])
             # The checks of these hosts compare their taps with their bindings.
-            hosts = objects.get("Host", texts_in(ends + uplinks, "host_id"))
+            hosts = objects.get("Host", named_hosts.union(texts_in(ends + uplinks, "host_id")))
             objects.get("Port", texts_in(hosts, "port_ids"))
+        self.print_ports_of_taps(named_hosts)
         objects.print_states(objects.printed["Port"].values())
         for kind_name, related in SERVICES.items():
             if objects.printed[kind_name]:
@@ -95,6 +97,14 @@ class PartReading(object):
     def print_interfaces(self, ports):
         """Of the hosts of these ports. Those of all hosts would include every tap of the cloud."""
         self.objects.print_nodes("HostState", [host + "/" + host for host in texts_in(ports, "host_id") if is_uuid(host)])
+
+    def print_ports_of_taps(self, hosts):
+        """Print the ports that these hosts' taps are named after, wherever they are bound."""
+        keys = [host + "/" + host for host in hosts]
+        self.objects.print_nodes("HostState", keys)
+        names = set(texts_in([self.objects.printed["HostState"].get(key) for key in keys], "name"))
+        uuids = self.objects.tree.keys(V5_BY_NAME["Port"]) if names else ()
+        self.objects.get("Port", [uuid for uuid in uuids if "tap" + uuid[:11] in names], is_needed=False)
 
     def print_candidates(self, found):
         """Print what the search has found. Returns the ports that the names may mean."""

@@ -49,6 +49,13 @@ def test_a_part_has_some_of_the_nodes_of_the_whole(tree):
     assert all(port in part["Port"] for port in opened)
 
 
+def test_a_host_brings_all_its_ports():
+    tree = recording("5.6.0-agents")["tree"]
+    for host in printed(tree)[1]["Host"]:
+        ports = {port["at"][0] for port in printed(tree, *host["at"])[1]["Port"]}
+        assert ports.issuperset(host.get("port_ids", ()))
+
+
 def test_a_part_can_have_all_copies_of_neutrons_objects(tree):
     header, part = printed(tree, "nobody", more="+copies")
     assert {"type": "NeutronPort"} in header["part"]["whole"]
