@@ -104,6 +104,12 @@ class Fleet:
         """Whether NSDB's hosts, zones and uplinks, and the ports of this run's hosts, are all known. A finished partial read has them."""
         return self.is_complete(*command_ids) or self.topology.is_finished_part
 
+    @cached_property
+    def knows_bindings(self) -> bool:
+        """Tell whether all bindings are known, or all those of the hosts that a confirmation is about."""
+        has_hosts_in_question = self.topology.is_finished_part and bool(self.topology.searched_hosts)
+        return has_hosts_in_question or self.is_complete(_REST_COMMAND, "topology.rest_details")
+
     def knows_zones(self, *command_ids: str) -> bool:
         """Like knows_hosts(), and no tunnel zone or member of one is malformed."""
         has_malformed = any(broken.kind in ("TunnelZone", "ZoneMember") for broken in self.topology.broken)

@@ -27,7 +27,6 @@ from .garbage import without_garbage_collection
 from .history import checks_to_follow_up
 from .host_facts import topology_of
 from .rules import Rules, checks_of_trace, roles_of
-from .server_names import directory_of
 
 
 def results_by_role(record: Record, roles: Sequence[str], rules: Rules, every: bool = False) -> dict[str, CheckResults]:
@@ -48,7 +47,7 @@ def results_by_role(record: Record, roles: Sequence[str], rules: Rules, every: b
 
 def begin_review(facts: LoadedFacts, roles: Sequence[str], rules: Rules, every: bool = False) -> Review:
     """Evaluate these roles on the first answers, and find the suspicions."""
-    return Review.begin(facts.record, rules, _evaluate_roles(facts, roles, rules, every))
+    return Review.begin(facts, rules, _evaluate_roles(facts, roles, rules, every))
 
 
 @without_garbage_collection()
@@ -57,7 +56,7 @@ def consider_looks(review: Review, facts: LoadedFacts, rules: Rules) -> None:
     looks = facts.record.looks()
     if len(looks) == review.looks_taken:
         return
-    known_servers = directory_of(facts.record)
+    known_servers = facts.topology.directory
     for number, look in enumerate(looks, start=1):
         facts = facts.after(look)
         if number <= review.looks_taken:
@@ -65,7 +64,8 @@ def consider_looks(review: Review, facts: LoadedFacts, rules: Rules) -> None:
         facts.topology.directory.add(known_servers.servers.values())
         outcomes = findings_of(review.checks_to_repeat(rules, facts.topology), facts, rules)
         asked = {host for host in look.hosts() if look.failed_to_answer(host) or look.has_output(host, *SUBSYSTEMS["links"].commands)}
-        review.consider(Look(facts, outcomes, asked, _passed({check for check, _subject in review.resampling.open}, facts, rules)))
+        passed = _passed({check for check, _subject in review.resampling.open}, facts, rules)
+        review.consider(Look(facts, outcomes, asked, passed, review.vms))
         review.plan_resampling(rules)
         review.tool_errors += facts.errors
 

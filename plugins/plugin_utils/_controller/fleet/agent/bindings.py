@@ -66,7 +66,6 @@ class BoundPort(HostEntry, kw_only=True):
 
 # Devices that the agent's own services share.
 _SHARED_DEVICE = re.compile(r".*_MN_dp|veth.*")
-_BINDING_COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _DATAPATH = "midonet"
 # The similarity of two names like Nova's that differ in one character. tap1 and tap2 stay below it.
 _ONE_SLIP = 0.9
@@ -159,7 +158,7 @@ def _meant_tap(fleet: Fleet, host: Host, misspelt: NsdbBinding) -> str | None:
     taps = host.taps
     conventional = tap_name(misspelt.port)
     alike = [conventional] if conventional in taps else difflib.get_close_matches(misspelt.interface, taps, cutoff=_ONE_SLIP)
-    if len(alike) != 1 or not fleet.is_complete(*_BINDING_COMMAND_IDS):
+    if len(alike) != 1 or not fleet.knows_bindings:
         return None
     is_bound = any((other.host, other.interface) == (host.name, alike[0]) for other in fleet.bindings)
     return None if is_bound else alike[0]
@@ -190,7 +189,7 @@ class _HostLists:
         for binding in bindings.known:
             self._host_ids_by_port.setdefault(binding.port_id, set()).add(binding.host_id)
         if self._were_collected:
-            self.are_complete = fleet.is_complete("topology.host_bindings", *_BINDING_COMMAND_IDS)
+            self.are_complete = fleet.knows_bindings and fleet.is_complete("topology.host_bindings")
         else:
             self.are_complete = not self._is_legacy
 
@@ -210,7 +209,7 @@ class _CloudBindings:
 
     def __init__(self, fleet: Fleet) -> None:
         self._fleet = fleet
-        self._is_complete = fleet.is_complete(*_BINDING_COMMAND_IDS)
+        self._is_complete = fleet.knows_bindings
         self._hosts_by_port: dict[str, set[str]] = {}  # host IDs
         self._ports_by_interface: dict[tuple[str, str], set[str]] = {}  # by host ID and interface
         for _host, interface, port_id, host_id in fleet.bindings:

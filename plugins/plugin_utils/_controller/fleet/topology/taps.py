@@ -88,7 +88,7 @@ def _taps(fleet: Fleet) -> Iterator[Tap]:
 
 def _unbound_ports_by_tap(fleet: Fleet) -> dict[str, str]:
     """Bridge ports that are neither bound nor linked to another device, by the name that their tap would have."""
-    if not fleet.is_complete("topology.rest", "topology.rest_details"):
+    if not fleet.knows_bindings:
         # A binding may be in the truncated part of the list.
         return {}
     ports = {}

@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
+from ...fleet.agent.bindings import tap_name
 from ...fleet.agent.processing import FLOW_LIFETIME_S
 from ...fleet.agent.transits import PLUG_LIMIT_S, is_newly_bound
 from ...fleet.overlay.tunnels import is_in_datapath
@@ -63,6 +64,7 @@ class Questions(NamedTuple):
     watched: list[str]  # hosts
     addresses: dict[str, list[str]]  # by host, those of the flows to sample first
     outwaits_flows: bool  # it must not see a flow that is older than the first reading
+    part: list[str]  # the UUIDs of the ports and hosts to read, without asking Neutron; empty to read everything
 
 
 class PortState(NamedTuple):
@@ -77,20 +79,30 @@ def _port_states(topology: Topology) -> dict[str, PortState]:
 class Look:
     """What a look has shown. The absence of a finding counts only where it was able to see."""
 
-    def __init__(self, facts: LoadedFacts, findings: Sequence[Finding], asked: set[str], passed: Collection[FindingKey]) -> None:
+    def __init__(
+        self, facts: LoadedFacts, findings: Sequence[Finding], asked: set[str], passed: Collection[FindingKey], earlier_vms: dict[str, Vm]
+    ) -> None:
         self.facts = facts
         self.fleet = facts.indexed()
         self.topology = facts.topology
+        self.is_narrow = bool(self.topology.searched_hosts)  # it has read only Questions.part
         self.findings = findings
         self.asked = asked
         self.passed = passed  # only of the checks with inconclusive findings
+        self._earlier_vms = earlier_vms
         undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
         # (check, host, key) without a result. A check of the topology has no host, and gets the key "", which covers all objects.
         self._blind_spots = {(finding.check, finding.subject.host, finding.subject.host and finding.subject.key) for finding in undecided}
 
     @cached_property
     def vms(self) -> dict[str, Vm]:
-        return {vm.port: vm for vm in all_vms(self.fleet)}
+        vms = {vm.port: vm for vm in all_vms(self.fleet)}
+        if not self.is_narrow:
+            return vms
+        # A part does not show whether a network is linked to the outside.
+        earlier = self._earlier_vms
+        read = {port: vm._replace(has_way_out=earlier.get(port, vm).has_way_out) for port, vm in vms.items()}
+        return {port: vm for port, vm in earlier.items() if port not in self.topology.ports} | read
 
     @property
     def follows_a_move(self) -> bool:
@@ -135,6 +147,18 @@ class Look:
         lacks_topology = not self.topology.origin.host and not suspicion.needs_watch
         return lacks_topology or not suspicion.hosts <= self.facts.renewed
 
+    def covers_its_hosts(self, earlier: Mapping[str, PortState]) -> bool:
+        """Tell whether a part has the port of each tap on the collected hosts, and each port that was bound to them earlier."""
+        ports = self.topology.ports
+        were_bound = {port for port, state in earlier.items() if state.host_id in self.topology.searched_hosts}
+        taps = {tap for host in self.facts.renewed for tap in self.fleet.by_name[host].taps if tap.startswith("tap")}
+        known_taps = {name for port in ports.values() for name in (port.interface, tap_name(port.id))}
+        return were_bound.issubset(ports) and taps <= known_taps and not ports.malformed
+
+    def covers(self, suspicion: Suspicion) -> bool:
+        """Tell whether a part has all that the suspicion rests on."""
+        return suspicion.fits_part and suspicion.findings[0].subject.key in self.topology.ports and not self.could_miss(suspicion)
+
     def could_miss(self, suspicion: Suspicion) -> bool:
         """Whether this look could have overlooked the problem: its check gave no result, or the topology is incomplete."""
         for finding in filter(is_problem, suspicion.findings):
@@ -161,6 +185,8 @@ class Review:
     settled: dict[str, list[Finding]] = field(default_factory=dict)
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
     ports: dict[str, PortState] = field(default_factory=dict)  # in the last snapshot
+    host_ids: dict[str, str] = field(default_factory=dict)  # by inventory name, of the agents in NSDB
+    oldest_version: int = 0  # in the first snapshot, which dates only its newest objects
     silent: set[str] = field(default_factory=set)  # hosts that have not answered from the start
     revised: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of the checks that compare no readings
     resampling: Resampling = field(default_factory=Resampling)
@@ -172,18 +198,21 @@ class Review:
     has_broken_nodes: bool = False  # as far as that is known without them
 
     @classmethod
-    def begin(cls, record: Record, rules: Rules, results: dict[str, CheckResults]) -> Review:
+    def begin(cls, facts: LoadedFacts, rules: Rules, results: dict[str, CheckResults]) -> Review:
         """Find the suspicions: problems that come from comparing readings of different moments, grouped by the object they are about."""
+        record = facts.record
         comparing = [check for check in rules.checks_of(*results) if compares_readings(check, record)]
         review = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
         suspected = find_suspected(record, rules, results, review._first_findings())
         topology = topology_of(record)
         review.ports = _port_states(topology)
+        review.oldest_version = min(topology.versions.values(), default=0)
         review.plan_resampling(rules)
         if not suspected and not review.resampling.open:
             return review
         overview = HostOverview.of(record, rules)
         review.vms = {vm.port: vm for vm in overview.vms}
+        review.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
         review.silent = set(filter(record.failed_to_answer, record.hosts()))
         by_topic = group_by(review._first_findings(), topic_of)
         for topic in dict.fromkeys(map(topic_of, suspected)):
@@ -216,14 +245,14 @@ class Review:
         samples = self.resampling.addresses(set(available) - self.silent)
         if not (is_needed or samples) or self.looks_taken == len(LOOK_NUMBERS):
             return None
-        subjects = [finding.subject for suspicion in chosen for finding in suspicion.findings]
-        servers = [self.vms[subject.key].server for subject in subjects if subject.key in self.vms]
+        keys = [finding.subject.key for suspicion in chosen for finding in suspicion.findings]
+        servers = [self.vms[key].server for key in keys if key in self.vms]
         if self.of_slices:
             hosts |= server_hosts(record).intersection(available) - self.silent
-        return self._questions(chosen, sorted(hosts.union(samples)), servers, samples)
+        return self._questions(chosen, sorted(hosts.union(samples)), servers, samples, self._part(record, keys, hosts))
 
     def _questions(
-        self, chosen: Sequence[Suspicion], hosts: list[str], servers: list[str | None], samples: Mapping[str, list[str]]
+        self, chosen: Sequence[Suspicion], hosts: list[str], servers: list[str | None], samples: Mapping[str, list[str]], part: list[str]
     ) -> Questions:
         watched = [host for suspicion in chosen if suspicion.needs_watch for host in suspicion.hosts]
         needs_counters = self.of_slices or watched or samples or any(suspicion.kind == "pair" for suspicion in chosen)
@@ -238,7 +267,24 @@ class Review:
             watched=watched,
             addresses=_addresses_to_sample(samples, flows),
             outwaits_flows=bool(flows and self.looks_taken),
+            part=part,
         )
+
+    def _may_read_part(self, record: Record) -> bool:
+        """Tell whether the next pass should read only a part. What the first pass leaves open needs everything."""
+        if self.looks_taken or self.of_slices or self.resampling.open or record.run.playbook.question:
+            return False
+        topology = topology_of(record)
+        if self.is_preliminary and not is_snapshot(topology):  # each finding of the intents may need all passes
+            return False
+        has_parts = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
+        return has_parts and promises.is_large_run(record, topology) and all(suspicion.fits_part for suspicion in self.open.values())
+
+    def _part(self, record: Record, ports: Collection[str], hosts: set[str]) -> list[str]:
+        """Return the UUIDs of these ports and hosts, or none if everything must be read."""
+        if not (hosts and hosts.issubset(self.host_ids) and self._may_read_part(record)):
+            return []
+        return sorted({*ports, *(self.host_ids[host] for host in hosts)})
 
     def _choose_for_next_look(self, available: set[str]) -> tuple[list[Suspicion], set[str]]:
         """The suspicions that the next look will check, worst first, and the hosts to ask for them (at most MOST_HOSTS).
@@ -257,7 +303,7 @@ class Review:
     def checks_to_repeat(self, rules: Rules, topology: Topology) -> list[Check]:
         """Return all checks of the run. Those that simulate a large cloud are repeated only if its topology is in question."""
         doubts_topology = any(suspicion.kind in ("object", "fleet") for suspicion in self.open.values())
-        if len(topology.ports) >= promises.LARGE_CLOUD_PORTS and not doubts_topology:
+        if topology.searched_hosts or (len(topology.ports) >= promises.LARGE_CLOUD_PORTS and not doubts_topology):
             rules = rules.without_slow_checks()
         evaluated = {check for results in self.results.values() for check in results.asserts}
         return [check for check in rules.checks if check.id in evaluated]
@@ -265,24 +311,37 @@ class Review:
     def consider(self, look: Look) -> None:
         """Settle what this look confirms or rules out."""
         self.looks_taken += 1
-        topology = look.topology
         had_gap = any(suspicion.is_gap for suspicion in self.open.values())
         by_topic = group_by((finding for finding in look.findings if finding.check in self.rests_on), topic_of)
-        # A finding about several objects is filed under the first, which may be gone by now.
-        by_claim = {claim: topic for topic, findings in by_topic.items() for finding in findings for claim in self._claims(finding)}
-        for topic, before in list(self.open.items()):
-            topics = dict.fromkeys([topic, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
-            now = self._suspicion([finding for related in topics for finding in by_topic.pop(related, ())], topology)
-            self._advance(topic, before, now, look)
-            if before.kind == "port" and topic not in self.open:
-                port = before.findings[0].subject.key
-                self.latest.vms[port] = look.vms.get(port)
+        self._advance_all(by_topic, look)
         self._admit(by_topic, look, had_gap)
         self._add_new_failures(look)
         self._clear_resampled(look)
         self._update_vms(look)
         self.passes_with_changes += any(suspicion.obstacle == "overtaken" for suspicion in self.open.values())
-        self.ports |= _port_states(topology)
+        self.ports |= _port_states(look.topology)
+
+    def _advance_all(self, by_topic: dict[str, list[Finding]], look: Look) -> None:
+        """Advance each open suspicion, and take its findings out of by_topic."""
+        # A finding about several objects is filed under the first, which may be gone by now.
+        by_claim = {claim: topic for topic, findings in by_topic.items() for finding in findings for claim in self._claims(finding)}
+        left_open = self._beyond_part(look)
+        for topic, before in list(self.open.items()):
+            topics = dict.fromkeys([topic, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
+            now = self._suspicion([finding for related in topics for finding in by_topic.pop(related, ())], look.topology)
+            if topic not in left_open:
+                self._advance(topic, before, now, look)
+            if before.kind == "port" and topic not in self.open:
+                port = before.findings[0].subject.key
+                self.latest.vms[port] = look.vms.get(port)
+
+    def _beyond_part(self, look: Look) -> set[str]:
+        """Return the topics that must wait for a whole snapshot. If anything else has changed, all do, so that another pass follows."""
+        if not look.is_narrow:
+            return set()
+        if self._new_failures(look) or not look.covers_its_hosts(self.ports):
+            return set(self.open)
+        return {topic for topic, suspicion in self.open.items() if not look.covers(suspicion)}
 
     def _clear_resampled(self, look: Look) -> None:
         for finding in self.resampling.cleared_by(look.passed, look.facts.renewed):
@@ -314,12 +373,18 @@ class Review:
             if is_in_doubt or (vm.port in self.latest.vms and vm.attachment == "plugged"):
                 self.latest.vms[vm.port] = vm
 
-    def _add_new_failures(self, look: Look) -> None:
-        """Keep the failures that have begun since the first collection, and that need no confirmation."""
+    def _new_failures(self, look: Look) -> dict[FindingKey, Finding]:
+        """Return the failures that have begun since the first collection, and that need no confirmation."""
         known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.not_quiet())}
         failures = (finding for finding in filter(_is_failure, look.findings) if finding.check not in self.rests_on)
-        new = {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
-        if new:
+        return {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
+
+    def _add_new_failures(self, look: Look) -> None:
+        """Keep the new failures. A part proves only those of the hosts that it was read for."""
+        new = self._new_failures(look)
+        if look.is_narrow:
+            self.revised |= {key: failure for key, failure in new.items() if failure.subject.host in look.facts.renewed}
+        elif new:
             self.revised |= new
             self.latest.groups = list(redundancy_groups(look.fleet))
 
@@ -419,7 +484,10 @@ class Review:
         return [finding for results in self.results.values() for check in self.rests_on for finding in results.not_quiet(check)]
 
     def _suspicion(self, findings: list[Finding], topology: Topology) -> Suspicion:
-        claims = {claim: list(map(topology.versions.get, UUID.findall(claim))) for finding in findings for claim in self._claims(finding)}
+        def version(uuid: str) -> int:
+            return max(topology.versions.get(uuid, 0), self.oldest_version)  # a part also dates older objects
+
+        claims = {claim: list(map(version, UUID.findall(claim))) for finding in findings for claim in self._claims(finding)}
         subjects = [finding.subject for finding in findings]
         hosts = {host for subject in subjects for host in (subject.host, subject.peer)}
         hosts.update(self.vms[subject.key].host for subject in subjects if subject.host and subject.key in self.vms)

@@ -16,6 +16,7 @@ from ...model import SERVERS, STATUSES, Finding
 from ...record.findings import CheckResults
 from ...record.record import Record
 from ...topology.model import Topology
+from ...topology.sources import neutron
 from ..host_facts import topology_of
 from ..rules import Rules
 
@@ -30,7 +31,7 @@ class Suspicion:
     """All findings about one topic: a port, an object of the topology or a pair of hosts."""
 
     findings: list[Finding]  # as last seen
-    claims: dict[str, list[int | None]]  # what they say, each with the versions of the objects that it names
+    claims: dict[str, list[int]]  # what they say, each with the versions of the objects that it names
     constant: set[str]  # the claims that every look has shown
     hosts: set[str]  # whose answers they rest on
     obstacle: Literal["changing", "unread", "unasked", "idle", "new", "overtaken"] = "unasked"  # why it is still open
@@ -44,6 +45,12 @@ class Suspicion:
     def needs_watch(self) -> bool:
         """Whether it is settled by watching its host, without the topology."""
         return any(map(needs_watch, self.findings))
+
+    @property
+    def fits_part(self) -> bool:
+        """Tell whether a part of the topology can settle it: it is about one port, and does not rest on Neutron's lists."""
+        commands = {source.item for finding in self.findings for source in finding.evidence}
+        return self.kind == "port" and neutron.COMMAND not in commands
 
     @property
     def may_linger(self) -> bool:

@@ -76,6 +76,11 @@ class Topology:
         reading = self.origin.reading
         return self.is_part and self.ports.was_read and reading is not None and not reading.unread
 
+    @cached_property
+    def searched_hosts(self) -> set[str]:
+        """Return the UUIDs of the hosts whose ports this part was asked for. Only a confirmation names hosts."""
+        return set(self.hosts).intersection(self.searched_names)
+
     # Building
 
     def link(self) -> None:

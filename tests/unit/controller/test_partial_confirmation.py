@@ -1,0 +1,122 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Test that a confirmation which begins with a part of the topology ends like one that reads everything."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import nova_edits as edits
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.review import Questions, Review
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_review, consider_looks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles_of
+from simulator import generate, simulate, topology, write
+from simulator.printers import nsdb
+
+from .test_second_look import OTHER_MAC, TORN, WRONG_NAT
+
+CUT_OFF = {"in_datapath": False}
+UNBOUND = {"bound": False}
+
+
+@pytest.fixture(autouse=True)
+def every_cloud_is_large(monkeypatch):
+    monkeypatch.setattr(promises, "LARGE_CLOUD_PORTS", 0)
+
+
+def cloud(suspect: dict, neighbour: dict | None = None, agent: dict | None = None) -> simulate.World:
+    """Generate a cloud, and set these fields on one host. The two VMs belong to different projects."""
+    fleet = generate.fleet(4, "v5", 1, laid=(), ports=50)[0].fleet
+    host = fleet.of("compute")[0]
+    for target, fields in ((host.vms[0], suspect), (host.vms[-1], neighbour), (host.agent, agent)):
+        for name, value in (fields or {}).items():
+            setattr(target, name, value)
+    return simulate.world(fleet)
+
+
+def review_of(record: Record) -> Review:
+    return begin_review(LoadedFacts(record), roles_of(record), Rules.of(record).without_slow_checks())
+
+
+def take_pass(record: Record, review: Review, world: simulate.World, questions: Questions) -> None:
+    """Collect from the hosts and NSDB, and evaluate that."""
+    reader = record.hosts_in("api")[0]
+    hosts = {host: record.planned(host) for host in (*questions.hosts, reader)}
+    look = Record.create(record.path / "looks" / str(review.looks_taken + 1), {"hosts": hosts})
+    text = nsdb.reading(nsdb.tree(topology.api(world).things), names=questions.part)[0]
+    look.write_answer(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
+    for host, (outputs, _of_round_2) in write.answers(world, tries_nsdb=False):
+        if host in questions.hosts:
+            look.write_answer(host, hosts[host].groups, 1, "complete", "", outputs)
+    consider_looks(review, LoadedFacts(record), Rules.of(record))
+
+
+def confirm(record: Record, later: simulate.World, reads_parts: bool) -> tuple[str, object]:
+    """Return what each pass has read, and the final findings and VMs."""
+    review, passes = review_of(record), []
+    while questions := review.questions(record, record.hosts()):
+        passes.append("part" if questions.part else "whole")
+        take_pass(record, review, later, questions if reads_parts else questions._replace(part=[]))
+    assert not review.tool_errors
+    results = review.concluded(record, Rules.of(record)).results_so_far().values()
+    findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.not_quiet()}
+    return " ".join(passes), (findings, review.latest)
+
+
+# The arguments of cloud() at first and later, and the passes.
+CASES = {
+    "a VM stays cut off": ([CUT_OFF], [CUT_OFF], "part"),
+    "it recovers": ([CUT_OFF], [{}], "part"),
+    "it stays unbound": ([UNBOUND], [UNBOUND], "part"),
+    "its neighbour is cut off instead": ([CUT_OFF], [{}, CUT_OFF], "part whole"),
+    "its neighbour is unbound instead": ([CUT_OFF], [{}, UNBOUND], "part whole whole"),
+    "a new neighbour is cut off": ([CUT_OFF, {**UNBOUND, "exists": False}], [{}, CUT_OFF], "part whole whole"),
+    "a new neighbour is not bound": ([CUT_OFF, {**UNBOUND, "exists": False}], [{}, UNBOUND], "part whole"),
+    "its agent stops": ([CUT_OFF], [CUT_OFF, {}, {"running": False}], "part whole whole"),
+}
+
+
+@pytest.mark.sweep
+@pytest.mark.parametrize("name", CASES)
+def test_a_part_changes_no_result(name, tmp_path):
+    first, later, passes = CASES[name]
+    _passes, expected = confirm(write.write(cloud(*first), tmp_path / "whole"), cloud(*later), reads_parts=False)
+    assert confirm(write.write(cloud(*first), tmp_path / "part"), cloud(*later), reads_parts=True) == (passes, expected)
+
+
+def test_a_part_that_lacks_the_port_of_a_tap_clears_nothing(tmp_path, monkeypatch):
+    interfaces = topology._interfaces
+    monkeypatch.setattr(topology, "_interfaces", lambda host: (row for row in interfaces(host) if row["endpoint"] != "TUNTAP"))
+    record = write.write(cloud(CUT_OFF), tmp_path / "record")
+    review = review_of(record)
+    take_pass(record, review, cloud({}, UNBOUND), review.questions(record, record.hosts()))
+    assert review.open and not review.settled
+
+
+def test_an_object_waits_for_a_whole_snapshot(tmp_path):
+    record = write.write(cloud(CUT_OFF), tmp_path / "generated")
+    review = review_of(record)
+    questions = review.questions(record, record.hosts())
+    torn = edits.record_with(tmp_path, [TORN, WRONG_NAT])
+    of_intents = begin_review(LoadedFacts(torn), roles_of(torn), Rules.of(torn)).open
+    review.open |= of_intents
+    take_pass(record, review, cloud(CUT_OFF), questions)
+    assert review.open == of_intents
+    assert review.questions(record, record.hosts()).part == []
+
+
+@pytest.mark.parametrize(("more", "reads_part"), [([], True), ([OTHER_MAC], False), ([TORN], False)], ids=["port", "Neutron", "busy"])
+def test_a_part_is_read_only_if_it_can_settle_everything(more, reads_part, tmp_path):
+    record = edits.record_with(tmp_path, [edits.INACTIVE, *more])
+    review = replace(review_of(record), is_preliminary=True)
+    assert bool(review.questions(record, record.hosts()).part) == reads_part
+
+
+def test_an_old_release_is_read_whole(tmp_path):
+    record = write.write(generate.fleet(4, "legacy", 1, ("S29",), laid=())[0], tmp_path / "record")
+    assert review_of(record).questions(record, record.hosts()).part == []
