@@ -62,6 +62,7 @@ def replays_of(record) -> list[flows.Replay]:
 
 
 DENIED = sampled(to_db("new", 40000))
+TO_8080 = sampled(tcp("new", f"{WEB1} 40000 > {WEB2} 8080", TO_GW1))
 MIRRORED = nodes({"kind": "Network", "set": {"inbound_mirror_ids": "019d0892-d0b2-4ac1-9859-56f018569200"}})
 LONG_AGO = nodes({"kind": "changes", "set": {"mtime": 1}})
 ALL_INACTIVE = nodes({"kind": "PortActive", "remove": True})
@@ -135,6 +136,8 @@ LOOKS = {
         [sampled(tcp("new", HTTP, TO_GW1)), LONG_AGO],
         "healthy",
     ),
+    "it was newer than the first snapshot": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO, HIGH_PORTS_OPEN], "healthy"),
+    "the next snapshot denies it too": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO], "incomplete"),
     "the host does not answer again": ([DENIED], [silent("compute1")], "incomplete"),
     "the second sample fails": ([DENIED], [printed("")], "incomplete"),
     "the second sample is cut": ([DENIED], [printed("2 of 40 flows\nin 8 ne")], "incomplete"),

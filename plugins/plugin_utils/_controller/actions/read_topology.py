@@ -10,6 +10,7 @@ from typing import Literal
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Output
+from ..network.service import ANY
 from ..record.playbooks import Playbook
 from ..record.record import ANSWERED, Record
 from ..run import common, nsdb_part, readers
@@ -37,7 +38,7 @@ class TopologyReader:
         replayed = host.options.replay
         progress = readers.Progress.of(record)
         listing = neutron.Listing(record)
-        if progress.wants_neutron and not replayed:
+        if progress.wants_neutron_before(source) and not replayed:
             progress.wants_neutron = False
             self._list_neutron(host.as_reader())
 
@@ -94,20 +95,23 @@ class TopologyReader:
 
     def _read_as_client(self, host: TaskHost, source: readers.Source, progress: readers.Progress, with_copies: bool) -> None:
         """Read and save NSDB, or the part of it around the VMs of locate and trace."""
-        inquiries = self._inquiries(host) if source == "part" else []
+        inquiries = self._inquiries(host, progress) if source == "part" else []
         if source == "part" and not inquiries:
             return
         commands = [nsdb_part.narrowed(command, inquiries, with_copies) for command in host.commands(readers.NSDB_COMMAND)]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
-        if inquiries and nsdb_part.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), inquiries):
+        is_for_question = inquiries and not progress.part  # a confirmation decides for itself whether its part was enough
+        if is_for_question and nsdb_part.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), inquiries):
             progress.needs_whole = True
             return
         progress.add(host.name, "nsdb", outputs, succeeded=readers.has_read_nsdb(outputs))
         if progress.source and progress.ensemble.failure:
             host.action.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
 
-    def _inquiries(self, host: TaskHost) -> list[Inquiry]:
-        """The run's question, unless it is about the past too, which no part has."""
+    def _inquiries(self, host: TaskHost, progress: readers.Progress) -> list[Inquiry]:
+        """Return what a confirmation is about, or else the run's question, unless that needs the past, which no part has."""
+        if progress.part:
+            return [Inquiry(tuple(progress.part), ANY)]
         options = public.read(public.Options, host.variables, host.action.template)
         names = options.question(self._playbook)
         if not names or options.since:

@@ -381,15 +381,14 @@ class Record:
 
     # ---- files
 
-    def read_json(self, name: str, derived: bool = False) -> Any:
-        """Read a JSON file, or return None. Errors are added to `problems`, unless the file is missing or derived."""
+    def read_json(self, name: str) -> Any:
+        """Read a JSON file, or return None. Errors are added to `problems`, unless the file is missing."""
         try:
             return _DECODER.decode(self._read(name, JSON_CAP).decode("utf-8", "surrogateescape"))
         except FileNotFoundError:
             return None
         except (OSError, ValueError, RecursionError) as error:
-            if not derived:
-                self._add_problem(f"{name}: {_describe_error(error)}")
+            self._add_problem(f"{name}: {_describe_error(error)}")
             return None
 
     def write_json(self, name: str, data: Any) -> None:

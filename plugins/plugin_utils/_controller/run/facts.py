@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 import msgspec
 
 from .. import fleet
+from ..checks.evaluate import Evaluation
 from ..diagnosis.entries import change_entry
 from ..diagnosis.inputs import HostSummary
 from ..diagnosis.types import RecentChange, TimelineRow
@@ -74,6 +75,8 @@ class LoadedFacts:
     def __init__(self, record: Record, is_look: bool = False) -> None:
         self.errors: list[str] = []
         self.renewed: set[str] = set()  # after a look, the hosts that answered it
+        self.replaced: list[fleet.Host] = []  # their facts before it
+        self.evaluations: dict[str, Evaluation] = {}  # by check, so that a second review evaluates only the remaining ones
         self.record = record
         self._is_look = is_look
         self._first_record = record
@@ -94,6 +97,7 @@ class LoadedFacts:
         later = LoadedFacts(look, is_look=True)
         renewed = {host.name: host for host in later.hosts if host.lists_all("links")}
         later._first_record = self._first_record
+        later.replaced = [host for host in self.hosts if host.name in renewed]
         later.renewed = set(renewed)
         later.hosts = [renewed.get(host.name, host) for host in self.hosts]
         return later

@@ -22,12 +22,21 @@ def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool =
     with_copies  it also reads all copies of Neutron's objects, for a comparison with Neutron
     """
     names = {name for inquiry in inquiries for name in (*inquiry.names, *inquiry.servers) if name}
-    question = " ".join(name.encode("utf-8", "replace").hex() for name in sorted(names))
-    if command.id != NSDB_COMMAND or not 0 < len(question) <= _LONGEST_QUESTION:
+    if command.id != NSDB_COMMAND or not can_search(names):
         return command
+    question = _encoded(names)
     if with_copies:
         question += " +copies"
     return preceded_by(f"nsdb_question='{question}'", command)
+
+
+def can_search(names: Iterable[str]) -> bool:
+    """Tell whether there are any names, and few enough for a part."""
+    return 0 < len(_encoded(names)) <= _LONGEST_QUESTION
+
+
+def _encoded(names: Iterable[str]) -> str:
+    return " ".join(name.encode("utf-8", "replace").hex() for name in sorted(names))
 
 
 def has_part(outputs: Iterable[Output]) -> bool:

@@ -4,7 +4,7 @@
 
 The attempts come in this order, and end when one has read enough:
 
-part         for locate and trace, a client reads what their question needs
+part         for locate, trace or a confirmation, a client reads only the objects in question
 root         a client of NSDB tells where its tree is, which ZooKeeper's hosts need not know
 whole        each ZooKeeper server tries its files, with all the history that is wanted
 shorter      the one whose files reach furthest back makes do with less
@@ -74,6 +74,7 @@ class Progress:
     reading_s: float = 0  # spent by the attempt that succeeded, and on Neutron
     is_replayed: bool = False
     is_final: bool = False  # it was replayed from a record that has no second look
+    part: list[str] = field(default_factory=list)  # for a confirmation, the UUIDs of the ports and hosts that are enough
     needs_whole: bool = False  # a part was read, and is not enough
     failed_clients: list[str] = field(default_factory=list)
     ensemble: Ensemble = field(default_factory=Ensemble)
@@ -87,6 +88,10 @@ class Progress:
 
     def save(self, record: Record) -> None:
         record.write_json(_PROGRESS_FILE, msgspec.to_builtins(self))
+
+    def wants_neutron_before(self, source: Source) -> bool:
+        """Tell whether to list Neutron's objects now. The part of a confirmation is not compared with them."""
+        return self.wants_neutron and not self.source and not (source == "part" and self.part)
 
     def wants(self, host: str, source: Source) -> bool:
         """Whether this attempt should still be made."""
@@ -132,20 +137,21 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
     return attempts
 
 
-def attempts_again(record: Record, available: Collection[str]) -> list[Attempt]:
+def attempts_again(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:
     """The attempts for a second look. It skips files that could not be used before, and NSDB if the API had to stand in."""
     progress = Progress.of(record)
     sources = ["api"] if progress.source == "api" else ["part", "nsdb", "api"]
     if progress.of_files:
         sources.append("root")  # it is known by now, but the first attempt asks Neutron, for which only an API host may have a login
-    return [attempt for attempt in _attempts(record, available) if attempt["source"] in sources or attempt == progress.of_files]
+    attempts = _attempts(record, available, reads_part)
+    return [attempt for attempt in attempts if attempt["source"] in sources or attempt == progress.of_files]
 
 
 def wants_neutron(record: Record) -> bool:
     return not record.run.playbook.reads_only_topology and not _ROLES_WITH_NEUTRON.isdisjoint(record.run.roles or ["topology"])
 
 
-def _attempts(record: Record, available: Collection[str]) -> list[Attempt]:
+def _attempts(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:
     if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles or ["topology"]):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
@@ -153,7 +159,7 @@ def _attempts(record: Record, available: Collection[str]) -> list[Attempt]:
     servers = candidates["zookeeper"]
     of_midonet = {*candidates["api"], *candidates["gateway"], *candidates["compute"]}
     hosts_by_source: dict[Source, list[str]] = {
-        "part": clients if record.run.playbook.question else [],
+        "part": clients if reads_part or record.run.playbook.question else [],
         "root": [host for host in clients if servers and host in of_midonet],
         "whole": servers,
         "shorter": servers,

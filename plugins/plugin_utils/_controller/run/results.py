@@ -141,7 +141,7 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], rules: Rules, ever
         hosts = set()
         for check in checks:
             try:
-                evaluation = evaluator.evaluate(check)
+                evaluation = facts.evaluations[check.id] = facts.evaluations.get(check.id) or evaluator.evaluate(check)
                 hosts |= _add_quiet(results, check, evaluation, host_roles, rules)
                 if check.id in followed_up:
                     results.followed_up[check.id] = [QuietSubject(one.subject(), one.status, one.reason, {}) for one in evaluation.quiet]

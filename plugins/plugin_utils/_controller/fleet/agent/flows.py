@@ -92,6 +92,11 @@ class Replay(NamedTuple):
         """What a later flow must share with this one to show that the agent has caught up."""
         return " ".join([self.flow.port_id, self.flow.received.destination, *self.decision])
 
+    def carries(self, traffic: str) -> bool:
+        """Tell whether this flow has that traffic, however the topology ends it now."""
+        _ending, service = self.decision
+        return traffic.startswith(f"{self.flow.port_id} {self.flow.received.destination} ") and traffic.endswith(f" {service}")
+
 
 def sample_size(host_count: int | None) -> int:
     """Return how many flows each host samples if so many hosts share the run's budget. A slice does not know that number."""

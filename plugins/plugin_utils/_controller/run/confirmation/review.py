@@ -18,8 +18,10 @@ from typing import NamedTuple
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.agent.bindings import tap_name
+from ...fleet.agent.flows import Replay, build_replays
 from ...fleet.agent.processing import FLOW_LIFETIME_S
 from ...fleet.agent.transits import PLUG_LIMIT_S, is_newly_bound
+from ...fleet.index import index_hosts
 from ...fleet.overlay.tunnels import is_in_datapath
 from ...fleet.providers import redundancy_groups
 from ...fleet.topology.problems import coverage_of
@@ -117,6 +119,16 @@ class Look:
         entries = self.facts.of_fleet["revalidated_flows"] or ()
         return any(entry.host == finding.subject.host and finding.values.get("traffic") in entry.agreeing for entry in entries)
 
+    def has_caught_up_with(self, flow: Finding) -> bool:
+        """Tell whether the flow was only newer than the earlier snapshot, and agrees with this one."""
+        traffic = flow.values.get("traffic", "")
+        same = (replay for replay in self._earlier_replays if replay.host.name == flow.subject.host and replay.carries(traffic))
+        return {replay.verdict for replay in same} == {"agrees"}
+
+    @cached_property
+    def _earlier_replays(self) -> list[Replay]:
+        return build_replays(index_hosts(self.facts.replaced, self.topology))
+
     def _has_expired_in_time(self, flow: Finding) -> bool:
         """Tell whether a flow was still right when it was sampled, or this pass came within a minute of the change."""
         outdated_at, sampled_at = flow.values.get("outdated_at"), flow.values.get("sampled_at")
@@ -176,7 +188,7 @@ class Look:
 
 @dataclass
 class Review:
-    """The results of a record while its suspicions are settled. A live run pickles it between two looks."""
+    """The results of a record while its suspicions are settled."""
 
     results: dict[str, CheckResults]  # by role
     rests_on: dict[str, Sequence[str]]  # for each check that compares readings, the fields in question
@@ -417,7 +429,7 @@ class Review:
 
     def _clear(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
         """Clear a disagreement that is no longer seen. One that only traffic shows needs evidence of health."""
-        if before.kind == "flow" and not look.clears_flow(before.findings[0]):
+        if before.kind == "flow" and not look.clears_flow(before.findings[0]) and not look.has_caught_up_with(before.findings[0]):
             before.obstacle = "idle"
         elif before.kind == "pair" and not self.of_slices and not look.follows_a_move:
             self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused

@@ -14,7 +14,7 @@ from ...record.numbers import number_secrets
 from ...record.record import LOOKS, Record
 from ...schema import FileError
 from ...texts import plain, t
-from .. import evaluation, lookup, pipeline, promises, readers
+from .. import evaluation, lookup, nsdb_part, pipeline, promises, readers
 from ..confirmation.review import Questions
 from ..errors import one_line
 from ..host_facts import topology_of
@@ -59,12 +59,13 @@ def check_and_confirm(run: RunState) -> Iterator[Step]:
 def _confirmation_pass(run: RunState, questions: Questions, available: Collection[str]) -> Iterator[Step]:
     """Collect from the hosts in question. The topology comes last, so that their output lies between two snapshots."""
     record = run.record
-    attempts = readers.attempts_again(record, available) if questions.reads_topology else []
+    part = questions.part if nsdb_part.can_search(questions.part) else []
+    attempts = readers.attempts_again(record, available, reads_part=bool(part)) if questions.reads_topology else []
     hosts = {host: record.planned(host) for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
     number = len(record.looks()) + 1
     look = Record.create(record.path / LOOKS / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
     ensemble = structs.replace(readers.Progress.of(record).ensemble, failure="")
-    readers.Progress(wants_neutron=readers.wants_neutron(record), ensemble=ensemble).save(look)
+    readers.Progress(wants_neutron=readers.wants_neutron(record), part=part, ensemble=ensemble).save(look)
     lookup.ask_for_states(look, questions.servers, run.invocation.cloud, run.note)
     params = pipeline.plan(record).params if record.run.slices else {}
 
