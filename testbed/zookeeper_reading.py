@@ -18,7 +18,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer, TaskHost
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.read_topology import TopologyReader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import as_datetime
@@ -85,17 +87,17 @@ def _run(program: str, python: str, member: Member, command: Command) -> Output:
 
 
 def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callable[[Member, Command], Output]) -> Reading:
-    def ask(_action: object, _variables: object, host: str, commands: list[Command], *_rest: object) -> collect.HostAnswer:
-        return collect.HostAnswer("complete", outputs=(run(members[host], commands[0]),))
+    def ask(_action: object, _variables: object, host: str, commands: list[Command], *_rest: object) -> HostAnswer:
+        return HostAnswer("complete", outputs=(run(members[host], commands[0]),))
 
     variables = {"midonet_since": as_datetime(int(since_s * 1000)).isoformat()} if since_s else {}
-    with tempfile.TemporaryDirectory() as directory, mock.patch.object(collect, "ask", ask):
+    with tempfile.TemporaryDirectory() as directory, mock.patch.object(task_host, "ask", ask):
         record = Record.create(Path(directory) / "run", {"kind": "compare", "hosts": {host: {"groups": ["zookeeper"]} for host in members}})
-        action = object.__new__(collect.ActionModule)
-        vars(action).update(template=lambda value: value, record_path=lambda: str(record.path))
+        action = mock.Mock(template=lambda value: value)
         for attempt in readers.plan(record, members):
             if attempt["source"] != "nsdb":
-                action.act({"topology": attempt["source"]}, {"inventory_hostname": attempt["host"], **variables})
+                host = TaskHost.of(action, {"inventory_hostname": attempt["host"], **variables})
+                TopologyReader(Record.for_writing(record.path), record.run.playbook).read(host, attempt["source"])
             elif readers.Progress.of(record).ensemble.furthest_back():
                 break
         readings = (Reading(output, host) for host in members for output in record.outputs(host).values())

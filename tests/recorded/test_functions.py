@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.records import _diagnosis_so_far
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.waiting import _diagnosis_so_far
 from real_records import real_records
 
 RECORDS = real_records()

@@ -6,11 +6,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import WATCH_LIMIT_S, WATCH_STEP_S
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import _AGENT_WATCH_STEP_S, WATCH_LIMIT_S
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import Round
 from nova_edits import Edit, record_with, replaced, rewritten, silent
 
 HUNG = "nova-agent-hung-on-quiet-host"
@@ -75,16 +77,18 @@ def test_what_a_watch_shows(name, tmp_path):
 )
 def test_who_is_watched(edits, is_watched, tmp_path):
     record = record_with(tmp_path, edits, name=HUNG)
-    questions = stages.plan_look(record, record.hosts(), tmp_path / "state")
+    questions = next(evaluation.evaluate(record, record.hosts()), None)
     assert (questions and (questions.watched, questions.reads_topology)) == ((["compute1"], False) if is_watched else None)
 
 
-@pytest.mark.parametrize(("edits", "seconds"), [([], WATCH_LIMIT_S), ([reported(60, 60)], WATCH_STEP_S)])
+@pytest.mark.parametrize(("edits", "seconds"), [([], WATCH_LIMIT_S), ([reported(60, 60)], _AGENT_WATCH_STEP_S)])
 def test_a_watch_ends_with_the_first_result_or_at_its_limit(edits, seconds, tmp_path, monkeypatch):
     record = record_with(tmp_path, edits, name=HUNG)
     slept: list[float] = []
     monkeypatch.setattr(record, "answered_at", lambda _host: 0)
     monkeypatch.setattr(collect, "time", SimpleNamespace(time=lambda: sum(slept), sleep=slept.append))
-    action = SimpleNamespace(_record=record, _run_round=lambda *_given: {"answered": 1}, _add_to_round_1=lambda *_given: ())
-    collect.ActionModule._watch_agent(action, SimpleNamespace(name="compute1", commands=lambda *_ids: []), {})
+    action = SimpleNamespace(_record=record, _run_round=lambda *_given: {"answered": 1})
+    host = Mock(options=Mock(replay=""))
+    host.name = "compute1"
+    collect.ActionModule._watch_agent(action, host, Round(2))
     assert sum(slept) == seconds

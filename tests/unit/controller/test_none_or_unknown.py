@@ -9,16 +9,17 @@ from pathlib import Path
 
 import pytest
 import recorded_cloud
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import verdict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import tables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.report import summarize_collection
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access.outages import outages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import port_state
 from real_records import real_records
+from run_states import state_of
 
 
 @pytest.mark.parametrize("name", ["contained-healthy", "2015.06-healthy"])
@@ -82,9 +83,11 @@ def test_a_table_tells_none_from_not_reported(bgp, cells):
     assert tables.render(tables.TABLES["bgp_info"][0], {"gw1": {"bgp": bgp}}).split()[-2:] == cells
 
 
-@pytest.mark.parametrize(("silent", "expected"), [("nobody", None), ("gw*", False), ("*", True)])
+@pytest.mark.parametrize(("silent", "expected"), [("nobody", ("", False)), ("gw*", ("incomplete", False)), ("*", ("incomplete", True))])
 def test_gather_fails_only_if_no_host_answered(silent, expected, tmp_path):
     record = shutil.copytree(Path(__file__).parents[3] / "inventories/demo-healthy", tmp_path / "record")
     for file in record.glob(f"hosts/{silent}/host.json"):
         file.write_text('{"state": "not_reached"}')
-    assert verdict._gather_verdict(str(record), [], tmp_path).get("failed") is expected
+    run = state_of(Record.open(record), "gather")
+    summarize_collection(run)
+    assert (run.outcome.verdict, run.outcome.fails) == expected

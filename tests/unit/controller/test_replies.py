@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from nova_edits import Edit, record_with, replaced, rewritten, silent
 
 SERVER = "100.64.9.9"
@@ -133,7 +133,7 @@ def test_thin_evidence_gets_two_more_samples(tmp_path):
     for passes in (1, 2, 3):
         (tmp_path / str(passes)).mkdir()
         record = record_with(tmp_path / str(passes), *[samples(THIN)] * passes, name="ha-healthy")
-        plans.append(stages.plan_look(record, record.hosts(), tmp_path / "state"))
+        plans.append(next(evaluation.evaluate(record, record.hosts()), None))
     first, second, third = plans
     assert first.hosts == second.hosts == ["compute1", "gw1", "gw2"]
     assert {SERVER, "203.0.113.111"} <= set(first.addresses["gw1"])

@@ -9,14 +9,16 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.focus import Focus
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent import flows
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import first_round
 from dumped_flows import sample_of
 from nova_edits import Edit, nodes, record_with, replaced, silent
+from run_states import state_of
 
 RECORDED = Path(__file__).parents[2] / "recorded"
 COMMAND = "overlay.flow_sample"
@@ -152,10 +154,15 @@ def test_a_disagreement_counts_only_if_it_stays(name, tmp_path):
     assert (diagnosis["verdict"]["outcome"], diagnosis["tool_errors"]) == (outcome, [])
 
 
+def sample_params(record: Record, host_count: int, addresses: dict[str, list[str]]) -> dict:
+    hosts = [f"compute{number}" for number in range(host_count)]
+    return first_round(state_of(record), hosts, addresses)["compute1"].params
+
+
 def test_the_look_asks_for_the_suspected_flows_first(tmp_path):
     record = record_with(tmp_path, [DENIED], name=STALE)
-    questions = stages.plan_look(record, record.hosts(), tmp_path / "state")
-    params = Focus(questions.addresses).sample_params("compute1", 3000)
+    questions = next(evaluation.evaluate(record, record.hosts()), None)
+    params = sample_params(record, 3000, questions.addresses)
     assert (params["sample_size"], questions.outwaits_flows) == (200, False)
     assert " 10.0.2.11 5432 " in sample_of(dump("nova/flows/stale-rule.compute1"), 3, params["sample_addresses"])
 
@@ -200,6 +207,6 @@ def test_idle_flows_that_an_agent_has_left_behind_are_not_sampled():
     assert " tcp " not in sample_of(dump("nova/flows/stale-rule.compute1"), age_s=61)
 
 
-@pytest.mark.parametrize(("hosts", "size"), [(3, 200), (300, 20), (3000, 10), (None, 10)])
-def test_the_hosts_share_a_budget(hosts, size):
-    assert Focus().sample_params("compute1", hosts) == {"sample_size": size}
+@pytest.mark.parametrize(("kind", "hosts", "size"), [("smoke", 3, 200), ("smoke", 300, 20), ("smoke", 3000, 10), ("gather", 3, 10)])
+def test_the_hosts_share_a_budget(kind, hosts, size, tmp_path):
+    assert sample_params(Record.create(tmp_path / "record", {"kind": kind}), hosts, {}) == {"sample_size": size}

@@ -13,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import archive
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge, opened
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation import review
 from nova_edits import INACTIVE, NO_CARRIER, NO_DOMAIN, ON_GW1, READER, UNBOUND, in_nova, no_tap, record_with, replaced, silent, written
 from simulator import generate
@@ -101,7 +101,7 @@ def result_of(record: Record) -> str:
 
 
 def questions_for(record: Record):
-    return stages.plan_look(record, record.hosts(), record.path.with_name("state"))
+    return next(evaluation.evaluate(record, record.hosts()), None)
 
 
 @pytest.mark.parametrize("name", CASES)

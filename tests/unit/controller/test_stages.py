@@ -11,12 +11,10 @@ import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import copied
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, promises, stages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline, promises
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early import EarlyCauses
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, loading
 from nova_edits import record_with
-from real_records import real_records
 from simulator import generate, write
 
 from .test_second_look import CASES, NOT_YET, RULE, TORN, WRONG_NAT, result_of
@@ -37,12 +35,11 @@ def run_live(record: Record, screen: list[str]) -> Record:
     """Hand the record its looks one by one, as far as the run asks for them. The last is repeated."""
     prepared = [look.path.rename(record.path.with_name(f"look-{look.path.name}")) for look in record.looks()]
     available = record.hosts() if prepared else None
-    for number in range(1, 5):
-        if not stages.plan_look(Record.open(record.path), available, record.path.with_name("state"), screen.append):
-            return Record.open(record.path)
+    for number, _questions in enumerate(evaluation.evaluate(record, available, screen.append), 1):
+        assert number < 4, "the looks do not end"
         screen.append("look")
         shutil.copytree(prepared[:number][-1], record.path / "looks" / str(number))
-    raise AssertionError("the looks do not end")
+    return record
 
 
 def generated(tmp_path, *faults: str) -> Record:
@@ -117,12 +114,12 @@ def test_a_run_that_is_interrupted_while_it_verifies_is_incomplete(run, tmp_path
     assert screen == [VERIFYING]
 
 
-def test_the_report_needs_no_topology_and_is_the_same(tmp_path, screen):
+def test_the_report_loads_no_topology_again_and_is_the_same(tmp_path, screen):
     record = run_live(record_with(tmp_path, [edits.OUT_OF_DATAPATH]), screen)
     with mock.patch.object(loading, "load", side_effect=AssertionError):
         assert pipeline.render(record, pipeline.diagnose(record)) == []
     page = record.read_text("report.html")
-    (record.path / "findings/drawings.json").unlink()
+    record = Record.open(record.path)
     pipeline.render(record, pipeline.diagnose(record))
     assert record.read_text("report.html") == page
 
@@ -147,21 +144,6 @@ def test_a_kept_verification_hides_no_fault(origin, tmp_path):
         (record.path / "findings/topology.json").unlink()
     record.write_text("findings/promises.json", head + body)
     assert result_of(Record.open(record.path)) == "topology.translation"
-
-
-@pytest.mark.slow
-def test_round_2_and_the_first_causes_need_no_filters(tmp_path):
-    def planned(path) -> tuple[pipeline.Plan, list[str]]:
-        shutil.rmtree(path / "findings", ignore_errors=True)
-        record, lines = Record.open(path), []
-        record.assume({"watch_s": 60})
-        return pipeline.plan(record, say=lines.append), lines
-
-    for name, real in real_records().items():
-        path = real.unpack(tmp_path / name)
-        with mock.patch.object(pipeline, "devices_of", topology_of):
-            expected = planned(path)
-        assert planned(path) == expected, name
 
 
 def test_a_vm_is_not_shown_if_a_broken_node_may_explain_it(tmp_path, screen):

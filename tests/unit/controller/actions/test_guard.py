@@ -50,8 +50,8 @@ def test_a_link_is_not_followed(tmp_path):
 
 
 def test_an_action_that_cannot_be_imported_raises_when_it_runs():
-    broken = base.load_action("no_such_action", base.HostAction, BYPASS_HOST_LOOP=True)
-    assert issubclass(broken, base.HostAction)
+    broken = base.load_action("no_such_action", base.PlanAction, BYPASS_HOST_LOOP=True)
+    assert issubclass(broken, base.PlanAction)
     assert broken.BYPASS_HOST_LOOP
     with pytest.raises(ModuleNotFoundError, match="no_such_action"):
         broken.act(None, {}, {})

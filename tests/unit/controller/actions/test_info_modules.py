@@ -11,7 +11,10 @@ import jsonschema
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts, subsets
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, info, midonet_facts
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, midonet_facts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import return_values
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import common
@@ -100,13 +103,13 @@ def test_every_value_is_described(name):
 def test_what_the_facts_look_for_was_asked(name, monkeypatch):
     query = info.QUERIES[name]
     asked = set()
-    replay = collect.ask
+    replay = task_host.ask
 
     def ask(face, task_vars, host, wanted, *rest):
         asked.update(item.id for item in wanted)
         return replay(face, task_vars, host, wanted, *rest)
 
-    monkeypatch.setattr(collect, "ask", ask)
+    monkeypatch.setattr(task_host, "ask", ask)
     read = set()
     for record in RECORDS:
         for host in Record.open(record).hosts():
@@ -143,16 +146,16 @@ def sample_host(name):
 
 
 def test_a_host_that_could_not_be_asked(monkeypatch):
-    told = collect.HostAnswer("not_reached", "no way")
-    monkeypatch.setattr(collect, "ask", lambda *_arguments: told)
+    told = HostAnswer("not_reached", "no way")
+    monkeypatch.setattr(task_host, "ask", lambda *_arguments: told)
     result = answer("datapath_info", {"inventory_hostname": "a"})
     assert result == {"changed": False, "unreachable": True, "msg": "no way"}
 
 
 def test_a_command_that_is_not_there_is_no_failure(monkeypatch):
     item = next(one for one in common.commands() if one.id == "overlay.datapath")
-    output = collect.Output(item.id, 1, "failed", 127, 1, "", "sh: mm-dpctl: not found")
-    monkeypatch.setattr(collect, "ask", lambda *_arguments: collect.HostAnswer("complete", outputs=(output,)))
+    output = Output(item.id, 1, "failed", 127, 1, "", "sh: mm-dpctl: not found")
+    monkeypatch.setattr(task_host, "ask", lambda *_arguments: HostAnswer("complete", outputs=(output,)))
     result = answer("datapath_info", {"inventory_hostname": "a"})
     assert result["datapath"] is None
     assert result["about"]["datapath"]["state"] == "unknown"
@@ -170,13 +173,13 @@ def test_our_own_crash_is_told(monkeypatch):
 
 def test_servers_are_connected_to_only_when_they_are_known(monkeypatch):
     calls = []
-    replay = collect.ask
+    replay = task_host.ask
 
     def ask(face, task_vars, host, wanted, number, params, options):
         calls.append((number, sorted(item.id for item in wanted), params))
         return replay(face, task_vars, host, wanted, number, params, options)
 
-    monkeypatch.setattr(collect, "ask", ask)
+    monkeypatch.setattr(task_host, "ask", ask)
     answer("nsdb_info", variables(RECORDS[0], "compute1"))
     (first, second) = calls
     assert first == (1, ["agent.config", "agent.log", "api.log", "nsdb.sessions"], {})
@@ -191,13 +194,13 @@ def test_servers_are_connected_to_only_when_they_are_known(monkeypatch):
 def pinged(monkeypatch, record, host, **arguments):
     """Parameters of the second call, or the reason why there was none."""
     given = {}
-    replay = collect.ask
+    replay = task_host.ask
 
     def ask(face, task_vars, host, wanted, number, params, options):
         given.update(params)
         return replay(face, task_vars, host, wanted, number, params, options)
 
-    monkeypatch.setattr(collect, "ask", ask)
+    monkeypatch.setattr(task_host, "ask", ask)
     result = info.answer(ACTION, "ping_info", arguments, variables(record, host))
     return given or result["about"]["reason"]
 
@@ -215,7 +218,7 @@ def some_facts(subset, host, **more):
 
 def test_named_facts_are_asked_of_any_host_and_at_any_cost(monkeypatch):
     asked = []
-    monkeypatch.setattr(collect, "ask", lambda *arguments: asked.append({one.id for one in arguments[3]}) or collect.HostAnswer("complete"))
+    monkeypatch.setattr(task_host, "ask", lambda *arguments: asked.append({one.id for one in arguments[3]}) or HostAnswer("complete"))
     some_facts(["agent", "bgp"], "api1")
     some_facts(["all"], "api1")
     some_facts(["!links"], "api1")
@@ -256,9 +259,9 @@ def test_the_paths_to_a_network_are_asked_for_in_a_second_call(monkeypatch):
 
     def ask(face, task_vars, host, wanted, number, params, options):
         calls.append((number, [item.id for item in wanted], params))
-        return collect.HostAnswer("complete")
+        return HostAnswer("complete")
 
-    monkeypatch.setattr(collect, "ask", ask)
+    monkeypatch.setattr(task_host, "ask", ask)
     info.answer(ACTION, "bgp_info", {"prefix": "198.51.100.0/24"}, variables(RECORDS[0], "gw1"))
     assert calls[1:] == [(2, ["bgp.paths"], {"bgp_prefix": ["198.51.100.0", "24"]})]
     assert "bgp.paths" not in calls[0][1]
@@ -348,7 +351,7 @@ def test_a_subset_that_nobody_knows():
 
 
 def test_nothing_is_asked_for_a_subset_of_nothing(monkeypatch):
-    monkeypatch.setattr(collect, "ask", lambda *_arguments: pytest.fail("asked"))
+    monkeypatch.setattr(task_host, "ask", lambda *_arguments: pytest.fail("asked"))
     result = midonet_facts.answer(ACTION, {"gather_subset": ["hardware"]}, variables(RECORDS[0], "compute1"))
     assert result == {"ansible_facts": {"midonet": {"about": {}}}}
 

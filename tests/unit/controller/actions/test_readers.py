@@ -7,14 +7,18 @@ import shlex
 import time
 from collections.abc import Callable
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer, TaskHost, unanswered
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.read_topology import TopologyReader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import records as record_action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
+from run_states import state_of
 
 GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
 HOSTS = ("a1", "a2", "c1", "c2", "g1", "z1", "z2")
@@ -33,7 +37,7 @@ class Run:
         self.asked: list[tuple[str, set[str]]] = []
         self.neutron: dict[str, list[str]] = {}  # the listings that each host, or the controller, is going to get
         self.files: Callable[[str, dict], Output] = lambda _host, _request: Output(FILES, state="failed", stderr="Permission denied")
-        monkeypatch.setattr(collect, "ask", self._answer)
+        monkeypatch.setattr(task_host, "ask", self._answer)
         monkeypatch.setattr(neutron, "list_on_controller", lambda _command: self._list_neutron("controller"))
 
     def round_1(self, **listings: str) -> None:
@@ -46,17 +50,14 @@ class Run:
 
     def read(self, asked_again: list[str] | None = None, **variables: str) -> None:
         self.asked.clear()
-        without_ansible = {"__init__": object.__init__, "template": staticmethod(lambda value: value), "record_path": self._path}
-        action = type("ActionModule", (collect.ActionModule,), without_ansible)()
+        action = Mock(template=lambda value: value, note=print)
         for attempt in readers.plan(self.record, HOSTS, asked_again):
             task_vars = {"inventory_hostname": attempt["host"], "group_names": groups_of(attempt["host"]), **variables}
-            action.act({"topology": attempt["source"]}, task_vars)
+            reader = TopologyReader(Record.for_writing(self.record.path), self.record.run.playbook)
+            reader.read(TaskHost.of(action, task_vars), attempt["source"])
 
     def holders(self, command_id: str) -> list[str]:
         return [host for host in HOSTS if self.record.has_output(host, command_id)]
-
-    def _path(self) -> str:
-        return str(self.record.path)
 
     def _list_neutron(self, host: str) -> Output:
         if not self.neutron.get(host):
@@ -64,18 +65,18 @@ class Run:
         self.asked.append((host, {NEUTRON}))
         return Output(NEUTRON, stdout=f"### ports\n{self.neutron[host].pop(0)}\n")
 
-    def _answer(self, _action, _task_vars, host, commands, *_rest) -> collect.HostAnswer:
+    def _answer(self, _action, _task_vars, host, commands, *_rest) -> HostAnswer:
         first_line = next(iter(commands[0].commands.values())).partition("\n")[0]
         if first_line.endswith("+root"):
-            return collect.HostAnswer("complete", "", (Output(NSDB, stdout='### reading\n{"type": "v5", "name": "/east"}\n'),))
+            return HostAnswer("complete", "", (Output(NSDB, stdout='### reading\n{"type": "v5", "name": "/east"}\n'),))
         if commands[0].id == FILES:
-            return collect.HostAnswer("complete", "", (self.files(host, json.loads(shlex.split(first_line)[1].partition("=")[2])),))
+            return HostAnswer("complete", "", (self.files(host, json.loads(shlex.split(first_line)[1].partition("=")[2])),))
         if commands[0].id == NEUTRON:
-            return collect.HostAnswer("complete", "", (self._list_neutron(host),))
+            return HostAnswer("complete", "", (self._list_neutron(host),))
         self.asked.append((host, {command.id for command in commands}))
         outputs = tuple(self.failing.get((host, command.id), Output(command.id, state="ok", duration_ms=2000)) for command in commands)
-        reason = collect.unanswered(outputs)
-        return collect.HostAnswer("partial" if reason else "complete", reason, outputs)
+        reason = unanswered(outputs)
+        return HostAnswer("partial" if reason else "complete", reason, outputs)
 
 
 def groups_of(host: str) -> list[str]:
@@ -184,18 +185,16 @@ def test_a_run_that_waits_pauses_longer_after_a_long_reading(run):
 def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch):
     run.round_1()
     run.read()
-    run.record.update_manifest({"wait": {"since_s": time.time(), "limit_s": 100, "up_s": {}, "attempts": 0}})
+    run.record.update_manifest({"started": waiting.now()})
     cause = {"title": "the API is down", "findings": [{"evidence": [{"host": "a1", "item": "api.http"}]}], "symptoms": []}
     failing = {"unconfirmed": [], "causes": [cause], "verdict": {"outcome": "faults", "not_checked": []}}
     diagnoses = iter([failing, *[{"verdict": {"outcome": "healthy"}}] * 2])
-    monkeypatch.setattr(record_action, "_diagnosis_so_far", lambda _record: next(diagnoses))
+    monkeypatch.setattr(waiting, "_diagnosis_so_far", lambda _record: next(diagnoses))
     monkeypatch.setattr(waiting, "hosts_to_ask", lambda _record, diagnosis: ["a1"] if diagnosis is failing else [])
     monkeypatch.setattr(waiting, "times_up", lambda *_arguments: {})
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
-    monkeypatch.setattr(record_action.ActionModule, "note", lambda *_arguments: None)
-    action = object.__new__(record_action.ActionModule)
-    attempts = [action._wait({"record": str(run.record.path)}, {}) for _attempt in range(3)]
-    assert [(attempt["ask"], bool(attempt.get("readers"))) for attempt in attempts] == [(["a1"], False), (["a1"], True), ([], False)]
+    steps = waiting.wait_until_healthy(state_of(run.record, "smoke", midonet_wait=7200))
+    assert [(list(step.jobs), bool(step.then)) for step in steps] == [(["a1"], False), (["a1"], True)]
 
 
 @pytest.mark.parametrize("asker", ["controller", "a1"])

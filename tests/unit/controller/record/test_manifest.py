@@ -7,12 +7,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
-from ansible_collections.midonet.diagnostics.plugins.modules.record import DOCUMENTATION
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import PlannedHost, Run
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import PLAYBOOKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, results
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import OFFLINE_STAGES, STAGES
 
 ODD_VALUES = [None, True, 10**30, 1.5, "x\ny", "\udcff", [], {}, [None, [1], {"\udcff": 1}], {"\udcff": {"\udcff": []}, "hosts": 1}]
 
@@ -68,8 +67,7 @@ def test_the_diagnosis_lists_a_problem_until_it_is_fixed(tmp_path):
 
 
 def test_every_kind_of_run_is_in_the_table():
-    kinds = yaml.safe_load(DOCUMENTATION)["options"]["kind"]["choices"]
-    assert {playbook.name for playbook in PLAYBOOKS} == {*kinds, "analyse", "plan"}
+    assert {playbook.name for playbook in PLAYBOOKS} == {*STAGES, *OFFLINE_STAGES, "plan"}
 
 
 def test_printed_commands_leave_out_the_options_that_troubleshoot_refuses(tmp_path):
