@@ -90,7 +90,7 @@ class Scene:
         (*lines, (wall_s, used_s)), peak_mib = self._measure(build, command, home)
         processor_s = float(used_s) + server_s(self.config) - server_before_s
         (home / "screen.txt").write_text("".join(f"{seconds:6.1f}  {line}" for seconds, line in lines))
-        if errors := [line for _seconds, line in lines if line.startswith("error")]:
+        if errors := [line for _seconds, line in lines if line.startswith(("ERROR", "error"))]:
             raise SystemExit(f"{home}: {errors[0]}")
 
         causes = [cause for file in home.glob("records/*/diagnosis.json") for cause in json.loads(file.read_text("utf-8"))["causes"]]
@@ -147,7 +147,7 @@ def main() -> int:
     parser.add_argument("--keep", type=Path, help="a new directory for the records, and for the screens with the time of each line")
     given = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="large-") as name:
-        builds = whole.both_builds(given.commit, Path(name), {"nsdb_files.py": ONE_MEMBER})
+        builds = whole.both_builds(given.commit, Path(name), {"def preceded_by(": ONE_MEMBER})
         work = (given.keep or Path(name, "work")).resolve()
         work.mkdir()
         with scene_of(given.hosts, given.ports, work) as scene:

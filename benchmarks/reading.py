@@ -34,10 +34,17 @@ from formats import nsdb  # noqa: E402
 from simulator import generate, topology  # noqa: E402
 
 IDLE_S = 5
-PLAYBOOK = [
-    {"import_playbook": str(ROOT / "playbooks/_open.yml"), "vars": {"midonet_run_kind": "gather"}},
-    {"import_playbook": str(ROOT / "playbooks/_topology.yml")},
-]
+# No playbook only reads the topology, so this ansible-playbook has a gather without its other stages.
+ONLY_READING = """
+from ansible.cli import playbook
+run = playbook.PlaybookExecutor.run
+def only_read(executor):
+    from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import playbooks, steps
+    playbooks.STAGES["gather"] = (steps.records.create, steps.collect.topology, steps.report.summarize_collection)
+    return run(executor)
+playbook.PlaybookExecutor.run = only_read
+playbook.main(["ansible-playbook", "-i", "hosts.ini", "midonet.diagnostics.gather"])
+"""
 # Takes the place of the host's Python, and notes what the last program used.
 MEASURED_PYTHON = f"""#!{sys.executable} -S
 import json, resource, subprocess, sys, time
@@ -66,7 +73,6 @@ def read_topology(directory: Path, port: int) -> None:
     (directory / "python3").write_text(MEASURED_PYTHON)
     (directory / "python3").chmod(0o755)
     (directory / "hosts.ini").write_text("[zookeeper]\nzk1 ansible_connection=local\n")
-    (directory / "read.json").write_text(json.dumps(PLAYBOOK))
     environment = {
         **os.environ,
         "PATH": f"{directory}:{os.environ['PATH']}",
@@ -74,7 +80,7 @@ def read_topology(directory: Path, port: int) -> None:
         "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build"),
         "ANSIBLE_STDOUT_CALLBACK": "midonet.diagnostics.quiet",
     }
-    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "hosts.ini", "read.json"]
+    command = [sys.executable, "-c", ONLY_READING]
     subprocess.run(command, cwd=directory, env=environment, stdin=subprocess.DEVNULL, check=True)
 
 

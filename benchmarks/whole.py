@@ -39,7 +39,7 @@ JAVA_TOOLS = ("mm-dpctl", "mn-conf")
 JAVA_START_S = 2
 SET_CHILD_SUBREAPER = 36
 
-# Appended to a build's actions/collect.py, so that a replayed host takes its time.
+# Appended to the module that has replay(), so that a replayed host takes its time.
 SLOW_REPLAY = """
 import json, os, time
 _replay_at_once = replay
@@ -96,14 +96,14 @@ def export(name: str, commit: str, directory: Path, appended: Mapping[str, str])
     archive = subprocess.check_output(["git", "-C", ROOT, "archive", commit])
     subprocess.run(["tar", "-x", "-C", build.tree], input=archive, check=True)
     (build.tree / ".build").symlink_to(directory)
-    for pattern, code in appended.items():
-        (module,) = (build.tree / "plugins/plugin_utils").rglob(pattern)
+    for definition, code in appended.items():
+        (module,) = (file for file in build.tree.glob("plugins/plugin_utils/**/*.py") if f"\n{definition}" in file.read_text())
         module.write_text(module.read_text() + code)
     return build
 
 
 def both_builds(commit: str, directory: Path, appended: Mapping[str, str]) -> list[Build]:
-    """Export the commit and this tree. appended: code for the end of a module, by the last parts of its path."""
+    """Export the commit and this tree. appended: code for the end of a module, by a definition that only it has."""
     working_tree = subprocess.check_output(["git", "-C", ROOT, "stash", "create"], text=True).strip() or "HEAD"
     builds = [export(commit, commit, directory / "old", appended), export("this tree", working_tree, directory / "new", appended)]
     for build in builds:
@@ -300,7 +300,7 @@ def main() -> None:
     # The sessions of an sshd that has ended become our children, so that their processor time can be read.
     ctypes.CDLL(None).prctl(SET_CHILD_SUBREAPER, 1)
     with tempfile.TemporaryDirectory(prefix="whole-") as directory:
-        builds = both_builds(given.commit, Path(directory), {"actions/collect.py": SLOW_REPLAY})
+        builds = both_builds(given.commit, Path(directory), {"def replay(source": SLOW_REPLAY})
         for name in filter(chosen.__contains__, SCENARIOS):
             compare(name, builds, given.repeat)
 

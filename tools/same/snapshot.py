@@ -26,15 +26,18 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.common import as_user_error
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import vms as path_action
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import vms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import all_port_endpoints
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "testbed"))
 import real_records
+from run_states import state_of
 
 _REAL_RECORDS = real_records.real_records()
 _TRACE_TESTS = "tests/unit/controller/trace"
@@ -148,25 +151,27 @@ def snapshot_trace_tests() -> dict[str, Any]:
 # Records
 
 
-class OfflineTrace(path_action.ActionModule):
-    """The action behind trace and locate, without Ansible around it."""
-
-    def __init__(self) -> None:
-        pass
-
-    def template(self, value: Any) -> Any:
-        return value
-
-    def say(self, *_arguments: Any) -> None:
-        pass
-
-    note = say
-
-    def result(self, record: Path, options: Mapping[str, str]) -> Any:
-        try:
-            return self.act({"record": str(record), "state": "show"}, options)
-        except UserError as error:
-            return str(error)
+def offline_result(record: Path, options: Mapping[str, str]) -> Any:
+    """Run the last stage of locate or trace. Return its outcome and the data of its screen, or the reason for a refusal."""
+    is_locate = "midonet_vm" in options
+    stage, screen_name = (vms.show_status, "server_screen") if is_locate else (vms.show_trace, "path_screen")
+    try:
+        with as_user_error(), mock.patch.object(vms, screen_name, wraps=getattr(vms, screen_name)) as screen:
+            run = state_of(Record.open(record), "locate" if is_locate else "trace", **options)
+            stage(run)
+    except UserError as error:
+        return str(error)
+    _page, ports, answer, *_notes = screen.call_args.args
+    outcome = run.outcome
+    return {
+        "record": outcome.record,
+        "outcome": outcome.verdict,
+        "exceeded": outcome.fails,
+        "summary": outcome.message,
+        "last_line": outcome.summary,
+        "tool_errors": outcome.tool_errors,
+        **({"ports": ports, "answer": answer} if is_locate else {"path": answer}),
+    }
 
 
 def snapshot_record(source: Path) -> dict[str, Any]:
@@ -189,13 +194,13 @@ def _traces_in(record: Path, name: str) -> dict[str, Any]:
     if "midonet_to" in options or "midonet_vm" in options:
         recorder = TraceRecorder(_VARIANTS_OF_RECORD, name)
         with recorder.installed():
-            result = OfflineTrace().result(record, options)
+            result = offline_result(record, options)
         return {f"{name} trace": result, **recorder.results}
     endpoints = all_port_endpoints(topology_of(Record.open(record)))
     ports = sorted(endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm")[:_TRACED_VMS]
     pairs = permutations([*ports, "external"], 2)
     with mock.patch.object(pipeline, "diagnose", return_value=pipeline.diagnose(Record.open(record))):
-        return {f"{name} {a} to {b}": OfflineTrace().result(record, {"midonet_from": a, "midonet_to": b}) for a, b in pairs}
+        return {f"{name} {a} to {b}": offline_result(record, {"midonet_from": a, "midonet_to": b}) for a, b in pairs}
 
 
 def main(directory: str, *subjects: str) -> None:
