@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -61,8 +62,9 @@ def test_troubleshoot_gets_every_answer_and_changes_no_file(tmp_path):
 def test_trace_follows_pings_and_sends_none(tmp_path, pings):
     code, output = play("trace", tmp_path, *pings)
     assert code == 0, output
-    (parameters,) = tmp_path.glob("*/plan/params/compute1.json")
-    assert sorted(json.loads(parameters.read_text("utf-8"))) == ["path_dump", "path_from", "path_peers", "path_to"]
+    evidence = "".join(file.read_text("utf-8") for file in tmp_path.glob("*/hosts/compute1/*.evidence"))
+    assert "==== overlay.path " in evidence
+    assert not re.findall(r"(?m)^==== (underlay\.ping\w*|\S+_connect|vm\.probe|vm\.ask) ", evidence)
 
 
 def test_trace_names_the_rule_that_drops_the_tunnel(tmp_path, pings):

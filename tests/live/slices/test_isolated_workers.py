@@ -110,7 +110,7 @@ class Workflow:
     def gather(self, *numbers: int) -> None:
         with ThreadPoolExecutor() as pool:
             for gathered in pool.map(lambda number: job("gather", number, midonet_handover=self.place), numbers):
-                assert not gathered.failed and "Read NSDB" not in gathered.output, gathered.output
+                assert not gathered.failed and "Read the topology" not in gathered.output, gathered.output
 
     def merge(self) -> Job:
         merged = job("merge", midonet_handover=self.place)
@@ -142,7 +142,7 @@ def assert_same_causes(outcome: str) -> Job:
 
 
 def test_healthy() -> None:
-    assert "Read the topology again" not in assert_same_causes("healthy").output
+    assert "Confirm, pass 1" not in assert_same_causes("healthy").output
 
 
 def test_missing_late_and_repeated_slices() -> None:
@@ -174,7 +174,7 @@ def test_ports_that_are_bound_meanwhile() -> None:
         merged = workflow.merge()
     finally:
         change("restore")
-    assert merged.gist == ("healthy", []) and "Read the topology again" in merged.output
+    assert merged.gist == ("healthy", []) and "Confirm, pass 1" in merged.output
 
 
 def test_a_sliced_connectivity_test_is_refused() -> None:

@@ -42,7 +42,7 @@ import json
 import traceback
 from ansible.plugins.action import ActionBase
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.errors import UserError
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import Transport, TransportError
 
 
