@@ -25,4 +25,5 @@ def shop(tmp_path: Path, fork_servers: ForkServers) -> Shop:
 
 @pytest.fixture
 def in_process(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> InProcess:
-    return InProcess(tmp_path, monkeypatch)
+    monkeypatch.chdir(tmp_path)
+    return InProcess(tmp_path)

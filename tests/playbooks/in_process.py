@@ -1,70 +1,175 @@
-"""Run our actions in this process, in the order of a playbook that asks no host.
+"""Run whole playbooks in this process: our actions, the stages and the hosts' jobs, but no play and no fork.
 
-Ansible takes seconds to start. Tests of many cases that take the same path through it use this, and run one case with the real playbook.
+Ansible takes seconds for a run. Tests of our own logic use this, and each path through the playbooks and roles keeps one real run.
 """
 
 from __future__ import annotations
 
-import importlib
-from collections.abc import Mapping
-from pathlib import Path
+import argparse
+import json
+import os
+import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from types import ModuleType, SimpleNamespace
 from typing import Any
+from unittest import mock
 
 import pytest
+from ansible import constants
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.splitter import parse_kv
 from ansible.playbook.block import Block
 from ansible.playbook.play import Play
+from ansible.playbook.play_context import PlayContext
 from ansible.playbook.task import Task
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import actions
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import display, settings
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import errors
+from ansible.plugins.loader import connection_loader
+from ansible.template import Templar
+from ansible.utils.display import Display
+from ansible.vars.manager import VariableManager
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, display, plan, settings, verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.assignments import Dispatch, RunInfo
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.current_run import save_outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import LAYER_PLAYS, Result, Step
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import steps_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import Invocation, RunState
 
-from .shop import Ended
+from .shop import Ended, Shop
 
-GROUPS = {"compute": ["c1"], "zookeeper": ["z1"], "empty": []}
+_SMALL_INVENTORY = "[compute]\nc1\n[zookeeper]\nz1\n[empty]\n"
 
 
-class InProcess:
-    """A stand-in for ansible-playbook, with a working directory and a small inventory. Variables are given as with -e."""
+class InProcess(Shop):
+    """A stand-in for ansible-playbook with our playbooks. Hosts are replayed, or are this machine, and run one after the other."""
 
-    def __init__(self, path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-        self.path = path
-        self._printed: list[str] = []
-        self._variables: Mapping[str, Any] = {}
-        monkeypatch.chdir(path)
-        monkeypatch.setattr(settings, "load_extra_vars", lambda _loader: self._variables)
-        monkeypatch.setattr(display, "_WIDTH", 400)
-        monkeypatch.setattr(display, "_COLOURED", False)
+    steps: list[Step]  # of the last run
 
-    def refusal(self, action: str, arguments: Mapping[str, Any], variables: Mapping[str, Any]) -> str:
-        """The line with which an action refuses these variables. It must not have made a record."""
-        self._variables = variables
-        with pytest.raises(errors.UserError) as raised:
-            self._act(action, **arguments)
-        assert not list(self.path.glob("records/*"))
-        return errors.refused(raised.value)["msg"]
+    def run(self, program: str, *arguments: str, **environment: str) -> Ended:
+        """Run a playbook. The output is that of the callback quiet, without the lines for rounds and layers."""
+        assert program == "ansible-playbook"
+        with self._executor(arguments, environment) as executor:
+            result = executor.run()
+        return executor.ended(result, f"ERROR: {result['msg']}" if result.get("unreachable") else result["summary"])
 
     def read_record(self, playbook: str, variables: Mapping[str, Any]) -> Ended:
-        """Do what analyse, locate or trace do when midonet_record is given."""
-        self._variables = variables
-        try:
-            record = self._act("record", state="reopen")["record"]
-            result = self._act("diagnose", record=record) if playbook == "analyse" else self._act("path", record=record, state="show")
-            verdict = self._act("verdict", record=record, diagnosed=result)
-        except errors.UserError as error:
-            verdict = errors.refused(error)
-        output = "\n".join([*self._printed, verdict["msg"]])
-        if verdict.get("unreachable"):
+        """Run a playbook without an inventory. The output ends with the whole message of the verdict, as in AWX."""
+        with self._executor([playbook, "-e", json.dumps(variables)], {"COLUMNS": "400"}) as executor:
+            result = executor.run()
+        return executor.ended(result, result["msg"])
+
+    def refusal(self, playbook: str, variables: Mapping[str, Any], **arguments: str) -> str:
+        """Return the line with which a run refuses these variables. It must not have made a record. arguments: of the action plan."""
+        (self.path / "small.ini").write_text(_SMALL_INVENTORY)
+        with self._executor([playbook, "-i", "small.ini", "-e", json.dumps(variables)], {}) as executor:
+            result = executor.run(**arguments)
+        assert (result.get("midonet_error"), self.steps, self.records()) == ("refused", [], []), result
+        return result["msg"]
+
+    @contextmanager
+    def _executor(self, arguments: Sequence[str], environment: dict[str, str]) -> Iterator[_Executor]:
+        with (
+            tempfile.TemporaryDirectory() as private,
+            mock.patch.dict(os.environ, self._environment(environment), clear=True),
+            pytest.MonkeyPatch.context() as patch,
+        ):
+            patch.chdir(self.path)
+            given = _parse(arguments)
+            executor = _Executor(given)
+            planner = _Planner(executor.printed.append)
+            self.steps = planner.steps
+            patch.setattr(plan, "planner", planner)
+            patch.setattr(constants, "DEFAULT_LOCAL_TMP", private)
+            patch.setattr(settings, "load_extra_vars", lambda _loader: executor.extra_vars)
+            patch.setattr(settings, "context", SimpleNamespace(CLIARGS=vars(given)))
+            patch.setattr(display, "_WIDTH", int(environment.get("COLUMNS", "100")))
+            patch.setattr(display, "_COLOURED", False)
+            patch.setattr(Display(), "verbosity", given.verbosity)
+            yield executor
+
+
+def _parse(arguments: Sequence[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("playbook", type=lambda name: name.removeprefix("midonet.diagnostics."))
+    parser.add_argument("-i", dest="inventory", action="append", default=[], type=os.path.abspath)
+    parser.add_argument("-e", dest="extra_vars", action="append", default=[])
+    parser.add_argument("-v", dest="verbosity", action="count", default=Display().verbosity)
+    parser.add_argument("--limit", dest="subset")
+    parser.add_argument("--check", action="store_true")
+    parser.add_argument("--become", action="store_true")
+    return parser.parse_args(arguments)
+
+
+class _Planner:
+    """Takes the place of actions/planner.py."""
+
+    def __init__(self, say: Callable[[str], None]) -> None:
+        self.steps: list[Step] = []
+        self._say = say
+
+    def start(self, invocation: Invocation, ansible_pid: int) -> None:
+        self._run = RunState(invocation, self._say)
+        self._coming = (step for step in steps_of(self._run) if step is not LAYER_PLAYS)
+
+    def next_step(self, results: dict[str, Result], _say: object) -> Dispatch:
+        if self.steps:
+            self.steps[-1].results = results
+        if step := next(self._coming, None):
+            self.steps.append(step)
+        save_outcome(self._run.outcome)
+        return Dispatch(step, RunInfo.of(self._run))
+
+
+class _Executor:
+    """Calls the actions as playbooks/_steps.yml and _verdict.yml do."""
+
+    def __init__(self, given: argparse.Namespace) -> None:
+        self.printed: list[str] = []
+        self.extra_vars: dict[str, Any] = {}
+        for text in given.extra_vars:
+            self.extra_vars |= json.loads(text) if text.startswith("{") else parse_kv(text)
+        self._given = given
+        self._loader = DataLoader()
+        self._inventory = InventoryManager(self._loader, given.inventory, parse=bool(given.inventory))
+        self._inventory.subset(given.subset)
+        self._variables = VariableManager(self._loader, self._inventory)
+        self._hosts = [host.name for host in self._inventory.get_hosts("localhost:all")]
+        self._play_vars = {
+            "ansible_play_hosts_all": self._hosts,
+            "ansible_play_batch": self._hosts[:1],
+            "ansible_limit": given.subset,
+            "hostvars": SimpleNamespace(raw_get=self._variables_of),
+        }
+        if given.playbook == "connectivity":
+            given.playbook, self._play_vars["midonet_connectivity"] = "troubleshoot", True
+
+    def run(self, **arguments: str) -> dict[str, Any]:
+        """Return the result of the verdict."""
+        own = self._variables_of(self._hosts[0])
+        planned = self._call(plan, own, playbook=self._given.playbook, **arguments)
+        while not (planned.get("is_final") or planned.get("unreachable")):
+            step = planned["ansible_facts"]["midonet_step"]
+            for host in step["hosts"]:
+                self._call(collect, self._variables_of(host))
+            for position, host in enumerate(step["delegates"]):
+                self._call(collect, {**own, "ansible_delegated_vars": {host: self._variables_of(host)}}, position=position)
+            planned = self._call(plan, own)
+        return self._call(verdict, own)
+
+    def ended(self, result: Mapping[str, Any], last_line: str) -> Ended:
+        output = "\n".join([*self.printed, last_line])
+        if result.get("unreachable"):
             return Ended(4, output)
-        return Ended(2 if verdict["failed"] else 0, output)
+        return Ended(2 if result["failed"] else 0, output)
 
-    def _act(self, name: str, **arguments: Any) -> dict[str, Any]:
-        action_class = importlib.import_module(f"{actions.__name__}.{name}").ActionModule
-        without_ansible = {"__init__": object.__init__, "loader": None, "say": self._printed.append, "template": staticmethod(_unchanged)}
-        action = type("ActionModule", (action_class,), without_ansible)()
-        action._task = Task(block=Block(play=Play()))
-        hosts = [host for members in GROUPS.values() for host in members]
-        return action.act(arguments, {"groups": GROUPS, "ansible_play_hosts_all": hosts, **self._variables})
+    def _variables_of(self, host: str) -> dict[str, Any]:
+        return {**self._variables.get_vars(host=self._inventory.get_host(host)), **self._play_vars, **self.extra_vars}
 
-
-def _unchanged(value: Any) -> Any:
-    return value
+    def _call(self, module: ModuleType, variables: dict[str, Any], **arguments: Any) -> dict[str, Any]:
+        task = Task(block=Block(play=Play()))
+        task.action, task.args, task.check_mode, task.diff = module.__name__, arguments, self._given.check, False
+        context = PlayContext()
+        connection = connection_loader.get("local", context, None)
+        action = module.ActionModule(task, connection, context, self._loader, Templar(self._loader, variables), None)
+        action.say = self.printed.append
+        return action.run(task_vars=variables)

@@ -65,17 +65,17 @@ GOES_ON = [
     ("plugin_utils/_controller/actions/collect.py", "def act("),
     ("plugin_utils/_controller/actions/collect.py", None),
     ("plugin_utils/_controller/actions/transport.py", None),
-    ("plugin_utils/_controller/actions/judge.py", "def act("),
-    ("plugin_utils/_controller/actions/judge.py", None),
+    ("plugin_utils/_controller/actions/check.py", "def act("),
+    ("plugin_utils/_controller/actions/check.py", None),
     ("plugin_utils/_controller/causes/root_causes.py", "def find("),
 ]
 
 # Where it cannot.
 ENDS = [
-    ("plugin_utils/_controller/actions/record.py", "def act("),
-    ("plugin_utils/_controller/actions/record.py", None),
-    ("plugin_utils/_controller/actions/diagnose.py", "def act("),
-    ("plugin_utils/_controller/actions/diagnose.py", None),
+    ("plugin_utils/_controller/actions/plan.py", "def act("),
+    ("plugin_utils/_controller/actions/plan.py", None),
+    ("plugin_utils/_controller/run/steps/report.py", "def diagnose("),
+    ("plugin_utils/_controller/run/steps/report.py", None),
     ("plugin_utils/_controller/actions/verdict.py", "def act("),
     ("plugin_utils/_controller/actions/verdict.py", None),
     ("module_utils/_host/facts.py", None),
@@ -92,7 +92,7 @@ def test_the_report_is_still_written(shop, edit, path, after):
     assert "Traceback" not in ended.output
     (record,) = shop.records()
     assert json.loads((record / "diagnosis.json").read_text())["verdict"]["tool_failed"] is True
-    if path.endswith("judge.py"):
+    if path.endswith("check.py"):
         assert "Traceback" in (record / "errors.log").read_text()
 
 
@@ -123,12 +123,12 @@ def test_the_steps_are_not_imported_by_what_reports_their_crash():
     loaded = subprocess.run([sys.executable, "-c", program], cwd=COLLECTIONS, capture_output=True, text=True, check=True).stdout
     private = set(re.findall(r"\._(?:controller|host)\.(\S+)", loaded))
     assert "actions.verdict" in private
-    assert not private & {"actions.options", "run.pipeline", "checks.evaluate", "report.screen"}
+    assert not private & {"run.options", "run.pipeline", "checks.evaluate", "report.screen"}
 
 
 @pytest.mark.parametrize(
     "path",
-    [*(f"action/{name}.py" for name in ("record", "collect", "judge", "diagnose", "verdict")), "plugin_utils/_controller/actions/base.py"],
+    [*(f"action/{name}.py" for name in ("plan", "collect", "check", "verdict")), "plugin_utils/_controller/actions/base.py"],
 )
 def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(shop, edit, path):
     edit(path, crashing())

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import signal
 
@@ -27,7 +26,7 @@ def test_slices_share_one_plan(shop):
     (shop.path / "cut.ini").write_text("[compute]\ncompute[1:5]\n[gateway]\ngw[1:2]\n")
     assert job("gather", "-i", "cut.ini").code == 0
     (record,) = (shop.path / "gather").iterdir()
-    assert len(json.loads((record / "plan/params/compute2.json").read_text())["tunnel_peers"]) == 7
+    assert "==== underlay.ping " in (record / "hosts/compute2/underlay.evidence").read_text()
     assert not (record / "plan/topology.json").exists()
 
     (shop.path / "handover/slice-0.tar.gz").write_text("no archive")
@@ -37,6 +36,16 @@ def test_slices_share_one_plan(shop):
     assert "before the merge" in " ".join(ended.output.split()), ended.output
     assert "not used: slice-0.tar.gz" in ended.output and "not in the inventory" not in ended.output
     assert (shop.path / "handover/report.html").stat().st_mode & 0o777 == 0o600
+
+
+def test_a_slice_pings_the_hosts_of_other_slices(in_process):
+    options = (*HEALTHY, "-e", f"midonet_handover=localhost:{in_process.path}/handover")
+    ended = in_process.run("ansible-playbook", "midonet.diagnostics.split", *DEMO, *options)
+    assert ended.code == 0, ended.output
+    (in_process.path / "cut.ini").write_text("[compute]\ncompute[1:5]\n[gateway]\ngw[1:2]\n")
+    assert in_process.run("ansible-playbook", "midonet.diagnostics.gather", "-i", "cut.ini", *options).code == 0
+    _fetch, _round_1, round_2, _store = in_process.steps
+    assert len(round_2.jobs["compute2"].params["tunnel_peers"]) == 7
 
 
 def test_ctrl_c_ends_with_a_diagnosis(shop):

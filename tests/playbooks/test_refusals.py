@@ -36,7 +36,7 @@ NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
     ],
 )
 def test_options(in_process, name, value, said):
-    assert said in in_process.refusal("record", {"kind": "troubleshoot"}, {name: value})
+    assert said in in_process.refusal("troubleshoot", {name: value})
 
 
 @pytest.mark.parametrize(
@@ -92,35 +92,35 @@ def test_a_limit_that_matches_nothing(shop):
 )
 def test_checks_of_ones_own(in_process, text, said):
     (in_process.path / "own.yml").write_text(text)
-    line = in_process.refusal("record", {}, {"midonet_check_paths": "own.yml"})
+    line = in_process.refusal("troubleshoot", {"midonet_check_paths": "own.yml"})
     assert "own.yml" in line
     assert said in line
 
 
 def test_a_waiver_of_a_check_that_does_not_exist(in_process):
     (in_process.path / "waivers.yml").write_text("- {check: underlay.link.carier, reason: known, until: 2099-01-01}\n")
-    line = in_process.refusal("record", {}, {"midonet_waivers": "waivers.yml"})
+    line = in_process.refusal("troubleshoot", {"midonet_waivers": "waivers.yml"})
     assert 'waivers.yml: waiver 1: there is no check underlay.link.carier (did you mean "underlay.link.carrier"?)' in line
 
 
 @pytest.mark.parametrize(
-    ("state", "variables", "said"),
+    ("playbook", "variables", "said"),
     [
-        ("reopen", {}, "no record specified"),
-        ("reopen", {"midonet_record": "nowhere"}, "nowhere does not exist"),
-        ("reopen", {"midonet_record": "/"}, "is not a record"),
-        ("open", {"midonet_slice": "1/2", "midonet_connectivity": True}, "with job slicing 1"),
-        ("open", {"midonet_handover": "a1:/srv"}, "only works with split, gather and merge"),
+        ("analyse", {}, "no record specified"),
+        ("analyse", {"midonet_record": "nowhere"}, "nowhere does not exist"),
+        ("analyse", {"midonet_record": "/"}, "is not a record"),
+        ("troubleshoot", {"midonet_slice": "1/2", "midonet_connectivity": True}, "with job slicing 1"),
+        ("troubleshoot", {"midonet_handover": "a1:/srv"}, "only works with split, gather and merge"),
         ("merge", {"midonet_handover": "/srv"}, "a host and a plain, absolute directory"),
-        ("open", {"midonet_probe": True}, "midonet_probe only works with locate and trace"),
+        ("troubleshoot", {"midonet_probe": True}, "midonet_probe only works with locate and trace"),
         ("merge", {}, "no records specified"),
         ("merge", {"midonet_records": "text,text"}, "text is named twice"),
         ("merge", {"midonet_records": "text"}, "text is neither a directory nor a readable archive"),
     ],
 )
-def test_records(in_process, state, variables, said):
+def test_records(in_process, playbook, variables, said):
     (in_process.path / "text").write_text("nonsense")
-    assert said in in_process.refusal("record", {"state": state}, variables)
+    assert said in in_process.refusal(playbook, variables)
 
 
 def test_a_missing_record_ends_the_playbook(shop):
@@ -138,7 +138,7 @@ def test_a_missing_record_ends_the_playbook(shop):
     ],
 )
 def test_records_to_compare(in_process, name, said):
-    assert said in in_process.refusal("compare", {}, {name: "nowhere"})
+    assert said in in_process.refusal("compare", {name: "nowhere"})
 
 
 @pytest.mark.parametrize(
@@ -161,7 +161,7 @@ def test_what_cannot_be_compared_is_no_finding(shop, option, said):
     ],
 )
 def test_options_of_a_role_alone(in_process, name, value, said):
-    assert said in in_process.refusal("record", {"kind": "role", "roles": ["zookeeper"]}, {name: value})
+    assert said in in_process.refusal("role", {name: value}, role="zookeeper")
 
 
 @pytest.mark.slow
@@ -210,7 +210,7 @@ def test_half_an_inventory_is_refused(shop):
     assert not shop.records()
 
 
-@pytest.mark.parametrize("task", ["Close the record", "Evaluate its checks", "Set the exit code"])
+@pytest.mark.parametrize("task", ["Plan the next step", "Show the results of its checks", "Set the exit code"])
 def test_nothing_is_begun_in_the_middle(shop, task):
     ended = shop.play("troubleshoot", "--start-at-task", task)
     assert ended.code not in (0, 2), ended.output

@@ -194,7 +194,7 @@ def test_a_printed_command_traces_its_question(in_process: InProcess, monkeypatc
         _program, playbook, *options = shlex.split(reachability.trace_command(asked))
         ended = in_process.read_record(playbook.rpartition(".")[2], record | parse_kv(" ".join(options[1::2])))
         narration = reachability.narrate(topology, reachability.ask(topology, asked).round_trip)
-        shown = screen(ended).split("trace.html")[-2].replace(" simulated", "")  # the output of earlier runs comes first
+        shown = screen(ended).partition("trace.html")[0].replace(" simulated", "")
         for line in narration.request + narration.reply:
             assert f"{line.text} {line.headers}" in shown, ended.output
 
@@ -207,5 +207,5 @@ def test_the_floating_ip_of_a_failover_address(announced: bool, words: str, in_p
     traced = in_process.read_record("trace", record | question("external 203.0.113.75 tcp/80"))
     located = in_process.read_record("locate", record | {"midonet_vm": "203.0.113.75"})
     assert ("The virtual topology delivers" in screen(traced)) == announced
-    assert words in screen(traced) and words in screen(located).partition("trace.html")[2]
-    assert "--bind-port" not in screen(located)
+    assert words in screen(traced) and words in screen(located)
+    assert "--bind-port" not in screen(traced) + screen(located)

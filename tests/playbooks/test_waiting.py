@@ -2,34 +2,39 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 import signal
 import time
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 
 from .shop import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 
 
-def test_smoke_waits_until_the_cloud_is_healthy(shop):
+def test_smoke_waits_until_the_cloud_is_healthy(in_process, monkeypatch):
     """The hosts answer from the record of a broken cloud at first, and then from that of a healthy one."""
-    cloud = shop.path / "cloud"
+    cloud = in_process.path / "cloud"
     cloud.symlink_to(ROOT / "inventories" / "demo-record")
-    with shop.start("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", f"midonet_replay={cloud} midonet_wait=100") as process:
-        waiting = next(line.decode() for line in iter(process.stdout.readline, b"") if line.startswith(b"wait"))
-        repaired = shop.path / "repaired"
-        repaired.symlink_to(ROOT / "inventories" / "demo-healthy")
-        repaired.replace(cloud)
-        output = process.communicate(timeout=240)[0].decode()
-    assert "no carrier" in waiting and "cas1" not in waiting, waiting
-    assert process.returncode == 0, output
-    assert re.search(r"(?m)^wait +healthy after \d+ s: .*compute up after \d+ s", output), output
-    up_s = json.loads((shop.records()[0] / "manifest.json").read_text())["wait"]["up_s"]
-    assert up_s["cassandra"] < up_s["compute"]
+    slept = []
+
+    def repair(seconds):
+        slept.append(seconds)
+        cloud.unlink()
+        cloud.symlink_to(ROOT / "inventories" / "demo-healthy")
+
+    monkeypatch.setattr(waiting, "time", SimpleNamespace(time=lambda: time.time() + sum(slept), sleep=repair))
+    ended = in_process.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", f"midonet_replay={cloud} midonet_wait=7200")
+    assert ended.code == 0, ended.output
+    first, *_others, last = (line for line in ended.lines if line.startswith("wait"))
+    assert "no carrier" in first and "cas1" not in first, first
+    assert re.match(r"wait +healthy after \d+ s: ", last), last
+    up_s = dict(re.findall(r"(\w+) up after (\d+) s", last))
+    assert int(up_s["cassandra"]) < int(up_s["compute"])
 
 
 def test_smoke_ends_with_the_fault_when_the_time_is_up(shop):
