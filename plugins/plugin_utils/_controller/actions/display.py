@@ -61,6 +61,7 @@ class _BrokenPipeSafe:
         """Write `text`, ignoring I/O errors."""
         try:
             self._stream.write(text)
+            self._stream.flush()  # or a pipe would get an early cause only when Ansible forks for its next task
         except OSError:
             self._redirect_to_devnull()
         return len(text)
