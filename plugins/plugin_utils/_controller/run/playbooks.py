@@ -109,6 +109,9 @@ OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
     "merge": (records.merge, report.diagnose),
 }
 
+# These undo changes, so they also run after an error that ends the run.
+_CLEANUP: Sequence[Stage] = (connectivity.end_test, vms.undo_tools)
+
 
 def stages_of(invocation: Invocation) -> Sequence[Stage]:
     """Return the row of the tables that applies to a run."""
@@ -121,15 +124,16 @@ def stages_of(invocation: Invocation) -> Sequence[Stage]:
 def steps_of(run: RunState) -> Iterator[Step]:
     """Run the stages in order, and yield their steps. Errors are not raised, but become part of the run's outcome.
 
-    A mistake of the user's ends the run. After a crash of our own code it goes on, to undo its changes and to report what it can.
+    A mistake of the user's or a full disk ends the run. After a crash of our own code it goes on, to report what it can.
     """
     outcome = run.outcome
     for stage in stages_of(run.invocation):
+        if outcome.error and stage not in _CLEANUP:
+            continue
         try:
             yield from (step for step in stage(run) or () if step.jobs or step.then or step is LAYER_PLAYS)
         except (errors.UserError, FileError) as error:
-            outcome.error = errors.refused(error)
-            break
+            outcome.error = outcome.error or errors.refused(error)
         except (Exception, SystemExit) as error:
             if not outcome.record:
                 outcome.error = errors.crashed(error)
