@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from real_records import real_records
 
+from .in_process import InProcess
 from .shop import Shop
 
 FLEET = """
@@ -46,14 +47,14 @@ def test_it_runs_when_asked(shop: Shop, arguments: list[str]) -> None:
 
 
 @pytest.mark.newest_only
-@pytest.mark.representative
-def test_it_does_not_run_unasked(shop: Shop) -> None:
-    replay(shop, "healthy")
-    ended = shop.play("smoke")
+def test_it_does_not_run_unasked(in_process: InProcess) -> None:
+    replay(in_process, "healthy")
+    ended = in_process.play("smoke")
     assert "healthy (configured: traffic between hosts," in ended.lines[-1], ended.output
-    assert not commands_run(shop)
+    assert not commands_run(in_process)
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
 @pytest.mark.parametrize(
     ("removed", "limit", "refusal"),
@@ -63,12 +64,12 @@ def test_it_does_not_run_unasked(shop: Shop) -> None:
         ("no host", "all:!compute1", None),
     ],
 )
-def test_a_worker_refuses_it_in_a_slice_but_not_for_a_limit(shop: Shop, removed: str, limit: str, refusal: str | None) -> None:
-    replay(shop, "healthy")
-    inventory = shop.path / "fleet.yml"
+def test_a_worker_refuses_it_in_a_slice_but_not_for_a_limit(in_process: InProcess, removed: str, limit: str, refusal: str | None) -> None:
+    replay(in_process, "healthy")
+    inventory = in_process.path / "fleet.yml"
     inventory.write_text(re.sub(f", {removed}: {{.*?}}", "", inventory.read_text()))
-    ended = shop.play("connectivity", "--limit", limit, AWX_ISOLATED_DATA_DIR=str(shop.path))
-    assert (ended.code == 4, bool(commands_run(shop))) == (bool(refusal), not refusal), ended.output
+    ended = in_process.play("connectivity", "--limit", limit, AWX_ISOLATED_DATA_DIR=str(in_process.path))
+    assert (ended.code == 4, bool(commands_run(in_process))) == (bool(refusal), not refusal), ended.output
     assert (refusal or "") in " ".join(ended.output.split())
 
 
@@ -81,31 +82,34 @@ def test_check_mode_only_says_what_it_would_create(shop: Shop) -> None:
     assert not commands_run(shop)
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
-def test_no_host_is_touched_if_the_network_was_not_created(shop: Shop) -> None:
-    (replay(shop, "healthy") / "hosts/nsdb1/connectivity.evidence").unlink()
-    ended = shop.play("connectivity")
+def test_no_host_is_touched_if_the_network_was_not_created(in_process: InProcess) -> None:
+    (replay(in_process, "healthy") / "hosts/nsdb1/connectivity.evidence").unlink()
+    ended = in_process.play("connectivity")
     assert ended.code == 2 and ended.lines[-1].startswith("incomplete"), ended.output
-    assert "state=ok" not in commands_run(shop)
+    assert "state=ok" not in commands_run(in_process)
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
-def test_a_test_without_a_pair_is_incomplete(shop: Shop) -> None:
-    replay(shop, "healthy")
-    ended = shop.play("connectivity", "--limit", "compute1,nsdb1")
+def test_a_test_without_a_pair_is_incomplete(in_process: InProcess) -> None:
+    replay(in_process, "healthy")
+    ended = in_process.play("connectivity", "--limit", "compute1,nsdb1")
     assert ended.code == 2 and "sent no packet through a tunnel" in ended.lines[-1], ended.output
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
-def test_only_another_test_confirms_the_fix(shop: Shop) -> None:
-    replay(shop, "tcp-dropped")
-    assert shop.play("connectivity").code == 2
-    replay(shop, "healthy")
-    (command,) = json.loads((shop.records()[0] / "diagnosis.json").read_text())["causes"][0]["confirm"]
-    untested = shop.play("troubleshoot")
+def test_only_another_test_confirms_the_fix(in_process: InProcess) -> None:
+    replay(in_process, "tcp-dropped")
+    assert in_process.play("connectivity").code == 2
+    replay(in_process, "healthy")
+    (command,) = json.loads((in_process.records()[0] / "diagnosis.json").read_text())["causes"][0]["confirm"]
+    untested = in_process.play("troubleshoot")
     assert "not checked again (needs -e midonet_connectivity=true)" in untested.output
     assert untested.lines[-1].endswith("not checked again")
-    ended = shop.run(*shlex.split(command))
+    ended = in_process.run(*shlex.split(command))
     assert "fixed: " in ended.output and "not checked again" not in ended.output, ended.output
     assert ended.code == 0 and TESTED in ended.lines[-1], ended.output
 

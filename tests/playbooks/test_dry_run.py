@@ -6,6 +6,7 @@ import json
 
 import pytest
 
+from .in_process import InProcess
 from .shop import ROOT, Shop
 
 DRY = ("-e", "midonet_dry_run=true")
@@ -27,9 +28,9 @@ def test_it_only_writes_the_scripts(shop: Shop, playbook: str) -> None:
 
 @pytest.mark.newest_only
 @pytest.mark.parametrize("arguments", [*OTHERS, "gather -e midonet_handover=a1:/srv"])
-def test_other_playbooks_refuse_it(shop: Shop, arguments: str) -> None:
-    ended = shop.play(*arguments.split(), *DRY)
-    assert (ended.code, len(ended.lines), shop.records()) == (4, 1, []), ended.output
+def test_other_playbooks_refuse_it(in_process: InProcess, arguments: str) -> None:
+    ended = in_process.play(*arguments.split(), *DRY)
+    assert (ended.code, len(ended.lines), in_process.records()) == (4, 1, []), ended.output
     assert "midonet_dry_run" in ended.output
 
 

@@ -7,6 +7,7 @@ import json
 import pytest
 from nova_edits import INACTIVE, NO_DOMAIN, READER, Edit, no_tap, record_with, silent
 
+from .in_process import InProcess
 from .shop import Shop
 
 NOT_YET = [no_tap(), NO_DOMAIN]
@@ -37,8 +38,9 @@ def test_a_role_looks_again_too(look: list[Edit], code: int, shop: Shop) -> None
     assert (ended.code, "not confirmed" in ended.output) == (code, bool(code)), ended.output
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
-def test_an_agent_without_a_result_is_watched(shop: Shop) -> None:
-    replay(shop, [], [], name="nova-agent-hung-on-quiet-host")
-    ended = shop.play("smoke")
+def test_an_agent_without_a_result_is_watched(in_process: InProcess) -> None:
+    replay(in_process, [], [], name="nova-agent-hung-on-quiet-host")
+    ended = in_process.play("smoke")
     assert (ended.code, "watching compute1" in ended.output) == (2, True), ended.output

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import shutil
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
@@ -54,14 +54,14 @@ def generated():
 
 
 @pytest.fixture
-def cloud(shop, generated) -> Cloud:
+def cloud(in_process, generated) -> Cloud:
     world, zookeeper = generated
-    source = shop.path / "source"
+    source = in_process.path / "source"
     generate.write(world, source)
     inventory = f"[zookeeper]\nzk1\n[compute]\ncompute0[1:3] midonet_replay={source}\n[all:vars]\nansible_connection=local\n"
-    (shop.path / "hosts.ini").write_text(inventory)
+    (in_process.path / "hosts.ini").write_text(inventory)
     record = Record.open(source)
-    return Cloud(shop, record, resolve_endpoint(topology_of(record), "t0/web1"), zookeeper)
+    return Cloud(in_process, record, resolve_endpoint(topology_of(record), "t0/web1"), zookeeper)
 
 
 def text_of(directory: Path) -> str:
@@ -69,12 +69,14 @@ def text_of(directory: Path) -> str:
 
 
 @pytest.mark.slow
-def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_server_is_kept(cloud):
+def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_server_is_kept(cloud, shop):
+    cloud.shop = shop
     shutil.copy(cloud.record.path / "hosts/compute01/vm.evidence", cloud.record.path / "hosts/compute02")
     screen, record = cloud.locate("t0/web1")
     assert f'server "web1" ({cloud.vm["server"]}) of project "t0"' in screen, screen
     assert [host for host in record.hosts() if record.has_output(host, "vm.libvirt")] == ["compute01", "compute02"]
     assert topology_of(record).is_part
+    assert "Callback dispatch" not in screen
 
 
 @pytest.mark.slow
@@ -101,14 +103,15 @@ def test_a_server_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsew
 
 
 @pytest.mark.slow
-def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud):
+def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, shop):
     vm = cloud.vm
     shutil.rmtree(cloud.record.path / "hosts/compute03")  # a note would name it, if it were asked
     with openstack({vm["project"]: "Zenobia"}, [{"id": vm["server"], "name": "Quokka-1", "tenant_id": vm["project"]}]) as stand_in:
         screen, record = cloud.locate("zenobia/quokka-1", **stand_in.environment)
         assert 'server "Quokka-1"' in screen and "guests of compute03" not in screen, screen
         questions = json.dumps({"questions": [{"from": "zenobia/quokka-1", "to": "dhcp"}]})
-        screen = cloud.run("ansible", "zk1", "-m", "midonet.diagnostics.reachability_info", "-a", questions, **stand_in.environment)
+        module = ("-m", "midonet.diagnostics.reachability_info", "-a", questions)
+        screen = replace(cloud, shop=shop).run("ansible", "zk1", *module, **stand_in.environment)
         assert vm["port"] in screen, screen
         stand_in.failing["/v3/auth/tokens"] = 503
         screen, _record = cloud.locate("t0/web1", **stand_in.environment)

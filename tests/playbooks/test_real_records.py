@@ -72,9 +72,9 @@ def replay_a_drift(shop: Shop) -> None:
     (shop.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
 
 
-def test_the_proof_of_a_drift_shows_both_sides_of_that_object(shop: Shop) -> None:
+def test_the_proof_of_a_drift_shows_both_sides_of_that_object(shop: Shop, in_process: InProcess) -> None:
     replay_a_drift(shop)
-    shop.play("troubleshoot", "--become")
+    in_process.play("troubleshoot", "--become")
     causes = json.loads((shop.records()[-1] / "diagnosis.json").read_text())["causes"]
     [proof] = next(cause["prove"] for cause in causes if "203.0.113.22" in cause["title"])
     sides = json_in(shop.run(*shlex.split(proof)).output)

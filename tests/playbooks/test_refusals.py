@@ -5,6 +5,8 @@ The messages are tested without Ansible. With it, there is one test for each pat
 
 from __future__ import annotations
 
+import sys
+
 import pytest
 
 from .shop import ROOT, Shop
@@ -210,8 +212,9 @@ def test_half_an_inventory_is_refused(shop):
     assert not shop.records()
 
 
-@pytest.mark.parametrize("task", ["Plan the next step", "Show the results of its checks", "Set the exit code"])
+@pytest.mark.parametrize("task", ["Show the results of its checks", "End the play", "Set the exit code"])
 def test_nothing_is_begun_in_the_middle(shop, task):
-    ended = shop.play("troubleshoot", "--start-at-task", task)
+    """Ansible gathers facts if it starts at the first task of a play, so the host needs a Python."""
+    ended = shop.play("troubleshoot", "--start-at-task", task, "--limit", "c1", "-e", f"ansible_python_interpreter={sys.executable}")
     assert ended.code not in (0, 2), ended.output
     assert "record" in ended.output

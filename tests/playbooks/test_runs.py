@@ -42,17 +42,18 @@ def faulty_run(tmp_path_factory):
 
 
 @pytest.fixture
-def judged(shop, faulty_run):
-    shutil.copytree(faulty_run, shop.path / "records")
+def judged(tmp_path, faulty_run):
+    shutil.copytree(faulty_run, tmp_path / "records")
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
-def test_judging_again_gives_the_same(shop, judged):
-    (record,) = shop.records()
+def test_judging_again_gives_the_same(in_process, judged):
+    (record,) = in_process.records()
     before = (record / "diagnosis.json").read_bytes()
     for name in DERIVED:
         shutil.rmtree(record / name) if (record / name).is_dir() else (record / name).unlink()
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}")
+    ended = in_process.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}")
     assert ended.code == 2, ended.output
     assert (record / "diagnosis.json").read_bytes() == before
 
@@ -69,18 +70,24 @@ def test_nobody_has_to_read_to_the_end(shop, judged):
         assert process.wait(120) == 2
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
-def test_a_threshold_given_anew_counts(shop, judged):
-    (record,) = shop.records()
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_fail_on=never")
+def test_a_threshold_given_anew_counts(in_process, judged):
+    (record,) = in_process.records()
+    ended = in_process.run(
+        "ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_fail_on=never"
+    )
     assert ended.code == 0, ended.output
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
-def test_a_record_to_give_away(shop, judged):
+def test_a_record_to_give_away(in_process, judged):
     """Judged as before, without the names of hosts in its files; they can be translated back."""
-    (record,) = shop.records()
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_anonymise=true")
+    (record,) = in_process.records()
+    ended = in_process.run(
+        "ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_anonymise=true"
+    )
     assert ended.code == 2, ended.output
     copy = record.with_name(f"{record.name}-anonymised")
     before, after = (json.loads((path / "diagnosis.json").read_text()) for path in (record, copy))
@@ -113,17 +120,17 @@ def test_two_records(shop, judged):
     assert re.search(r"(?m)^\d+ new causes? since", ended.output)  # how many depends on the machine that plays the hosts
 
 
-@pytest.mark.representative
-def test_the_printed_command_confirms_a_fix(shop):
-    cloud = shop.path / "cloud"
+@pytest.mark.newest_only
+def test_the_printed_command_confirms_a_fix(in_process):
+    cloud = in_process.path / "cloud"
     shutil.copytree(ROOT / "inventories" / "demo-record", cloud)
     options = f"midonet_replay={cloud} midonet_record_dir=elsewhere underlay_time_offset_fail_s=0.9"
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "inventories" / "demo"), "-e", options)
+    ended = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "inventories" / "demo"), "-e", options)
     (again,) = re.findall(r"^next    after each fix: (.*)$", ended.output, re.MULTILINE)
     assert "-e underlay_time_offset_fail_s=0.9" in again
     shutil.rmtree(cloud)
     shutil.copytree(ROOT / "inventories" / "demo-healthy", cloud)
-    ended = shop.run(*shlex.split(again))
+    ended = in_process.run(*shlex.split(again))
     assert ended.code == 0 and "not checked again" not in ended.output, ended.output
     assert "fixed: zk2: ZooKeeper's data disk /var/lib/zookeeper" in ended.output
 
@@ -185,15 +192,15 @@ def test_a_host_in_two_groups_is_asked_once(shop):
     assert json.loads((record / "manifest.json").read_text())["hosts"]["z1"]["groups"] == ["zookeeper", "cassandra"]
 
 
-@pytest.mark.representative
-def test_a_recorded_fleet(shop, judged):
-    (source,) = shop.records()
-    fleet = yaml.safe_load((shop.path / "fleet.yml").read_text())
+@pytest.mark.newest_only
+def test_a_recorded_fleet(in_process, judged):
+    (source,) = in_process.records()
+    fleet = yaml.safe_load((in_process.path / "fleet.yml").read_text())
     fleet["all"]["vars"] = {"ansible_connection": "nosuch", "midonet_replay": str(source)}
-    (shop.path / "fleet.yml").write_text(yaml.safe_dump({**fleet, "all": {**fleet["all"], "vars": {"midonet_replay": str(source)}}}))
-    ended = shop.play("troubleshoot")
+    (in_process.path / "fleet.yml").write_text(yaml.safe_dump({**fleet, "all": {**fleet["all"], "vars": {"midonet_replay": str(source)}}}))
+    ended = in_process.play("troubleshoot")
     assert ended.code == 2, ended.output
-    record = shop.records()[-1]
+    record = in_process.records()[-1]
     for name in ("c1", "z1"):
         before = {path.name: path.read_text() for path in (source / "hosts" / name).glob("*.evidence")}
         assert before

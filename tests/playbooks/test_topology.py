@@ -36,9 +36,9 @@ def reading(gateway_id: str) -> str:
 
 
 @pytest.fixture
-def cloud(shop) -> tuple[str, ...]:
+def cloud(tmp_path) -> tuple[str, ...]:
     """The arguments with which a run replays that cloud."""
-    record = Record.open(shutil.copytree(ROOT / "inventories" / "demo-healthy", shop.path / "cloud"))
+    record = Record.open(shutil.copytree(ROOT / "inventories" / "demo-healthy", tmp_path / "cloud"))
     record.add_evidence("api1", [Output(NSDB, state="failed", exit_code=69, stderr="no Python\n")])
     record.add_evidence("zk1", [Output(NSDB, state="ok", exit_code=0, stdout=reading(facts_of(record, "gw1")["agent"]["host_id"]))])
     return ("-i", str(ROOT / "inventories" / "demo"), "-e", f"midonet_replay={record.path}")
@@ -51,19 +51,25 @@ def disabled_router(record_path) -> dict:
     return next(finding for finding in findings if finding["check"] == "topology.router.state")
 
 
+@pytest.mark.newest_only
+@pytest.mark.slow
 @pytest.mark.parametrize("limit", ["all", "!api"])
-def test_another_host_stands_in_for_the_api_host(shop, cloud, limit):
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "--limit", limit, "-e", "midonet_layers=topology")
+def test_another_host_stands_in_for_the_api_host(in_process, cloud, limit):
+    ended = in_process.run(
+        "ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "--limit", limit, "-e", "midonet_layers=topology"
+    )
     assert ended.code == 2 and "only-in-nsdb" in ended.output, ended.output
-    evidence = disabled_router(shop.records()[0])["evidence"]
+    evidence = disabled_router(in_process.records()[0])["evidence"]
     assert ("zk1", NSDB) in [(source["host"], source["item"]) for source in evidence]
 
 
-def test_a_router_that_is_not_read_again_is_not_fixed(shop, cloud):
-    shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
-    Record.open(shop.path / "cloud").forget_outputs("zk1", [NSDB])
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
-    assert not json.loads((shop.records()[1] / "diagnosis.json").read_text())["causes"], ended.output
+@pytest.mark.newest_only
+@pytest.mark.slow
+def test_a_router_that_is_not_read_again_is_not_fixed(in_process, cloud):
+    in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
+    Record.open(in_process.path / "cloud").forget_outputs("zk1", [NSDB])
+    ended = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *cloud, "-e", "midonet_layers=topology")
+    assert not json.loads((in_process.records()[1] / "diagnosis.json").read_text())["causes"], ended.output
     assert "not checked again" in ended.output and "fixed: " not in ended.output, ended.output
 
 
@@ -82,14 +88,16 @@ def test_a_module_asks_the_api_only_if_nsdb_fails(shop, cloud, host, source):
 
 @pytest.mark.newest_only
 @pytest.mark.parametrize(
-    ("arguments", "code", "words"),
+    ("runner", "arguments", "code", "words"),
     [
-        (["compare"], 2, "Only the virtual topology was compared"),
-        (["compare", "-e", "midonet_since=2h"], 4, "The oldest possible time is 16:14:"),
-        (["trace", "-e", "midonet_from=external midonet_to=203.0.113.22"], 4, "let icmp from the outside to web2 pass"),
+        ("shop", ["compare"], 2, "Only the virtual topology was compared"),
+        ("in_process", ["compare", "-e", "midonet_since=2h"], 4, "The oldest possible time is 16:14:"),
+        ("in_process", ["trace", "-e", "midonet_from=external midonet_to=203.0.113.22"], 4, "let icmp from the outside to web2 pass"),
     ],
 )
-def test_a_time_takes_the_place_of_the_earlier_record(shop, arguments, code, words):
+@pytest.mark.slow
+def test_a_time_takes_the_place_of_the_earlier_record(request, runner, arguments, code, words):
+    shop = request.getfixturevalue(runner)
     record = real_records()["past-five-faults"].unpack(shop.path)
     inventory = {group: {"hosts": dict.fromkeys(Record.open(record).hosts_in(group))} for group in ("api", "zookeeper", "compute")}
     (shop.path / "fleet.yml").write_text(json.dumps(inventory))

@@ -120,9 +120,10 @@ def test_the_playbooks_read_a_record(playbook: str, variables: dict[str, str], c
     assert (ended.code, words in screen(ended)) == (code, True), ended.output
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
 @pytest.mark.parametrize("option", ["midonet_record", "midonet_replay"])
-def test_a_record_from_when_only_the_path_was_read(option: str, shop: Shop) -> None:
+def test_a_record_from_when_only_the_path_was_read(option: str, in_process: InProcess) -> None:
     bodies = recorded_cloud.listings("no-default-route")
     on_the_way = {path: bodies.pop(path) for path in list(bodies) if path.endswith(("/rules", "_table"))}
     by_round = {
@@ -130,13 +131,13 @@ def test_a_record_from_when_only_the_path_was_read(option: str, shop: Shop) -> N
         2: {path: body for path, body in on_the_way.items() if path.endswith("/rules")},
     }
     lists = recorded_cloud.outputs_of(bodies)
-    record = Record.create(shop.path / "old", {"hosts": {"api1": {"groups": ["api"]}}})
+    record = Record.create(in_process.path / "old", {"hosts": {"api1": {"groups": ["api"]}}})
     record.write_answer("api1", ["api"], 1, "complete", "", lists)
     for number, listings in by_round.items():
         way = replace(lists[0], item="topology.way", round=number, stdout=recorded_cloud.as_output(listings))
         record.write_answer("api1", ["api"], number, "complete", "", [way])
-    (shop.path / "fleet.yml").write_text("all: {children: {api: {hosts: {api1: }}}}")
-    ended = shop.play("trace", "-e", json.dumps({option: str(record.path), **question("web2 external icmp")}), COLUMNS="400")
+    (in_process.path / "fleet.yml").write_text("all: {children: {api: {hosts: {api1: }}}}")
+    ended = in_process.play("trace", "-e", json.dumps({option: str(record.path), **question("web2 external icmp")}), COLUMNS="400")
     assert "router r-alpha has a gateway in Neutron, but no default route" in screen(ended), ended.output
 
 
@@ -149,6 +150,7 @@ def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
         yield server.asked
 
 
+@pytest.mark.slow
 @pytest.mark.newest_only
 @pytest.mark.parametrize(
     ("playbook", "variables", "words"),
@@ -159,12 +161,11 @@ def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
         ("locate", {"midonet_vm": "web1"}, "ok way out"),
     ],
 )
-def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, str], words: str, shop: Shop) -> None:
-    (shop.path / "fleet.yml").write_text("all: {children: {api: {hosts: {a1: , a2: , a3: }}}, vars: {ansible_connection: local}}")
-    with api(shop.path, recorded_cloud.listings()):
-        ended = shop.play(playbook, "-e", json.dumps(variables), COLUMNS="400")
+def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, str], words: str, in_process: InProcess) -> None:
+    (in_process.path / "fleet.yml").write_text("all: {children: {api: {hosts: {a1: , a2: , a3: }}}, vars: {ansible_connection: local}}")
+    with api(in_process.path, recorded_cloud.listings()):
+        ended = in_process.play(playbook, "-e", json.dumps(variables), COLUMNS="400")
     assert words in screen(ended), ended.output
-    assert "Callback dispatch" not in ended.output
 
 
 @pytest.mark.newest_only
@@ -175,6 +176,7 @@ def test_without_neutron_and_the_first_api_host_the_tables_are_searched(shop: Sh
     with api(shop.path, bodies):
         ended = shop.play("trace", "-e", json.dumps(question("10.0.1.30 10.0.2.11 tcp/22")), COLUMNS="400")
     assert "The virtual topology stops this traffic" in screen(ended), ended.output
+    assert "Callback dispatch" not in ended.output
 
 
 def test_a_printed_command_traces_its_question(in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -16,6 +16,8 @@ from .shop import ROOT
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 
 
+@pytest.mark.newest_only
+@pytest.mark.slow
 def test_smoke_waits_until_the_cloud_is_healthy(in_process, monkeypatch):
     """The hosts answer from the record of a broken cloud at first, and then from that of a healthy one."""
     cloud = in_process.path / "cloud"
@@ -37,8 +39,10 @@ def test_smoke_waits_until_the_cloud_is_healthy(in_process, monkeypatch):
     assert int(up_s["cassandra"]) < int(up_s["compute"])
 
 
-def test_smoke_ends_with_the_fault_when_the_time_is_up(shop):
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "--limit", "compute1,compute2", "-e", "midonet_wait=1")
+@pytest.mark.newest_only
+@pytest.mark.slow
+def test_smoke_ends_with_the_fault_when_the_time_is_up(in_process):
+    ended = in_process.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "--limit", "compute1,compute2", "-e", "midonet_wait=1")
     assert ended.code == 2, ended.output
     assert re.search(r"(?m)^wait +time is up after \d+ s: .*not up: compute", ended.output), ended.output
     assert "eth1 has no carrier" in ended.output.partition("Diagnosis")[2]
