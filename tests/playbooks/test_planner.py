@@ -1,0 +1,150 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The planner under the real Ansible: how its processes end, and the steps that the ordinary plays cannot take."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import select
+import signal
+import subprocess
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+
+from .shop import ROOT, Shop
+
+DEMO = ("-i", str(ROOT / "inventories/demo"), "--limit", "compute1,compute2")
+PATIENCE_S = 240  # only a failing test waits so long
+
+# Ansible loads a callback before it forks, so that its patches reach the planner.
+CALLBACK = """
+import os, signal, time
+from operator import length_hint
+from types import SimpleNamespace
+from ansible.plugins.callback import CallbackBase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "patches"
+"""
+VERIFIES_IN_BACKGROUND = "promises.LARGE_CLOUD_PORTS = 0"
+NEVER_VERIFIES = f"{VERIFIES_IN_BACKGROUND}; promises.verify = lambda topology: signal.pause()"
+HANGS = "pipeline.plan = lambda record, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
+WAITS_13_TIMES = """
+attempts = iter([["compute1"]] * 12 + [["compute2"]])
+waiting.hosts_to_ask = lambda record, diagnosis: next(attempts, ["compute2"])
+waiting.pause_s = lambda *given: 0
+waiting.time = SimpleNamespace(sleep=time.sleep, time=lambda: time.time() + (0 if length_hint(attempts) else 7200))
+"""
+
+
+@contextlib.contextmanager
+def started(shop: Shop, playbook: str, *patches: str, options: tuple[str, ...] = ()) -> Iterator[subprocess.Popen[bytes]]:
+    """Start a playbook with patches to our code. Assert at the end that all of its processes go."""
+    (shop.path / "patches.py").write_text("\n".join([CALLBACK, *patches]))
+    with shop.start("ansible-playbook", f"midonet.diagnostics.{playbook}", *DEMO, *options, ANSIBLE_CALLBACK_PLUGINS=".") as process:
+        try:
+            yield process
+            deadline = time.monotonic() + PATIENCE_S
+            while left := processes_of(shop):
+                assert time.monotonic() < deadline, f"{left} have outlived the run"
+                time.sleep(0.1)
+        finally:
+            for pid in processes_of(shop):
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(pid, signal.SIGKILL)
+
+
+def processes_of(shop: Shop) -> list[int]:
+    """Return the living processes that have inherited this test's home directory."""
+    pids = []
+    for name in filter(str.isdigit, (path.name for path in Path("/proc").iterdir())):
+        with contextlib.suppress(OSError):
+            if f"HOME={shop.path}".encode() in Path("/proc", name, "environ").read_bytes().split(b"\0"):
+                pids.append(int(name))
+    return pids
+
+
+def hanging_planner(shop: Shop, process: subprocess.Popen[bytes]) -> int:
+    """Wait until the planner hangs, and return its PID. Its line must come through the pipe while the task is still running."""
+    output = b""
+    while not (said := re.search(rb"planner (\d+)\n", output)):
+        assert select.select([process.stdout], [], [], PATIENCE_S)[0] and process.poll() is None, output
+        output += process.stdout.read1()
+    pid = int(said[1])
+    children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+    assert len(children) == 1 and {pid, int(children[0])} <= set(processes_of(shop)), "the intents are being verified"
+    return pid
+
+
+def output_of(process: subprocess.Popen[bytes]) -> str:
+    return process.communicate(timeout=PATIENCE_S)[0].decode()
+
+
+def test_no_process_outlives_a_run(shop):
+    with started(shop, "troubleshoot", VERIFIES_IN_BACKGROUND) as process:
+        output = output_of(process)
+        assert process.returncode == 2 and "eth1 has no carrier" in output, output
+
+
+@pytest.mark.representative
+def test_a_killed_planner_is_an_internal_error(shop):
+    with started(shop, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+        os.kill(hanging_planner(shop, process), signal.SIGKILL)
+        output = output_of(process)
+        assert process.returncode == 4 and "the process that plans the run has ended" in output, output
+
+
+def test_no_process_outlives_ctrl_c(shop):
+    with started(shop, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+        hanging_planner(shop, process)
+        (shop.path / "patches.py").unlink()  # the analysis that follows must not hang
+        os.killpg(process.pid, signal.SIGINT)
+        output = output_of(process)
+        assert process.returncode == 2 and "Diagnosis" in output.partition("interrupted")[2], output
+
+
+def test_no_process_outlives_a_killed_ansible(shop):
+    with started(shop, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+        hanging_planner(shop, process)
+        process.kill()
+        process.wait()
+
+
+def test_a_run_may_have_more_steps_than_there_are_plays(shop):
+    with started(shop, "smoke", WAITS_13_TIMES, options=("-vv", "--tags", "underlay", "-e", "midonet_wait=7200")) as process:
+        output = output_of(process)
+    assert process.returncode == 2 and "eth1 has no carrier" in output.partition("Diagnosis")[2], output
+    assert [output.count(f"ok: {host}: Run the host's job") for host in ("compute1", "compute2")] == [13, 2], output
+
+
+@pytest.mark.parametrize("options", [(), ("--limit", "compute")], ids=["all", "as the first host of a limit"])
+def test_a_host_name_may_have_a_space(shop, options):
+    inventory = shop.path / "fleet.yml"
+    inventory.write_text(json.dumps({"compute": {"hosts": {"rack 1": None}, "vars": {"ansible_connection": "local"}}}))
+    ended = shop.play("gather", *options)
+    assert ended.code == 0, ended.output
+    assert sorted(Record.open(shop.records()[0]).host("rack 1").rounds) == [1, 2]
+
+
+def test_each_batch_of_a_role_has_a_run_of_its_own(shop):
+    """The other members are reached by delegation. The cloud breaks after the first batch."""
+    play = {
+        "hosts": "zookeeper",
+        "serial": 1,
+        "gather_facts": False,
+        "roles": [{"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}],
+        "tasks": [{"ansible.builtin.raw": f"ln -sfn {ROOT}/inventories/demo-record {shop.path}/cloud"}],
+    }
+    (shop.path / "cloud").symlink_to(ROOT / "inventories/demo-healthy")
+    (shop.path / "guard.yml").write_text(json.dumps([play]))
+    ended = shop.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"), "-e", f"midonet_replay={shop.path}/cloud")
+    assert ended.code == 2 and "zookeeper.disk" in ended.output, ended.output
+    assert [len(list(record.glob("hosts/zk*"))) for record in shop.records()] == [3, 3]
