@@ -61,7 +61,7 @@ class ActionModule(PlanAction):
             return self.with_step()
 
         # This task's host is in every play, so that the next step is planned even if no other host can run a task.
-        own_host = task_vars["inventory_hostname"]
+        own_host = re.sub(r"[^\w.@+-]", "?", task_vars["inventory_hostname"])  # as a pattern; any other match has no job
         strategy = constants.DEFAULT_STRATEGY
         result = self.with_step(
             title=step.title,
