@@ -36,6 +36,7 @@ class Inventory:
         self.has_other_batches = not self.batch.issuperset(task_vars.get("ansible_play_hosts") or ())
         # It is not templated, because it may use variables that the implicit localhost lacks. A host's variables may set it too.
         self.is_replay = bool(task_vars.get("midonet_replay"))
+        self.has_live_host = False
         self.limit = task_vars.get("ansible_limit")
 
     def hosts_of_run(self, extra_vars: Collection[str], fallback: Sequence[str] = ()) -> Hosts:
@@ -70,6 +71,7 @@ class Inventory:
         if dry_run.is_set(variables, self._template) and not dry_run.is_set(self._vars, self._template):
             raise UserError(dry_run.PARTIAL)
         self.is_replay |= bool(variables.get("midonet_replay"))
+        self.has_live_host |= not (variables.get("midonet_replay") or self._vars.get("midonet_replay"))
         return variables
 
     def hosts_of_batch(self, hosts: Hosts) -> Hosts:

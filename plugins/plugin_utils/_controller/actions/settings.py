@@ -90,6 +90,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         is_check_mode=bool(task.check_mode),
         is_diff_mode=bool(task.diff),
         is_replay=inventory.is_replay,
+        has_live_host=inventory.has_live_host,
         is_under_runner=is_in_worker(),
     )
 

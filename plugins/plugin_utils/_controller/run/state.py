@@ -50,7 +50,8 @@ class Invocation:
     has_limit: bool = False
     is_check_mode: bool = False
     is_diff_mode: bool = False
-    is_replay: bool = False
+    is_replay: bool = False  # of any host
+    has_live_host: bool = False  # one that is not replayed
     is_under_runner: bool = False  # as in AWX, where the files of a job are gone when it ends
 
     def left_out(self, asked: Collection[str], groups: Collection[str] = GROUPS) -> list[str]:

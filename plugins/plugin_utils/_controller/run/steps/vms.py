@@ -79,7 +79,7 @@ def resolve_names(run: RunState) -> Iterator[Step]:
     """Turn the names of VMs into UUIDs, because NSDB has no such names. Only the VMs that fit enter the record."""
     record = run.record
     found = Lookup([SoughtName(name) for name in lookup.free_names(_names(run))])
-    if found.unknown and not run.invocation.is_replay:
+    if found.unknown and run.invocation.has_live_host:
         vms, found.gaps = lookup.ask_for_vms(found.unknown, run.invocation.cloud, run.note)
         in_inventory = {host_key(host): host for host in record.hosts()}
         server_names.resolve_names(found, [{**vm, "host": in_inventory.get(host_key(vm["host"]))} for vm in vms])
