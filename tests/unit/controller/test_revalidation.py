@@ -64,6 +64,7 @@ def replays_of(record) -> list[flows.Replay]:
 
 
 DENIED = sampled(to_db("new", 40000))
+ALSO_IN_NEUTRON = [replaced("192.0.2.10", f"topology.{source}", '_max":80', '_max":65535') for source in ("nsdb", "neutron")]
 TO_8080 = sampled(tcp("new", f"{WEB1} 40000 > {WEB2} 8080", TO_GW1))
 MIRRORED = nodes({"kind": "Network", "set": {"inbound_mirror_ids": "019d0892-d0b2-4ac1-9859-56f018569200"}})
 LONG_AGO = nodes({"kind": "changes", "set": {"mtime": 1}})
@@ -138,7 +139,7 @@ LOOKS = {
         [sampled(tcp("new", HTTP, TO_GW1)), LONG_AGO],
         "healthy",
     ),
-    "it was newer than the first snapshot": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO, HIGH_PORTS_OPEN], "healthy"),
+    "it was newer than the first snapshot": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO, HIGH_PORTS_OPEN, *ALSO_IN_NEUTRON], "healthy"),
     "the next snapshot denies it too": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO], "incomplete"),
     "the host does not answer again": ([DENIED], [silent("compute1")], "incomplete"),
     "the second sample fails": ([DENIED], [printed("")], "incomplete"),
