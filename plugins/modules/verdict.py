@@ -18,6 +18,10 @@ options:
     description: For a role used alone, the threshold at which its findings fail the task's host.
     type: str
     choices: [fail, warn, never]
+  planned:
+    description: Whether the task that begins the run was executed. If not, any outcome is that of an earlier run, and is refused.
+    type: bool
+    default: true
 seealso:
   - module: midonet.diagnostics.plan
 extends_documentation_fragment:

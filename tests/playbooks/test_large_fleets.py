@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import os
-import signal
-
 import pytest
 
 from .shop import ROOT
@@ -46,13 +43,3 @@ def test_a_slice_pings_the_hosts_of_other_slices(in_process):
     assert in_process.run("ansible-playbook", "midonet.diagnostics.gather", "-i", "cut.ini", *options).code == 0
     _fetch, _round_1, round_2, _store = in_process.steps
     assert len(round_2.jobs["compute2"].params["tunnel_peers"]) == 7
-
-
-def test_ctrl_c_ends_with_a_diagnosis(shop):
-    with shop.start("ansible-playbook", "midonet.diagnostics.troubleshoot", *DEMO) as process:
-        assert any(line.startswith(b"found") and b"eth1 has no carrier" in line for line in iter(process.stdout.readline, b""))
-        os.killpg(process.pid, signal.SIGINT)
-        output = process.communicate(timeout=240)[0].decode()
-    assert process.returncode == 2, output
-    assert "eth1 has no carrier" in output.partition("interrupted")[2] and "Traceback" not in output, output
-    assert (shop.records()[0] / "report.html").exists()

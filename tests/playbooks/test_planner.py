@@ -108,7 +108,8 @@ def test_no_process_outlives_ctrl_c(shop):
         (shop.path / "patches.py").unlink()  # the analysis that follows must not hang
         os.killpg(process.pid, signal.SIGINT)
         output = output_of(process)
-        assert process.returncode == 2 and "Diagnosis" in output.partition("interrupted")[2], output
+        assert process.returncode == 2 and "eth1 has no carrier" in output.partition("interrupted")[2], output
+        assert "Traceback" not in output and (shop.records()[0] / "report.html").exists()
 
 
 def test_no_process_outlives_a_killed_ansible(shop):
@@ -148,3 +149,15 @@ def test_each_batch_of_a_role_has_a_run_of_its_own(shop):
     ended = shop.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"), "-e", f"midonet_replay={shop.path}/cloud")
     assert ended.code == 2 and "zookeeper.disk" in ended.output, ended.output
     assert [len(list(record.glob("hosts/zk*"))) for record in shop.records()] == [3, 3]
+
+
+@pytest.mark.parametrize(
+    ("condition", "strategy", "said"), [("inventory_hostname == 'zk2'", "linear", "not with `when`"), (True, "free", "strategy: linear")]
+)
+def test_a_role_that_cannot_run_once_for_its_hosts_does_not_pass(shop, condition, strategy, said):
+    """In particular, it does not take over the outcome of the role before."""
+    guard = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "when": condition}
+    play = {"hosts": "zookeeper", "gather_facts": False, "strategy": strategy, "roles": ["midonet.diagnostics.cassandra", guard]}
+    (shop.path / "guard.yml").write_text(json.dumps([play]))
+    ended = shop.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"))
+    assert ended.code == 2 and said in ended.output, ended.output

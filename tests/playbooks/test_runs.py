@@ -278,3 +278,12 @@ def test_facts_among_those_of_ansible(shop):
     )
     ended = shop.run("ansible-playbook", "-i", "fleet.yml", "facts.yml")
     assert ended.code == 0, ended.output
+
+
+def test_a_record_of_one_layer_is_analysed_for_that_layer(in_process):
+    demo = ("-i", str(ROOT / "inventories/demo"), "-e", "midonet_layers=zookeeper")
+    first = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *demo)
+    (record,) = in_process.records()
+    assert "underlay.kernel_log" not in (record / "hosts/zk1/underlay.evidence").read_text()
+    again = in_process.run("ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}")
+    assert (again.code, again.lines[-1]) == (2, first.lines[-1]), again.output

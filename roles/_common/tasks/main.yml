@@ -9,6 +9,7 @@
   delegate_facts: true
   become: false
   run_once: true # noqa: run-once[task]
+  register: _common_opened # noqa: var-naming[no-role-prefix]
 
 - name: Collect and check
   ansible.builtin.import_tasks: steps.yml
@@ -22,4 +23,5 @@
 
 - name: Fail hosts with findings at or above the role's threshold, or with needed checks missing
   midonet.diagnostics.verdict:
+    planned: "{{ _common_opened is not skipped }}"
     fail_on: "{{ lookup('ansible.builtin.vars', _common_layer ~ '_fail_on', default='never') }}"

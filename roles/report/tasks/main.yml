@@ -14,5 +14,6 @@
 
 - name: Set the exit code
   midonet.diagnostics.verdict:
+    planned: "{{ report_diagnosed is success and report_diagnosed is not skipped }}"
   delegate_to: localhost
   become: false

@@ -18,7 +18,10 @@ from ..run.outcome import Outcome
 
 
 def save_outcome(outcome: Outcome) -> None:
-    private_file("outcome.json").write_text(json.dumps(vars(outcome)), encoding="utf-8")
+    """Replace the outcome atomically."""
+    draft = private_file(f"outcome-{os.getpid()}")
+    draft.write_text(json.dumps(vars(outcome)), encoding="utf-8")
+    draft.replace(private_file("outcome.json"))
 
 
 def load_outcome() -> Outcome:

@@ -31,12 +31,12 @@ class ActionModule(PlanAction):
     """Sets the fact midonet_step, which playbooks/_steps.yml reads."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        finished = assignments.take_all()
         if arguments.get("playbook"):
             invocation = read_invocation(self, arguments, task_vars)
             save_outcome(Outcome())
             planner.start(invocation, ansible_pid=os.getppid())
         if not load_outcome().is_final:
+            finished = assignments.take_all()
             results = {assignment.host: assignment.result or _ansible_error(assignment, task_vars) for assignment in finished}
             dispatch = planner.next_step(results, self.say)
             if dispatch.step:
@@ -86,4 +86,4 @@ def _ansible_error(assignment: Assignment, task_vars: Mapping[str, Any]) -> Resu
         else:
             registered = as_dict(task_vars["_common_delegated"])
             registered = as_dict(registered["results"][assignment.position])
-    return Result(error=one_line(registered.get("msg") or "Ansible gave no reason"))
+    return Result(error=one_line(registered.get("msg") or "a condition skipped its task, or the host had failed earlier in the playbook"))

@@ -55,6 +55,8 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     _validate_options(playbook, settings)
     criteria = settings.criteria()
     default_groups: Sequence[str] = ()
+    if task.run_once and str(task.get_play().strategy).endswith(("free", "host_pinned")):
+        raise UserError("this role needs `strategy: linear`, because it checks all of its hosts together")
     if playbook.is_role:
         criteria.roles = [arguments["role"]]
         default_groups = layers.ROLES[arguments["role"]][:1]

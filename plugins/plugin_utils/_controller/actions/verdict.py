@@ -24,6 +24,8 @@ class ActionModule(BaseAction):
     """Turns the outcome of a run into the result of its last task. With `fail_on`, a role that is used alone gets one for each host."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        if not arguments.get("planned", True):
+            raise errors.UserError("the role did not run on the first host of its play: choose its hosts with `hosts`, and not with `when`")
         outcome = load_outcome()
         if outcome.error:
             return self.on_error(outcome.error)

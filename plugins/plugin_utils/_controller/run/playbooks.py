@@ -3,7 +3,9 @@
 """The order of a run: the stages of each playbook, and the loop that runs them.
 
 A stage is a function in steps/. It works on the controller, and yields a Step whenever hosts have to do something. A stage whose
-option is not set does nothing.
+option is not set does nothing. actions/planner.py runs the stages in one process, and the task verdict then sets the exit code.
+
+Round 1 runs the commands that depend on no other host. Round 2 probes peers and servers, and reads the counters again.
 """
 
 from __future__ import annotations
@@ -20,8 +22,8 @@ Stage = Callable[[RunState], Iterable[Step] | None]
 
 _TROUBLESHOOT: Sequence[Stage] = (
     records.create,
-    collect.round_1_and_topology,
-    confirm.start_verifying_intents,  # of a large cloud, in the background
+    collect.round_1_and_topology,  # in this order; in a large fleet the servers first, and then the rest beside the topology
+    confirm.start_verifying_intents,  # a large cloud is simulated in the background, until check_and_confirm needs the result
     collect.plan_round_2,  # also shows the causes that are certain already
     connectivity.begin_test,  # with midonet_connectivity
     watch.watch,  # with midonet_minutes, and in the playbook watch
@@ -29,8 +31,8 @@ _TROUBLESHOOT: Sequence[Stage] = (
     collect.round_2,  # its counters cover the test and the watch, and neither round sees the objects of the test
     confirm.check_and_confirm,  # evaluates all checks, and collects again where a finding is unconfirmed
     check.show_layers,  # the plays of the layers in troubleshoot.yml run here
-    records.close,
-    report.diagnose,
+    records.close,  # or the diagnosis would take the run for an interrupted one
+    report.diagnose,  # prints the causes, and writes the reports
 )
 _INSPECT_VMS: Sequence[Stage] = (
     records.create,

@@ -44,7 +44,7 @@ def round_1_and_topology(run: RunState) -> Iterator[Step]:
     """Run round 1, and read the topology. A slice has the topology in its plan."""
     if run.record.run.is_slice:
         yield from round_1(run)
-    elif len(run.hosts) >= LARGE_FLEET_HOSTS:
+    elif len(run.hosts) >= LARGE_FLEET_HOSTS and run.record.hosts_in(*SERVERS):
         yield from _round_1_beside_topology(run)
     else:
         yield from round_1(run)

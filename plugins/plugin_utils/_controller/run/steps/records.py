@@ -174,12 +174,17 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.maintenance = criteria.maintenance or recorded.maintenance
         criteria.checks = criteria.checks or recorded.checks
-        if criteria.roles == list(layers.ROLES):
-            criteria.roles = recorded.roles
-            criteria.options = recorded.options
+    if criteria.roles == list(layers.ROLES) and (run.options.rules == "record" or _has_only_its_layers(record)):
+        criteria.roles = recorded.roles
+        criteria.options = recorded.options
     if differences:
         run.note(note_prefix + note)
     return criteria
+
+
+def _has_only_its_layers(record: Record) -> bool:
+    """Tell whether every host skipped the commands of other layers, whose checks could then mistake a symptom for a cause."""
+    return {bool(host.skipped) for host in map(record.host, record.hosts()) if host.rounds} == {True}
 
 
 def _describe_differences(recorded: Criteria, current: Criteria) -> str:
