@@ -24,7 +24,7 @@ from typing import Any
 import msgspec
 
 from ..fleet.log_meanings import known_messages
-from ..run.jobs import Result
+from ..run.jobs import Result, Step
 from ..run.playbooks import steps_of
 from ..run.rules import collection_edges
 from ..run.state import Invocation, RunState
@@ -74,17 +74,21 @@ def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assi
 class _Planner:
     def __init__(self, invocation: Invocation) -> None:
         self._run = RunState(invocation, self._send)
+        self._steps = steps_of(self._run)
         self._connection: socket.socket
 
     def serve(self, listener: socket.socket) -> None:
         run = self._run
         self._receive(listener)
-        with progress.shown_by(self._send):
-            for step in steps_of(run):
-                self._reply(assignments.Dispatch(step, assignments.RunInfo.of(run), list(run.invocation.hosts), run.options.host_deadline))
-                _warm_up()
-                step.results = self._receive(listener)
+        while step := self._plan():
+            self._reply(assignments.Dispatch(step, assignments.RunInfo.of(run), list(run.invocation.hosts), run.options.host_deadline))
+            _warm_up()
+            step.results = self._receive(listener)
         self._reply(assignments.Dispatch())
+
+    def _plan(self) -> Step | None:
+        with progress.shown_by(self._send):  # anew for each step, so that the hosts' time does not make a computation seem slow
+            return next(self._steps, None)
 
     def _receive(self, listener: socket.socket) -> dict[str, Result]:
         self._connection, _address = listener.accept()
