@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import copy
 import dataclasses
+import gc
 import gzip
 import json
 import random
@@ -209,6 +210,7 @@ def main(directory: str, *subjects: str) -> None:
         if not target.exists():
             results = snapshot_trace_tests() if subject == "traces" else snapshot_record(Path(subject))
             target.write_bytes(gzip.compress(json.dumps(results).encode(), compresslevel=1))
+            gc.collect()  # the analysis pauses the collector, and a thousand topologies would exhaust the memory
 
 
 if __name__ == "__main__":
