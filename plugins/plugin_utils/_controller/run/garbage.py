@@ -11,7 +11,7 @@ from contextlib import contextmanager
 
 @contextmanager
 def without_garbage_collection() -> Iterator[None]:
-    """Pause the cycle collector, which takes an eighth of the time. Only the topology has cycles, and it lives as long as its task."""
+    """Pause the cycle collector, which takes an eighth of the time. Only the topology has cycles, and it lives as long as its run."""
     was_enabled = gc.isenabled()
     gc.disable()
     try:
