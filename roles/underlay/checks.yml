@@ -1858,10 +1858,10 @@ checks:
     report:
       label: time sources unreachable
       proof:
-        run: chronyc -n sources || ntpq -pn
+        run: chronyc -n sources || ntp-ctl status || ntpq -pn
         look_for: no source that answers
         output: underlay.time_daemon
-        line: ^\^\?|\.INIT\.
+        line: ^\^\?|\.INIT\.|Missing polls
     causes:
       needs_network: true
     explains:
@@ -1903,10 +1903,10 @@ checks:
     report:
       label: clocks not synchronised
       proof:
-        run: chronyc -n tracking || ntpq -pn
+        run: chronyc -n tracking || ntp-ctl status || ntpq -pn
         look_for: no selected source
         output: underlay.time_daemon
-        line: 'Not synchronised|synchronized: no|^\^?x'
+        line: 'Not synchronised|synchronized: no|Stratum:\s+16|^\^?x'
     explains:
       - checks: [underlay.time.offset, underlay.time.fleet]
         join: same
@@ -1931,10 +1931,10 @@ checks:
     report:
       label: clock offsets
       proof:
-        run: chronyc -n tracking || ntpq -pn
+        run: chronyc -n tracking || ntp-ctl status || ntpq -pn
         look_for: the offset
         output: underlay.time_daemon
-        line: ^System time|^\*
+        line: ^System time|^\*|\sOffset
     explains:
       - checks: [underlay.time.fleet]
         join: same

@@ -14,9 +14,11 @@ section ntpq
 command -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '' && answered=yes
 section ntpctl
 command -v ntpctl >/dev/null 2>&1 && ntpctl -s status
+section ntp-ctl
+command -v ntp-ctl >/dev/null 2>&1 && ntp-ctl status && answered=yes
 section running
 [ -r /proc/1/stat ] || echo 'processes of other users are hidden (hidepid)' >&2
-cat /proc/[0-9]*/comm 2>/dev/null | grep -x -E 'chronyd|ntpd|openntpd|phc2sys|systemd-timesyn' | sort -u
+cat /proc/[0-9]*/comm 2>/dev/null | grep -x -E 'chronyd|ntpd|ntp-daemon|openntpd|phc2sys|systemd-timesyn' | sort -u
 section timedatectl
 # It makes D-Bus start systemd-timedated, so it is the last resort.
 [ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedatectl status; }

@@ -68,7 +68,7 @@ _OTHER = re.compile(
     rf"|{_FAMILY}(?:\((?:not )?preserved\)(?:, {_FAMILY}\((?:not )?preserved\)){{0,9}})?:?"
     # Graceful restart.
     r"|Graceful restart informations?:|End-of-RIB (?:send|received|sent|sent after update): .*|(?:Local|Remote) GR Mode: .*"
-    r"|[RFN] bit: .*|Timers:"
+    r"|[RFN] bit: .*|Peer has restarted \([RN]-bit is set\)|Timers:"
     r"|(?:(?:Configured|Received|LLGR) )*(?:Restart|Stale Path|Selection Deferral)(?: Time)?(?: Remaining)?\(sec\): ?[0-9]*"
     r"|The remaining time of (?:restart|stalepath) timer is .*|Restart timer is .*"
     # Messages.

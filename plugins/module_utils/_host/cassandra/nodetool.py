@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the output of nodetool, for Cassandra 2.x to 5.x."""
+"""Read the output of nodetool, for Cassandra 2.x to 6.0."""
 
 from __future__ import annotations
 
@@ -313,7 +313,7 @@ _CLUSTER_HEADING = re.compile(r"(Cluster Information|Schema versions|Stats for a
 _SCHEMA = re.compile(r"([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|UNREACHABLE): \[([^\]]{0,100000})\]")
 # Settings, versions of Cassandra, keyspaces and node counts.
 _BESIDE_SCHEMAS = re.compile(
-    r"(?:Name|Snitch|DynamicEndPointSnitch|Partitioner):.*"
+    r"(?:Name|Snitch|DynamicEndPointSnitch|NodeProximity|LegacySnitchAdapter|Partitioner):.*"
     r"|[0-9][\w.+~-]{0,40}: \[[^\]]{0,100000}\]"
     r"|\S{1,100} -> Replication class: \w{1,200} \{[^}]{0,2000}\}"
     r"|(?:Live|Joining|Moving|Leaving|Unreachable): [0-9]+|\S+ #Nodes: [0-9]+ #Down: [0-9]+"
@@ -380,8 +380,8 @@ _COMPACTION = re.compile(
     r" +\S{1,12} +(\S{1,12})(?: .*)?"
 )
 _LABELS = re.compile(
-    r"(?:concurrent compactors|pending tasks|compactions? (?:completed|aborted|reduced)|data compacted|sstables dropped from compaction"
-    r"|(?:15 )?minute rate|mean rate|(?:current )?compaction throughput.*?)\b.*"
+    r"(?:concurrent compactors|pending tasks|compactions? (?:completed|aborted|reduced)|(?:compressed )?data compacted"
+    r"|sstables dropped from compaction|(?:15 )?minute rate|mean rate|(?:current )?compaction throughput.*?)\b.*"
 )
 
 

@@ -41,7 +41,7 @@ REASONS = (
 _PROGRAMS = (
     "(?:ba|da|a|k|z|tc|c)?sh|sudo|su|doas|env|timeout|nice|nohup|setsid|nsenter|unshare|chroot|ssh|docker|lxc-attach|cat|tac|ls|grep|sed|awk|gawk"
     "|mawk|head|tail|wc|sort|find|stat|test|readlink|echo|printf|id|hostname|uname|date|uptime|nc|ncat|netcat|telnet|curl|wget|openssl"
-    "|modprobe|modinfo|lsmod|sysctl|dmesg|journalctl|systemctl|service|timedatectl|chronyc|ntpq|ntpctl|ntpstat|ntpdc|ip|ss|netstat|route|ifconfig|arp"
+    "|modprobe|modinfo|lsmod|sysctl|dmesg|journalctl|systemctl|service|timedatectl|chronyc|ntpq|ntpctl|ntp-ctl|ntpstat|ntpdc|ip|ss|netstat|route|ifconfig|arp"
     "|bridge|brctl|ethtool|tc|nstat|lnstat|conntrack|iptables|ip6tables|nft|ebtables|arptables|ping|ping6|arping|tracepath6?|traceroute"
     "|ps|top|df|du|free|lsof|pgrep|pidof|getent|dpkg-query|dpkg|rpm|apt|yum|getenforce|sestatus|ausearch|aa-status|apparmor_status|vtysh"
     "|mm-dpctl|mm-ctl|mm-trace|mm-meter|mn-conf|midonet-cli|midolman|nodetool|cqlsh|cassandra|zkCli|zkServer|java|python[0-9.]*|perl|ruby"

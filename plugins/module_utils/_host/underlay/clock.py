@@ -14,7 +14,17 @@ from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import optional_int, utc_offset_s
 from ..parsing.parsed import TOOL_ERROR, Parsed, blank
 from ..parsing.sections import Section
-from .time_daemons import Daemon, ListedSource, SyncStatus, parse_chronyc, parse_chronyc_sources, parse_ntpq, parse_timedatectl
+from .time_daemons import (
+    Daemon,
+    ListedSource,
+    NtpdRsStatus,
+    SyncStatus,
+    parse_chronyc,
+    parse_chronyc_sources,
+    parse_ntp_ctl,
+    parse_ntpq,
+    parse_timedatectl,
+)
 
 
 class WallClock(TypedDict):
@@ -137,6 +147,9 @@ _ROUNDING_S = 2.0  # both times are whole seconds, and the shell counts in steps
 _OWN_CLOCK = re.compile(r"127\.127\.1\.|LOCAL\(")
 # ntpctl: "4/4 peers valid, constraint offset -1s, clock synced, stratum 3", "0/4 peers valid, clock unsynced"
 _OPENNTPD_STATUS = re.compile(r"\bclock (?:synced, stratum ([0-9]{1,3})|unsynced)")
+# ntpq and ntp-ctl print their errors on stderr.
+_NO_DAEMON = re.compile(r"ntpq: read: Connection refused|Could not open socket at \S+ Connection refused")
+_UNSYNCHRONISED_STRATUM = 16
 _TIMESYNCD = "systemd-timesyn"  # the kernel shortens the names of processes
 # By chronyd's word or ntpq's tally code. Any other source is rejected.
 _SOURCE_STATES: dict[str, SourceState] = {
@@ -204,8 +217,7 @@ def _ask_daemons(evidence: Evidence) -> tuple[SyncStatus, list[ListedSource] | N
     # The exit code comes from the last "command -v", so it only shows which tool is missing.
     text = evidence.text(_TIME_DAEMON, accept=None)
     answers = {tool: section for tool, section in sections_by_name(text).items() if section.text.strip()}
-    # ntpq prints errors on stderr.
-    daemon_is_down = "ntpq: read: Connection refused" in evidence.stderr(_TIME_DAEMON)
+    daemon_is_down = _NO_DAEMON.search(evidence.stderr(_TIME_DAEMON)) is not None
 
     if "chronyc" in answers:
         tracking = evidence.parse_section(_TIME_DAEMON, answers["chronyc"], parse_chronyc)
@@ -220,6 +232,10 @@ def _ask_daemons(evidence: Evidence) -> tuple[SyncStatus, list[ListedSource] | N
         if peers is not None:
             return _ntpd_status(peers), peers
         daemon_is_down |= _is_refusal(parse_ntpq(answers["ntpq"].text))
+
+    ntpd_rs = evidence.parse_section(_TIME_DAEMON, answers.get("ntp-ctl"), parse_ntp_ctl)
+    if ntpd_rs is not None:
+        return _ntpd_rs_status(ntpd_rs), None if _TIME_DAEMON in evidence.truncated else ntpd_rs["sources"]
 
     status = _openntpd_status(answers.get("ntpctl")) or _systemd_status(evidence, answers, daemon_is_down)
     if status is not None:
@@ -256,6 +272,19 @@ def _ntpd_status(peers: list[ListedSource]) -> SyncStatus:
     return _status("ntpd", synced=False)
 
 
+def _ntpd_rs_status(status: NtpdRsStatus) -> SyncStatus:
+    """Derive the status of ntpd-rs. The source with the median offset stands for those that it combines."""
+    sources = status["sources"]
+    has_lost_all = bool(sources) and all(source["reach"] == 0 for source in sources)
+    if status["stratum"] == _UNSYNCHRONISED_STRATUM or has_lost_all:
+        return _status("ntpd-rs", synced=False)
+    synced = _status("ntpd-rs", synced=True, stratum=status["stratum"])
+    measured = sorted((source["offset_s"], source["name"]) for source in sources if source["offset_s"] is not None)
+    if measured:
+        synced["offset_s"], synced["source"] = measured[len(measured) // 2]
+    return synced
+
+
 def _openntpd_status(answer: Section | None) -> SyncStatus | None:
     status = _OPENNTPD_STATUS.search(answer.text) if answer else None
     if status is None:
@@ -270,8 +299,8 @@ def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_da
     if systemd is None or systemd["synchronized"] is None:
         return None
     other_daemons = [name for name in answers["running"].text.split() if name != _TIMESYNCD] if "running" in answers else []
-    if not systemd["synchronized"] and other_daemons:
-        # systemd looks at a flag of the kernel, which not every daemon sets.
+    # systemd looks at a flag of the kernel, which not every daemon sets, and which ntpd-rs does not clear.
+    if other_daemons and (not systemd["synchronized"] or "ntp-daemon" in other_daemons):
         raise Missing(f"{_TIME_DAEMON}: {other_daemons[0]} is running, but its sync status is unknown")
     timesyncd_runs = systemd["timesyncd_active"]
     if timesyncd_runs is None:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The status of chronyd, ntpd and systemd-timesyncd, as their clients print it."""
+"""The status of chronyd, ntpd, ntpd-rs and systemd-timesyncd, as their clients print it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ..parsing.lines import Line, Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 
-Daemon = Literal["chrony", "ntpd", "openntpd", "timesyncd"]
+Daemon = Literal["chrony", "ntpd", "ntpd-rs", "openntpd", "timesyncd"]
 
 
 class SyncStatus(TypedDict):
@@ -29,7 +29,7 @@ class SyncStatus(TypedDict):
 
 
 class ListedSource(TypedDict):
-    """A source as chronyd or ntpd lists it."""
+    """A source as its daemon lists it."""
 
     name: Annotated[str, "The source's address or name."]
     daemon_state: Annotated[str, "Its state in the daemon's terms, such as chronyd's combined, or ntpq's tally code +."]
@@ -246,6 +246,63 @@ def _ntpd_source(line: str) -> ListedSource | None:
     offset_s = round(0 - float(offset_ms) / 1000, 9) if _DECIMAL.fullmatch(offset_ms) else None
     last_polls = int(reach, 8) & _LAST_EIGHT_POLLS
     return ListedSource(name=words[0], daemon_state=line[0], stratum=int(stratum), reach=last_polls, offset_s=offset_s)
+
+
+class NtpdRsStatus(TypedDict):
+    """The stratum of ntpd-rs, and its sources. It combines them, and does not report which ones it uses."""
+
+    stratum: int | None
+    sources: list[ListedSource]
+
+
+_NTP_CTL_FIELD = re.compile(r"([A-Z][A-Za-z ]{1,40}):\s*(.*)")
+_NTP_CTL_SOURCE = re.compile(r"(\S{1,300}?)(?::123)? \S{1,300}(?: \[NTS\])? \([0-9]{1,20}\)")
+_COUNTED_POLLS = 8
+
+
+def parse_ntp_ctl(text: str) -> Parsed[NtpdRsStatus]:
+    """Parse `ntp-ctl status` of ntpd-rs 1.9.
+
+    Synchronization status:
+            Stratum:        4
+
+    172.16.1.5:123 172.16.1.5:123 (1)
+            Offset:                 -0.000936
+            Missing polls:          0
+
+    The statistics of the daemon's own clients, which follow under "Servers:", are skipped.
+    """
+    scan = Scan(text)
+    own_fields: dict[str, str] = {}
+    listed: list[tuple[str, dict[str, str]]] = []
+    fields = own_fields
+    for line, stripped in scan.complete_lines():
+        if stripped == "Servers:":
+            break
+        if source := _NTP_CTL_SOURCE.fullmatch(stripped):
+            fields = {}
+            listed.append((source[1], fields))
+        elif field := _NTP_CTL_FIELD.fullmatch(stripped):
+            fields[field[1]] = field[2]
+        else:
+            scan.reject(line)
+    sources = [_ntpd_rs_source(name, source_fields) for name, source_fields in listed]
+    status = NtpdRsStatus(stratum=maybe_integer(own_fields.get("Stratum", "")), sources=sources)
+    return scan.result(status, understood=status["stratum"] is not None)
+
+
+def _ntpd_rs_source(name: str, fields: dict[str, str]) -> ListedSource:
+    source = ListedSource(name=name, daemon_state="combined", stratum=None, reach=None, offset_s=None)
+    missing_polls = maybe_integer(fields.get("Missing polls", ""))
+    if missing_polls is None or missing_polls < 0:
+        return source
+    if missing_polls >= _COUNTED_POLLS:
+        return {**source, "daemon_state": "unreachable", "reach": 0}
+    # Only the polls since the last reply are counted, so the earlier ones are taken as answered.
+    source["reach"] = (_LAST_EIGHT_POLLS << missing_polls) & _LAST_EIGHT_POLLS
+    if _DECIMAL.fullmatch(fields.get("Offset", "")):
+        source["offset_s"] = 0 - float(fields["Offset"])  # it has the same sign as in ntpq
+    return source
 
 
 class SystemdStatus(TypedDict):

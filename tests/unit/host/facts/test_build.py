@@ -271,6 +271,13 @@ class TestClock:
     def parts(self, chronyc: str = "", ntpq: str = "", timedatectl: str = "") -> str:
         return f"### chronyc\n{chronyc}### ntpq\n{ntpq}### timedatectl\n{timedatectl}"
 
+    def test_ntpd_rs(self) -> None:
+        assert self.clock("### ntp-ctl\n" + fixture("ntp_ctl", "1.9")) == ("ntpd-rs", True, "172.16.1.5")
+        assert self.clock("### ntp-ctl\n" + fixture("ntp_ctl", "1.9_no_source")) == ("ntpd-rs", False, None)
+
+    def test_systemd_does_not_speak_for_ntpd_rs(self) -> None:
+        assert self.clock("### ntp-ctl\n### running\nntp-daemon\n### timedatectl\nSystem clock synchronized: yes\n") == (None, None, None)
+
     def test_chrony(self) -> None:
         assert self.clock(self.parts(fixture("chronyc", "tracking_4.3"))) == ("chrony", True, "10.20.0.17")
         assert self.clock(self.parts(fixture("chronyc", "not_synchronised"))) == ("chrony", False, None)
