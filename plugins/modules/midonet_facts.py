@@ -254,7 +254,7 @@ ansible_facts:
             timezone: {description: 'The time zone''s abbreviation: JST, UTC, +09, …', type: str}
             epoch_s: {description: 'The host''s time, in seconds since 1970-01-01 UTC.', type: int}
             daemon: {description: 'The time daemon that answered; null if none did or it could not be identified. One
-                of V(chrony), V(ntpd), V(openntpd), V(timesyncd).', type: str}
+                of V(chrony), V(ntpd), V(ntpd-rs), V(openntpd), V(timesyncd).', type: str}
             synced: {description: Whether a time daemon has selected a source other than the host's own clock. It may
                 still follow an inaccurate source., type: bool}
             source: {description: The selected source., type: str}

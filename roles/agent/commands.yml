@@ -102,6 +102,7 @@ commands:
       find_service agent
       file=$service_root/var/log/midolman/upstart-stderr.log
       [ -f "$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }
+      last_write "$file"
       tail -n 200 "$file"
     cap: 65536
     redact: log
@@ -129,8 +130,9 @@ commands:
       date '+%s %Y-%m-%d %H:%M:%S %z'
       find_service agent
       file=$service_root/var/log/midolman/midolman.metrics.log
-      [ ! -f "$file" ] ||
-        tail -c 400000 "$file" |
+      [ -f "$file" ] || exit 0
+      last_write "$file"
+      tail -c 400000 "$file" |
         grep -E 'NetlinkMeter|packetsOnHold|packetQueue|acketsProcessed|packetsDropped' | cut -d, -f1-5 | tail -n 250
     cap: 65536
     only_for: [overlay, agent, bgp]

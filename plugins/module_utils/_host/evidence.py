@@ -404,10 +404,10 @@ def share(part: float | None, whole: float | None) -> float | None:
 
 
 def age_s(time_s: float | None, now_s: float | None) -> float | None:
-    """Seconds since a time, to the millisecond; None if either is unknown."""
+    """Return the seconds since a time, or None if either is unknown. A time in the future has the age 0."""
     if time_s is None or now_s is None:
         return None
-    return round(now_s - time_s, 3)
+    return max(0.0, round(now_s - time_s, 3))
 
 
 def epoch_seconds(iso_time: str | None) -> float | None:

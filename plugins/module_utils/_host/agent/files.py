@@ -12,6 +12,7 @@ from ..annotated import Annotated
 from ..evidence import Evidence, first_line, subsystem
 from ..parsing import logtime
 from ..parsing.lines import Scan
+from ..parsing.memo import memoised
 from ..parsing.parsed import Parsed
 
 Kind = Literal["config", "identity", "log", "heap_dump"]
@@ -106,6 +107,13 @@ def _tools(files: list[File]) -> list[OptInTool]:
     return tools
 
 
+def log_ages(evidence: Evidence) -> dict[str, int]:
+    """Return the path of each listed log, with the seconds since it was modified."""
+    files = parse_file_status(evidence.without_gaps().stdout(_COMMAND)).data
+    return {file["path"]: file["age_s"] for file in files if file["kind"] == "log" and file["age_s"] is not None}
+
+
+@memoised
 def parse_file_status(text: str) -> Parsed[list[File]]:
     """Files with their age and size, as `stat -c '%Y %s %a %U %n'` of GNU and busybox prints them, after the host's clock.
 
@@ -133,7 +141,7 @@ def parse_file_status(text: str) -> Parsed[list[File]]:
 
 def _file(line: re.Match[str], clock: logtime.Now | None) -> File:
     modified_s, size, mode, owner, path = line.groups()
-    age_s = clock.epoch_s - int(modified_s) if clock else None
+    age_s = max(0, clock.epoch_s - int(modified_s)) if clock else None
     return File(path=path, service=service_of(path), kind=_kind(path), size_bytes=int(size), age_s=age_s, mode=mode, owner=owner)
 
 

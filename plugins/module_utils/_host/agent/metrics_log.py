@@ -68,7 +68,7 @@ _NUMBER = re.compile(r"-?[0-9]{1,19}(?:\.[0-9]{1,19})?(?:[eE][+-]?[0-9]{1,2})?")
 def parse(text: str) -> Parsed[Metrics]:
     """The measurements in their order. A truncated last line is left out."""
     scan = Scan(text)
-    clock, body = logtime.split_clock(text)
+    clock, body = logtime.split_log_clock(text)
     measures: list[Measure] = []
     for line in body:
         if not line.text.strip():

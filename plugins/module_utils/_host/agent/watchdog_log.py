@@ -149,7 +149,7 @@ def _is_same_restart(event: Event, following: Event | None) -> bool:
 def parse(text: str) -> Parsed[WatchdogLog]:
     """The watchdog's events in their order."""
     scan = Scan(text)
-    clock, body = logtime.split_clock(text)
+    clock, body = logtime.split_log_clock(text)
     reader = _Reader(clock)
     for line in body:
         before_mark, mark, message = line.text.partition(_MARK)

@@ -389,12 +389,13 @@ SCRIPT: str = (
     'c_5=\'find_service agent\ncat "$(first_file "$service_root/etc/midonet_host_id.properties" "$service_root/etc/midolman/host_uuid.prope'
     'rties")"\'\n'
     "c_6='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/upstart-stderr.log\n[ -f "
-    '"$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\ntail -n 200 "$file"\'\n'
+    '"$file" ] || { echo "cannot open $file: no such file, or it is not regular" >&2; exit 1; }\nlast_write "$file"\ntail -n 200 "$file"\''
+    '\n'
     "c_7='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nlogs=$service_root/var/log/midolman\nlog_records 60000 '\\''event[.]"
     'agent[.]\'\\\'\' "$logs/midolman.log" "$logs/minions.log" "$logs/midolman.event.log"\'\n'
-    "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/midolman.metrics.log\n[ ! -f "
-    '"$file" ] ||\n  tail -c 400000 "$file" |\n  grep -E \'\\\'\'NetlinkMeter|packetsOnHold|packetQueue|acketsProcessed|packetsDropped\'\\'
-    "'' | cut -d, -f1-5 | tail -n 250'\n"
+    "c_8='date '\\''+%s %Y-%m-%d %H:%M:%S %z'\\''\nfind_service agent\nfile=$service_root/var/log/midolman/midolman.metrics.log\n[ -f "
+    '"$file" ] || exit 0\nlast_write "$file"\ntail -c 400000 "$file" |\n  grep -E \'\\\'\'NetlinkMeter|packetsOnHold|packetQueue|acketsProc'
+    "essed|packetsDropped'\\'' | cut -d, -f1-5 | tail -n 250'\n"
     "c_9_legacy='ask_api 8080'\n"
     "c_9_v5='ask_api 8181'\n"
     'c_9=\'c_either "$c_9_legacy" "$c_9_v5"\'\n'
@@ -506,10 +507,10 @@ SCRIPT: str = (
     "c_42='date '\\''+%s %z %Z'\\'''\n"
     "c_43='answered=\nsection chronyc\ncommand -v chronyc >/dev/null 2>&1 && chronyc -n tracking && answered=yes\nsection chronyc_sources\n"
     "command -v chronyc >/dev/null 2>&1 && chronyc -n sources\nsection ntpq\ncommand -v ntpq >/dev/null 2>&1 && ntpq -pn | grep '\\'''\\'' "
-    "&& answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status\nsection running\n[ -r /proc/1/stat ] || echo '"
-    "\\''processes of other users are hidden (hidepid)'\\'' >&2\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|openntpd|"
-    'phc2sys|systemd-timesyn\'\\\'\' | sort -u\nsection timedatectl\n[ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedat'
-    "ectl status; }'\n"
+    '&& answered=yes\nsection ntpctl\ncommand -v ntpctl >/dev/null 2>&1 && ntpctl -s status\nsection ntp-ctl\ncommand -v ntp-ctl >/dev/null'
+    " 2>&1 && ntp-ctl status && answered=yes\nsection running\n[ -r /proc/1/stat ] || echo '\\''processes of other users are hidden (hidepi"
+    "d)'\\'' >&2\ncat /proc/[0-9]*/comm 2>/dev/null | grep -x -E '\\''chronyd|ntpd|ntp-daemon|openntpd|phc2sys|systemd-timesyn'\\'' | sort "
+    '-u\nsection timedatectl\n[ "$answered" ] || { command -v timedatectl >/dev/null 2>&1 && timedatectl status; }\'\n'
     "c_44='asked=\nif [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then\nasked=yes\necho '\\''only root can list"
     " the loaded iptables tables'\\'' >&2\nelif grep -q . /proc/net/ip_tables_names 2>/dev/null; then\nasked=yes\nif command -v iptables-le"
     'gacy-save >/dev/null 2>&1\nthen iptables-legacy-save -c\nelif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q '
@@ -809,26 +810,27 @@ SCRIPT: str = (
     'is_loaded() {\n[ ! -e /proc/modules ] || [ -d "/sys/module/$1" ] || grep -qs "/$1[.]ko" "/lib/modules/$(uname -r)/modules.builtin"\n}'
     '\n'
     'keep_ss_passive() {\nif is_loaded tcp_diag && is_loaded udp_diag; then return; fi\nPROC_ROOT=/proc\nexport PROC_ROOT\n}\n'
+    'last_write() {\n'
+    'c_modified=$(date -r "$1" +%s 2>/dev/null) || return 0\ntail -c 65536 "$1" | awk -v modified="$c_modified" \'match(substr($0, 1, 200),'
+    ' /[0-9]?[0-9]:[0-9][0-9]:[0-9][0-9]( [AP]M)?/) { last = substr($0, RSTART, RLENGTH) }\nEND { if (last != "") print "### modified " mod'
+    'ified ", last entry " last }\n\'\n}\n'
     'log_records() {\n'
-    'c_bytes=$1 c_words=$2 c_text=\'\' c_since=\'\'\nshift 2\nif [ -n "$log_age_s" ]; then\n'
-    'c_since=$(date -d "@$(($(date +%s) - log_age_s))" \'+%Y-%m-%d %H:%M:%S\') ||\necho "the date command cannot compute the time $log_age_'
-    's seconds ago" >&2\nfi\nfor c_file in "$@"; do\n[ -f "$c_file" ] || continue\n'
-    'c_text=1\nif [ ! -r "$c_file" ]; then\necho "$c_file: Permission denied" >&2\ncontinue\nfi\ntail -c "${log_bytes:-1000000}" "$c_file" '
-    '|\nawk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v since="$c_since" -v budget="$c_bytes" -v words="$c_words" \\\n\'function '
-    'time(text) {\nif (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9]['
-    '0-9]/)) return ""\nreturn substr(text, RSTART, RLENGTH)\n}\nfunction digits(text) {\ngsub(/[^0-9]/, "", text)\nreturn text ""\n}\nfunc'
-    'tion keep(text, first) {\nn++\nline[n] = text\nstart[n] = first\n}\nBEGIN { oldest = digits(since) }\n{\nsize += length($0) + 1\ntext '
-    '= substr($0, 1, 1000)\nhead = substr(text, 1, 90)\nif (head ~ /^(SEVERE|WARNING): /) {\nif (before != "") keep(before, 1)\nkeep(text, '
-    'before == "")\nmore = 1\nwanted = 1\n} else if (head ~ /^ ?\\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|log4j:|[A-Z][a-z][a-z] '
-    '[0-9 ][0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) {\nwhole = NR\ntorn = n\nfrom = time(text)\n}\nwanted = head ~ /(^|[ :\\[])('
-    'ERROR|WARN|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)\nif (wanted && oldest != "" && time(text) != "" && digits(time'
-    '(text)) < oldest) wanted = 0\nmore = 0\nif (wanted) keep(text, 1)\n} else if (wanted && more < 5) {\nmore++\nkeep(text, 0)\n} else if '
-    '(wanted && head ~ /^Caused by: /) {\nif (more++ > 5) n--\nkeep(text, 0)\n}\nbefore = head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : '
-    '""\n}\nEND {\ncut = size >= limit + 0\nfirst = 0\nif (cut) first = whole ? torn : n\ni = n\nwhile (i > first && (kept += length(line[i'
-    ']) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n && !start[i]; i++) ;\nif (left) from = i <= n ? time(line[i]) : "?"\nelse i'
-    'f (!cut) from = since\nelse if (from == "") from = "?"\nelse if (oldest != "" && digits(from) < oldest) from = since\nprintf "### %s%s'
-    '\\n", file, from == "" ? "" : " from " from\nfor (; i <= n; i++) print line[i]\n}\n\'\ndone\n[ -n "$c_text" ] || echo "no log: $*" >&2'
-    '\n}\n'
+    'c_bytes=$1 c_words=$2 c_text=\'\'\nshift 2\n[ -z "$log_age_s" ] || echo "### last $log_age_s seconds"\nfor c_file in "$@"; do\n[ -f "$'
+    'c_file" ] || continue\n'
+    'c_text=1\nif [ ! -r "$c_file" ]; then\necho "$c_file: Permission denied" >&2\ncontinue\nfi\nlast_write "$c_file"\ntail -c "${log_bytes'
+    ':-1000000}" "$c_file" |\nawk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v budget="$c_bytes" -v words="$c_words" \\\n\'functio'
+    'n time(text) {\nif (!match(substr(text, 1, 200), /[0-9][0-9][0-9][0-9][-.\\/][0-9][0-9][-.\\/][0-9][0-9][ T][0-9][0-9]:[0-9][0-9]:[0-9'
+    '][0-9]/)) return ""\nreturn substr(text, RSTART, RLENGTH)\n}\nfunction keep(text, first) {\nn++\nline[n] = text\nstart[n] = first\n}\n'
+    '{\nsize += length($0) + 1\ntext = substr($0, 1, 1000)\nhead = substr(text, 1, 90)\nif (head ~ /^(SEVERE|WARNING): /) {\nif (before != '
+    '"") keep(before, 1)\nkeep(text, before == "")\nmore = 1\nwanted = 1\n} else if (head ~ /^ ?\\[?([0-9][0-9]|INFO |WARN |ERROR|FATAL|DEB'
+    'UG|TRACE|log4j:|[A-Z][a-z][a-z] [0-9 ][0-9]?(, | [0-9][0-9]:))/) {\nif (NR > 1 && !whole) {\nwhole = NR\ntorn = n\nfrom = time(text)\n'
+    '}\nwanted = head ~ /(^|[ :\\[])(ERROR|WARN|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)\nmore = 0\nif (wanted) keep(te'
+    'xt, 1)\n} else if (wanted && more < 5) {\nmore++\nkeep(text, 0)\n} else if (wanted && head ~ /^Caused by: /) {\nif (more++ > 5) n--\nk'
+    'eep(text, 0)\n}\nbefore = head ~ /^[A-Z][a-z][a-z] [0-9][0-9]?, / ? text : ""\n}\nEND {\ncut = size >= limit + 0\nfirst = 0\nif (cut) '
+    'first = whole ? torn : n\ni = n\nwhile (i > first && (kept += length(line[i]) + 1) <= budget) i--\nleft = i > first\nfor (i++; i <= n '
+    '&& !start[i]; i++) ;\nif (left) from = i <= n ? time(line[i]) : "?"\nelse if (!cut) from = ""\nelse if (from == "") from = "?"\nprintf'
+    ' "### %s%s\\n", file, from == "" ? "" : " from " from\nfor (; i <= n; i++) print line[i]\n}\n\'\ndone\n[ -n "$c_text" ] || echo "no lo'
+    'g: $*" >&2\n}\n'
     'c_memory() {\n'
     'c_free=0\nwhile read -r c_name c_size c_rest; do\ncase $c_name in\nMemFree: | Buffers: | Cached:) c_free=$((c_free + c_size)) ;;\nMemA'
     'vailable:)\n'

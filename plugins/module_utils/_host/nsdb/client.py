@@ -8,13 +8,14 @@ import re
 from typing import Literal, Mapping, TypedDict
 
 from ..agent import midolman_conf
+from ..agent.files import log_ages
 from ..annotated import Annotated
 from ..evidence import Evidence, age_s, is_path, subsystem
 from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import optional_int
 from ..parsing.parsed import Parsed
 from ..parsing.sections import Section, sections
-from ..services import daemons, log_summary, logs, shell_variables
+from ..services import daemons, log_summary, log_times, logs, shell_variables
 from ..underlay import listening
 
 SessionEvent = Literal["connected", "disconnected", "expired"]
@@ -126,7 +127,7 @@ def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:
     for command_id in _LOGS:
         log = evidence.read_if_answered(command_id, logs.parse)
         if log is not None:
-            logs_by_command[command_id] = log
+            logs_by_command[command_id] = log_times.correct(log, log_ages(evidence))
     return logs_by_command
 
 

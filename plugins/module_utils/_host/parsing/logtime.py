@@ -1,8 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Interpret log timestamps using the host's clock, which is printed before them.
+"""Convert the timestamps of logs, which rarely name their time zone.
 
-1795353042 2026-11-22 22:10:42 +0900
+The collector prints the host's clock, and before each log its last write:
+
+    1795353042 2026-11-22 22:10:42 +0900
+    ### modified 1795353030, last entry 13:10:30
+
+This log is in UTC on a host in JST. A logger's pattern, a Java option or a container can each set a zone of its own.
 """
 
 from __future__ import annotations
@@ -24,6 +29,11 @@ _EPOCH = datetime(1970, 1, 1)
 _SHORT = re.compile(r"(?:([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) )?([0-9]{2}:[0-9]{2}:[0-9]{2})")
 _DAY_S = 86400
 _HOUR_S = 3600
+LAST_WRITE = re.compile(r"### modified ([0-9]{1,12}), last entry ([0-9]{1,2}):([0-9]{2}):([0-9]{2})(?: ([AP]M))?")
+# A time of day cannot tell UTC-11 from UTC+13, so the less populous zones at the date line are left out.
+_UTC_OFFSETS_S = [int(hours * _HOUR_S) for hours in (*range(-10, 14), -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 9.5, 10.5)]
+_WRITE_DELAY_S = 10  # between an entry's timestamp and the modification of its file
+_READING_TIME_S = 60  # the clock is read before the log, so an entry can appear to be this far in the future
 
 
 class Now(NamedTuple):
@@ -43,12 +53,62 @@ def now(line: str) -> Now | None:
 
 
 def split_clock(text: str) -> tuple[Now | None, list[Line]]:
-    """The host's clock if the text starts with it, and the other lines."""
+    """Return the host's clock if the text starts with it, and the other lines."""
     all_lines = lines(text)
     clock = now(all_lines[0].text) if all_lines else None
     if clock is None:
         return None, all_lines
     return clock, all_lines[1:]
+
+
+def split_log_clock(text: str) -> tuple[Now | None, list[Line]]:
+    """Split the output for a single log into the clock in that log's time zone, and the log's lines."""
+    clock, body = split_clock(text)
+    last_write = LAST_WRITE.fullmatch(body[0].text) if body else None
+    if last_write is None:
+        return clock, body
+    return measure_zone(last_write, clock) or clock, body[1:]
+
+
+def measure_zone(last_write: re.Match[str], clock: Now | None) -> Now | None:
+    """Return the clock in a log's time zone, from a match of LAST_WRITE. Return None if the file was modified after its last entry."""
+    if clock is None:
+        return None
+    modified_s, hour, minute, second = map(int, last_write.groups()[:4])
+    if last_write[5]:
+        hour = hour_of_day(hour, last_write[5])
+    ahead_s = hour * _HOUR_S + minute * 60 + second - modified_s
+    for offset_s in (clock.utc_offset_s, *_UTC_OFFSETS_S):
+        error_s = (ahead_s - offset_s) % _DAY_S
+        if min(error_s, _DAY_S - error_s) <= _WRITE_DELAY_S:
+            return Now(clock.epoch_s, offset_s)
+    return None
+
+
+def estimate_utc_offset_s(newest_s: float, modified_s: int | None, clock: Now, has_utc_layout: bool) -> int:
+    """Estimate the zone of a log that could not be measured: the host's, unless UTC fits better or an entry would be in the future.
+
+    Args:
+        newest_s: The newest collected entry, read in the host's zone. The file may have later ones of a lower level.
+        modified_s: The file's modification time, if known.
+        clock: The host's clock.
+        has_utc_layout: Whether the log has a layout that is shipped with UTC.
+    """
+    printed_s = newest_s + clock.utc_offset_s
+    latest_s = clock.epoch_s + _READING_TIME_S
+    is_in_future = newest_s > latest_s
+    candidates = _UTC_OFFSETS_S if is_in_future else [0]
+    for offset_s in (clock.utc_offset_s, *candidates):
+        if modified_s is not None and abs(printed_s - offset_s - modified_s) <= _WRITE_DELAY_S:
+            return offset_s
+    if (is_in_future or has_utc_layout) and printed_s <= latest_s:
+        return 0
+    return clock.utc_offset_s
+
+
+def hour_of_day(hour: int, am_or_pm: str) -> int:
+    """Convert an hour of the 12-hour clock to one from 0 to 23."""
+    return hour % 12 + (12 if am_or_pm == "PM" else 0)
 
 
 def month_number(name: str) -> int:

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from typing import Any, TypedDict
 
+from ..agent.files import log_ages
 from ..annotated import Annotated
 from ..evidence import Evidence, age_s, first_line
-from . import logs, messages
+from . import log_times, logs, messages
 from .messages import innermost_exception
 
 
@@ -74,8 +75,6 @@ _PROBLEM_LEVELS = (*ERROR_LEVELS, "warn")
 _NEWEST_MESSAGES = 5
 _BUSIEST_LOGGERS = 20
 _LONGEST_STACK_LINE = 300
-# The clock is read before the log, so an entry can appear to be this far in the future.
-_READING_TIME_S = 60
 
 
 def build(evidence: Evidence, command_id: str) -> Log | None:
@@ -93,6 +92,7 @@ def read(evidence: Evidence, command_id: str) -> logs.Log | None:
     log = evidence.read_optional(command_id, logs.parse, accept=None)
     if log is None:
         return None
+    log = log_times.correct(log, log_ages(evidence))
     evidence.note_error_line(command_id)
     covered_s = _reaches_back_s(log)
     if covered_s is not None and covered_s < HOUR_S:
@@ -223,7 +223,7 @@ def _is_routing_record(record: logs.Record) -> bool:
 
 
 def _occurrence(record: logs.Record, now: int | None) -> messages.Occurrence:
-    age = _age(record, now)
+    age = age_s(record["time_s"], now)
     return messages.Occurrence(
         age, record["level"], record["signature"], record["message"], record["stack"], record["thread"], _is_of_minions(record)
     )
@@ -243,15 +243,8 @@ def _count_last_hour(records: list[logs.Record], now: int | None) -> int:
     return sum(is_in_last_hour(record["time_s"], now) for record in records)
 
 
-def _age(record: logs.Record, now: int | None) -> float | None:
-    age = age_s(record["time_s"], now)
-    if age is not None and -_READING_TIME_S < age < 0:
-        return 0.0
-    return age
-
-
 def _age_of_newest(records: list[logs.Record], now: int | None) -> float | None:
-    ages = [_age(record, now) for record in records]
+    ages = [age_s(record["time_s"], now) for record in records]
     return min((age for age in ages if age is not None), default=None)
 
 
@@ -271,7 +264,7 @@ def _signature(name: str, occurrences: list[logs.Record], now: int | None) -> Si
         signature=name,
         count=len(occurrences),
         last=last_dated["time_s"],
-        age_s=_age(last_dated, now),
+        age_s=age_s(last_dated["time_s"], now),
         message=first_line(last["message"]),
     )
 
@@ -295,7 +288,7 @@ def _loggers(records: list[logs.Record]) -> list[Logger]:
 def _message(record: logs.Record, now: int | None) -> Message:
     return Message(
         file=record["file"],
-        age_s=_age(record, now),
+        age_s=age_s(record["time_s"], now),
         level=record["level"],
         logger=record["logger"],
         message=first_line(record["message"]),

@@ -8,7 +8,7 @@
     ### /var/log/cassandra/system.log from 2026-11-22 21:40:12
     ERROR [MutationStage-2] 2026-11-22 22:01:07,123 CassandraDaemon.java:199 - Exception in thread …
 
-The first line is the host's clock, which converts local times to epoch seconds. A line that does not start a record, such as a stack
+The first line is the host's clock, which logtime.py needs to convert times. A line that does not start a record, such as a stack
 frame, belongs to the previous one. A partly read file states the time it covers. The file name identifies the program and its table of
 known messages. Custom layouts work if each record starts with a time or a level.
 """
@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import TypedDict
+from typing import Literal, TypedDict
 
 from ..parsing import logtime
 from ..parsing.lines import Line, Scan
@@ -45,11 +45,15 @@ class Log(TypedDict):
     """`now_s` is the host's clock when the log was read, and `files` lists the file headers.
 
     since_s: for partly read files, the time from which the records are complete (None if not reported).
+    zone_from: what shows a file's time zone. Without its last write, it is read in the host's zone, which log_times.py corrects.
     """
 
     now_s: int | None
+    utc_offset_s: int  # of the host
+    max_age_s: int | None  # midonet_log_age_s
     files: list[str]
     since_s: dict[str, float | None]
+    zone_from: dict[str, Literal["last_write", "layout"]]
     records: list[Record]
 
 
@@ -101,6 +105,9 @@ _HAS_TIME = re.compile(
 _HEAD = 90
 _USUAL = re.compile(r"[0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2}[.,][0-9]{3} ")
 _FILE = re.compile(rf"### (/\S{{1,400}})(?: from (?:(?P<since>{_DATE})|\?))?")
+_MAX_AGE = re.compile(r"### last ([0-9]{1,9}) seconds")
+# Cassandra's pattern with a "T" in the date also sets the zone to UTC.
+_UTC_LAYOUT = re.compile(rf"{_LEVEL} {{1,2}}{_THREAD} [0-9-]{{10}}T[0-9:,]{{12}} ")
 _LEVELS = {"WARNING": "warn", "SEVERE": "error", "FINE": "debug", "CONFIG": "info"}
 _OLD_TOMCAT_TIME = re.compile(r"([A-Z][a-z]{2}) ([0-9]{1,2}), ([0-9]{4}) ([0-9]{1,2}):([0-9:]{5}) ([AP]M)")
 _MAX_MESSAGE_LENGTH = 500
@@ -147,20 +154,32 @@ class _Reader:
     """Reads file headers, records and their continuation lines."""
 
     def __init__(self, clock: logtime.Now | None) -> None:
-        self.log = Log(now_s=clock.epoch_s if clock else None, files=[], since_s={}, records=[])
-        self._clock = clock
+        self.log = Log(
+            now_s=clock.epoch_s if clock else None,
+            utc_offset_s=clock.utc_offset_s if clock else 0,
+            max_age_s=None,
+            files=[],
+            since_s={},
+            zone_from={},
+            records=[],
+        )
+        self._host_clock = clock
+        self._clock = clock  # in the zone of the current file
+        self._next_clock: logtime.Now | None = None  # in the measured zone of the next file
         self._file: str | None = None
         self._record: Record | None = None  # the one that the next line may belong to
 
     def read(self, line: Line) -> bool:
         """Read a line. Returns False if it neither starts nor continues anything."""
         text = line.text
-        if text.startswith("#") and self._start_file(text):
+        if text.startswith("#") and self._read_header(text):
             return True
         record = _record(text, self._file, self._clock)
         if record is not None:
             self.log["records"].append(record)
             self._record = record
+            if _UTC_LAYOUT.match(text):
+                self.log["zone_from"].setdefault(self._file or "", "layout")
             return True
         # An unterminated line may be the start of the next record.
         if self._record is None or not line.terminated:
@@ -168,17 +187,29 @@ class _Reader:
         _continue_record(self._record, text)
         return True
 
-    def _start_file(self, line: str) -> bool:
-        header = _FILE.fullmatch(line.rstrip())
-        if header is None:
+    def _read_header(self, line: str) -> bool:
+        """Read a line that the collector has added. Return False for any other."""
+        if last_write := logtime.LAST_WRITE.fullmatch(line):
+            self._next_clock = logtime.measure_zone(last_write, self._host_clock)
+        elif max_age := _MAX_AGE.fullmatch(line):
+            self.log["max_age_s"] = int(max_age[1])
+        elif header := _FILE.fullmatch(line.rstrip()):
+            self._start_file(header)
+        else:
             return False
+        return True
+
+    def _start_file(self, header: re.Match[str]) -> None:
         path, since = header.groups("")
+        if self._next_clock:
+            self.log["zone_from"][path] = "last_write"
+        self._clock = self._next_clock or self._host_clock
+        self._next_clock = None
         self._file = path
         self._record = None
         self.log["files"].append(path)
-        if " from " in line:
+        if " from " in header[0]:
             self.log["since_s"][path] = logtime.local(since, self._clock)
-        return True
 
 
 def _record(line: str, file: str | None, clock: logtime.Now | None) -> Record | None:
@@ -261,9 +292,7 @@ def _from_old_tomcat_time(time: str) -> str | None:
     month, day, year, printed_hour, minute_and_second, am_or_pm = match.groups()
     if month not in logtime.MONTHS:
         return None
-    hour = int(printed_hour) % 12
-    if am_or_pm == "PM":
-        hour += 12
+    hour = logtime.hour_of_day(int(printed_hour), am_or_pm)
     return f"{year}-{logtime.month_number(month):02d}-{int(day):02d} {hour:02d}:{minute_and_second}"
 
 

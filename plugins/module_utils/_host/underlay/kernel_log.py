@@ -330,7 +330,7 @@ def _is_foreign(event: Message, foreign_names: set[str]) -> bool:
 def _occurrence(event: Message, now: float | None) -> _messages.Occurrence:
     age = age_s(event["epoch_s"], now)
     signature = None if event["signature"] in (_ANY_DATAPATH_MESSAGE, _UNLISTED) else event["signature"]
-    return _messages.Occurrence(age_s=age and max(0.0, age), level=None, signature=signature, message=event["message"])
+    return _messages.Occurrence(age_s=age, level=None, signature=signature, message=event["message"])
 
 
 def _group(messages: list[Message]) -> list[list[Message]]:
@@ -352,6 +352,6 @@ def _event(messages: list[Message], now: float | None) -> Event:
         count=len(messages),
         last_hour=sum(is_in_last_hour(message["epoch_s"], now) for message in messages),
         last_epoch_s=last["epoch_s"],
-        age_s=None if age is None else max(0.0, age),
+        age_s=age,
         message=last["message"],
     )

@@ -109,8 +109,7 @@ def _group(occurrences: list[Denial], now: float | None) -> list[Denial]:
 def _sum_up(occurrences: list[Denial], now: float | None) -> Denial:
     times = [occurrence["last_epoch_s"] for occurrence in occurrences if occurrence["last_epoch_s"] is not None]
     last_time = max(times, default=None)
-    age = age_s(last_time, now)
-    return {**occurrences[0], "count": len(occurrences), "last_epoch_s": last_time, "age_s": None if age is None else max(0.0, age)}
+    return {**occurrences[0], "count": len(occurrences), "last_epoch_s": last_time, "age_s": age_s(last_time, now)}
 
 
 _MODES: dict[str, SelinuxMode] = {mode: mode for mode in get_args(SelinuxMode)}

@@ -378,7 +378,7 @@ def test_an_unknown_warning_comes_back_with_its_innermost_exception(shell, tmp_p
     causes = ["Caused by: java.io.IOException: middle", "Caused by: java.net.BindException: inner"]
     (tmp_path / "one.log").write_text("\n".join([*head, *frames, causes[0], *frames, causes[1], *frames, ""]))
     output = Run([item("log", f"log_records 4000 '' {tmp_path}/one.log")], shell).outputs["log"]
-    assert output.stdout.splitlines()[1:] == [*head, *frames[:4], causes[1]]
+    assert output.stdout.splitlines()[2:] == [*head, *frames[:4], causes[1]]
 
 
 def test_logs_are_read_as_far_back_as_is_asked(shell, tmp_path):
@@ -393,20 +393,16 @@ def test_logs_are_read_as_far_back_as_is_asked(shell, tmp_path):
     every = item("every", f"log_records 4000 '' {log}")
 
     def read(**params):
-        head, *lines = Run([every], shell, params=params).outputs["every"].stdout.splitlines()
+        _last_write, head, *lines = Run([every], shell, params=params).outputs["every"].stdout.splitlines()
         assert head.startswith(f"### {log}")
         return head[len(f"### {log}") :], [line.rsplit(" ", 1)[1] for line in lines]
 
     assert read() == ("", ["7200", "600", "30"])
-    since, kept = read(log_age_s="1000")
-    assert kept == ["600", "30"]
-    assert since.startswith(" from ") and times[7200] < since[6:].replace("-", ".") < times[600]
     # The first line of the part that was read is cut, so the records are complete from the second on.
     assert read(log_bytes="80") == (f" from {times[30]}", ["30"])
-    assert read(log_bytes="80", log_age_s="1000") == (f" from {times[30]}", ["30"])
     # What does not fit is left out from its old end.
     few = Run([item("few", f"log_records 50 '' {log}")], shell).outputs["few"].stdout.splitlines()
-    assert few == [f"### {log} from {times[30]}", f"{times[30]}.000 ERROR [main] x -  30"]
+    assert few[1:] == [f"### {log} from {times[30]}", f"{times[30]}.000 ERROR [main] x -  30"]
 
 
 def test_a_log_that_is_no_file_is_not_read(shell, tmp_path):

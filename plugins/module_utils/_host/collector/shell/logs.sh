@@ -4,18 +4,22 @@
 #
 # Read logs.
 
+#:: last_write
+# last_write FILE: print when a log was modified, and the time of day in its last entry. parsing/logtime.py derives its time zone from them.
+last_write() {
+  c_modified=$(date -r "$1" +%s 2>/dev/null) || return 0
+  tail -c 65536 "$1" | awk -v modified="$c_modified" "$(include programs/last_write.awk)"
+}
+
 #:: log_records
 # log_records BYTES WORDS FILE…: under "### FILE", print up to BYTES of each log's newest errors, warnings and matches of WORDS (an optional
-# extended regex), with short stack traces. Reads the last $log_bytes and keeps the last $log_age_s seconds, if set. If that omits entries,
-# "### FILE from TIME" (or "from ?") marks where coverage starts. FILE may be a pattern. Only regular files are read, because a terminal or
-# pipe would block.
+# extended regex), with short stack traces. Reads the last $log_bytes. If that omits entries, "### FILE from TIME" (or "from ?") marks where
+# coverage starts. $log_age_s is passed on to the parser, which knows each log's time zone. FILE may be a pattern. Only regular files are
+# read, because a terminal or pipe would block.
 log_records() {
-  c_bytes=$1 c_words=$2 c_text='' c_since=''
+  c_bytes=$1 c_words=$2 c_text=''
   shift 2
-  if [ -n "$log_age_s" ]; then
-    c_since=$(date -d "@$(($(date +%s) - log_age_s))" '+%Y-%m-%d %H:%M:%S') ||
-      echo "the date command cannot compute the time $log_age_s seconds ago" >&2
-  fi
+  [ -z "$log_age_s" ] || echo "### last $log_age_s seconds"
   for c_file in "$@"; do
     [ -f "$c_file" ] || continue
     c_text=1
@@ -23,8 +27,9 @@ log_records() {
       echo "$c_file: Permission denied" >&2
       continue
     fi
+    last_write "$c_file"
     tail -c "${log_bytes:-1000000}" "$c_file" |
-      awk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v since="$c_since" -v budget="$c_bytes" -v words="$c_words" \
+      awk -v file="$c_file" -v limit="${log_bytes:-1000000}" -v budget="$c_bytes" -v words="$c_words" \
         "$(include programs/log_records.awk)"
   done
   [ -n "$c_text" ] || echo "no log: $*" >&2

@@ -4,7 +4,6 @@
 # Read the end of a log and print its newest errors and warnings; see log_records in logs.sh.
 #   file    the log's name
 #   limit   how many bytes were read at most
-#   since   the time of the oldest record to keep, or empty
 #   budget  how many bytes to print at most
 #   words   an extended regular expression for other records to keep, or empty
 
@@ -14,20 +13,12 @@ function time(text) {
   return substr(text, RSTART, RLENGTH)
 }
 
-# A timestamp without its separators, so that different formats can be compared as strings.
-function digits(text) {
-  gsub(/[^0-9]/, "", text)
-  return text ""
-}
-
 # Keep a line. `first` is true for the first line of a record.
 function keep(text, first) {
   n++
   line[n] = text
   start[n] = first
 }
-
-BEGIN { oldest = digits(since) }
 
 {
   size += length($0) + 1
@@ -47,7 +38,6 @@ BEGIN { oldest = digits(since) }
       from = time(text)
     }
     wanted = head ~ /(^|[ :\[])(ERROR|WARN|WARNING|FATAL|SEVERE)[] :]/ || (words != "" && text ~ words)
-    if (wanted && oldest != "" && time(text) != "" && digits(time(text)) < oldest) wanted = 0
     more = 0
     if (wanted) keep(text, 1)
   } else if (wanted && more < 5) {
@@ -76,9 +66,8 @@ END {
 
   # From which time on nothing is missing.
   if (left) from = i <= n ? time(line[i]) : "?"
-  else if (!cut) from = since
+  else if (!cut) from = ""
   else if (from == "") from = "?"
-  else if (oldest != "" && digits(from) < oldest) from = since
 
   printf "### %s%s\n", file, from == "" ? "" : " from " from
   for (; i <= n; i++) print line[i]
