@@ -12,11 +12,19 @@ checks:
     message:
       fail: "{host} returned no data: {answer_reason}"
       warn:
+        - when: problem == 'slow'
+          text: "{host} was too slow for midonet_host_deadline; missing: {missing}"
         - "{host} returned partial data; missing: {missing}"
         - "{host} returned partial data"
     remedy:
-      fail: Check on the console whether {host} is up, then fix SSH access for the inventory's account. Nothing was checked on {host}.
-      warn: See the record for why these commands failed on {host}. Checks that depend on them were not run.
+      fail:
+        - when: problem != 'silent'
+          text: "Nothing was checked on {host}: {fix}."
+        - Check on the console whether {host} is up, then fix SSH access for the inventory's account. Nothing was checked on {host}.
+      warn:
+        - when: problem == 'slow'
+          text: "{host} is slow: {fix}."
+        - See the record for why these commands failed on {host}. Checks that depend on them were not run.
     unknown_reason: the run did not record how the host answered
     report:
       label: incomplete answers

@@ -19,6 +19,8 @@ from .command import Command, Output, State
 
 # Prefix of the reason when the remote shell exits without running the collector.
 NOT_RUN = "the remote shell did not run the collector"
+# Prefix of the reason of a command that only needed more time.
+DEADLINE_PASSED = "the host deadline passed"
 
 # Reaching the size limit causes SIGPIPE, which is not a failure.
 _SIGPIPE = 141
@@ -198,7 +200,7 @@ def _markers(data: bytes, marker_prefix: bytes) -> Iterator[_Marker]:
 
 def _why_skipped(free_megabytes: int | None) -> str:
     if free_megabytes is None:
-        return "the host deadline passed before it started"
+        return f"{DEADLINE_PASSED} before it started"
     return f"it needs a JVM, and the host has only {free_megabytes} MB of memory left"
 
 
@@ -247,7 +249,7 @@ def _why_timed_out(command: Command, frames: _Frames) -> str:
     if not (was_signalled and reached_limit):
         return ""
     if limit_ms < timeout_ms:
-        return "the host deadline passed while it was running"
+        return f"{DEADLINE_PASSED} while it was running"
     return f"still running after {command.timeout_s:g} s"
 
 

@@ -92,7 +92,7 @@ class ActionModule(FleetAction):
         """Open the record of the run or of its confirmation pass, and return the host."""
         self._run = assignment.run
         self._record = Record.for_writing(self._run.record)
-        host = TaskHost.of(self, task_vars, self._run.default_groups)
+        host = replace(TaskHost.of(self, task_vars, self._run.default_groups), run_id=self._run.record)
         if not assignment.confirmation:
             return host
         self._record = Record.for_writing(self._record.path / LOOKS / str(assignment.confirmation))
@@ -162,7 +162,8 @@ class ActionModule(FleetAction):
         commands = [command for command in commands if command.id not in skipped]
         if job.number == 2 and not host.options.replay:
             time.sleep(sample_pause_s(commands, time.time() - self._record.answered_at(host.name)))
-        answer = host.run(commands, job.number, job.params)
+        run = host.run if job.tools else host.collect
+        answer = run(commands, job.number, job.params)
         answer = replace(answer, skipped=(*answer.skipped, *skipped))
         try:
             if job.replaces_earlier:
@@ -245,7 +246,7 @@ def _task_result(state: str, reason: str, asked: int = 0, answered: int = 0) -> 
 def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
     """Return the host's VMs that may match the names. Nothing is saved, because most hosts are not involved."""
     commands = host.commands(LIBVIRT_COMMAND)
-    answer = host.run(commands)
+    answer = host.collect(commands)
     vms, is_complete = servers_on(host.name, {(output.item, output.round): output for output in answer.outputs})
     sought = " ".join(job.names)
 

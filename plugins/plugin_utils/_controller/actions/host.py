@@ -7,6 +7,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from operator import itemgetter
 from typing import Any
 
 from msgspec import structs
@@ -14,21 +15,24 @@ from msgspec import structs
 from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import Command, Output
-from ....module_utils._host.collector.stream import Answer
+from ....module_utils._host.collector.stream import DEADLINE_PASSED, Answer
 from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
-from ..record.record import AnswerState, Record
+from ..host_access import REFUSALS, TOO_SLOW, access_problem
+from ..record.record import DEADLINE_PASSED, AnswerState, Record
 from ..run import common, readers
 from ..run import options as public
 from ..run.errors import one_line
 from ..run.options import HostOptions
-from . import neutron, nsdb_call
+from ..texts import t
+from . import current_run, display, neutron, nsdb_call
 from .base import BaseAction
 from .transport import HostSlow, NotReached, Transport
 
 # Made in the parent process, so that all workers of a run give the same secret the same pseudonym.
 _RUN_KEY = secrets.token_bytes(32)
 
+_SECOND_DEADLINE_FACTOR = 3  # overloaded hosts have needed up to 100 s for the commands that get 30 s
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
 
@@ -57,6 +61,7 @@ class TaskHost:
     options: HostOptions
     name: str
     groups: list[str]
+    run_id: str = ""  # empty for a module that is used alone
 
     @classmethod
     def of(cls, action: BaseAction, task_vars: Mapping[str, Any], default_groups: Sequence[str] = ()) -> TaskHost:
@@ -82,8 +87,33 @@ class TaskHost:
         """The host's redacted answer. Without commands, it is not contacted."""
         if not commands:
             return HostAnswer("complete")
-        answer = ask(self.action, self.variables, self.name, commands, round_number, params or {}, self.options)
+        return redact(self._call(commands, round_number, params or {}), commands, self.options)
+
+    def collect(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostAnswer:
+        """Run the commands like run(), and then once more, with a longer deadline, those that the host had no time for."""
+        if not commands or self.options.replay:
+            return self.run(commands, round_number, params)
+        answer = self._call(commands, round_number, params or {})
+        remaining = _commands_to_repeat(commands, answer)
+        if remaining:
+            deadline_s = self.options.host_deadline
+            longer_s = _SECOND_DEADLINE_FACTOR * deadline_s
+            self.action.say(
+                display.erase_line()
+                + t("progress.slow", host=self.name, deadline=round(deadline_s), seconds=round(longer_s), n=len(remaining))
+            )
+            second = self.with_options(host_deadline=longer_s)._call(remaining, round_number, params or {})
+            answer = _merge(answer, second, remaining)
         return redact(answer, commands, self.options)
+
+    def _call(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostAnswer:
+        """Return the raw output. A host that has refused a login or become in this run is not contacted again."""
+        if refusal := current_run.load_refusal(self.run_id, self.name):
+            return HostAnswer(*refusal)
+        answer = ask(self.action, self.variables, self.name, commands, round_number, params, self.options)
+        if self.run_id and access_problem(answer.state, answer.reason) in REFUSALS:
+            current_run.save_refusal(self.run_id, self.name, answer.state, redact(answer, commands, self.options).reason)
+        return answer
 
     def save(self, record: Record, round_number: int, answer: HostAnswer) -> None:
         """Write the host's answer of one round. Raises RecordError."""
@@ -97,6 +127,34 @@ class TaskHost:
         else:
             self.save(record, 1, answer)
         return answer.outputs
+
+
+def _missed_deadline(output: Output) -> bool:
+    return output.reason.startswith(DEADLINE_PASSED)
+
+
+def _commands_to_repeat(commands: list[Command], answer: HostAnswer) -> list[Command]:
+    """Return the commands that missed the deadline, change nothing, and do not depend on one that has failed."""
+    missed = {output.item for output in answer.outputs if _missed_deadline(output)}
+    failed = {output.item for output in answer.outputs if output.state != "ok"} - missed
+    # The collector leaves out a command whose prerequisite did not finish.
+    missed |= {command.id for command in commands if command.after in missed}
+    return [command for command in commands if command.id in missed and command.effect == "reads" and command.after not in failed]
+
+
+def _merge(first: HostAnswer, second: HostAnswer, repeated: list[Command]) -> HostAnswer:
+    """Combine two calls. If a command has finished in neither, its longer output is kept."""
+    if not second.outputs:
+        return first
+    left_out = {command.id for command in repeated} - {output.item for output in second.outputs}
+    outputs = {output.item: output for output in first.outputs if output.item not in left_out}
+    for output in second.outputs:
+        earlier = outputs.get(output.item)
+        if earlier is None or output.state in FINISHED or len(output.stdout) >= len(earlier.stdout):
+            outputs[output.item] = output
+    reason = unanswered(outputs.values())
+    clock = min(filter(None, (first.clock, second.clock)), key=itemgetter("skew_error_s"), default=None)
+    return HostAnswer("partial" if reason else "complete", reason, tuple(outputs.values()), clock, first.generation or second.generation)
 
 
 def list_neutron_on_controller(command: Command, options: HostOptions) -> Output:
@@ -148,8 +206,9 @@ def ask(
         return HostAnswer("not_reached", one_line(error))
     except HostSlow as error:
         return HostAnswer("failed", one_line(error))
-    reason = unanswered(answer.outputs) if answer.complete else one_line(answer.reason)
-    state: AnswerState = "complete" if answer.complete and not reason else "partial"
+    was_cut_off = not answer.complete and not answer.reason.startswith(DEADLINE_PASSED)
+    reason = one_line(answer.reason) if was_cut_off else unanswered(answer.outputs)
+    state: AnswerState = "partial" if was_cut_off or reason else "complete"
     return HostAnswer(state, reason, tuple(answer.outputs), answer.clock, answer.generation)
 
 
@@ -163,7 +222,8 @@ def unanswered(outputs: Iterable[Output]) -> str:
     names = ", ".join(output.item for output in unfinished[:_COMMANDS_NAMED])
     if len(unfinished) > _COMMANDS_NAMED:
         names += f" and {len(unfinished) - _COMMANDS_NAMED} more"
-    return f"{len(unfinished)} of {len(outputs)} commands timed out or were not run: {names}"
+    reason = f"{len(unfinished)} of {len(outputs)} commands timed out or were not run: {names}"
+    return f"{reason} ({TOO_SLOW})" if any(map(_missed_deadline, unfinished)) else reason
 
 
 def replay(source: str, host: str, commands: Iterable[Command], round_number: int) -> HostAnswer:

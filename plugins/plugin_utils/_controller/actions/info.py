@@ -377,8 +377,8 @@ class QueryRun:
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostAnswer:
         reads_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
-        host = self._host.as_reader() if reads_nsdb else self._host
-        answer = host.run(commands, round_number, params)
+        run = self._host.as_reader().run if reads_nsdb else self._host.collect
+        answer = run(commands, round_number, params)
         for output in answer.outputs:
             self._outputs[output.item, output.round] = output
         return answer

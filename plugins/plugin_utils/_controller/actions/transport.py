@@ -12,20 +12,21 @@ import contextlib
 import re
 import secrets
 import signal
-import subprocess
 import threading
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from types import FrameType, TracebackType
+from types import FrameType
 from typing import Any
 
 from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailure, AnsibleError
 
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import Command, Params
-from ....module_utils._host.collector.stream import NOT_RUN, Answer, decode
+from ....module_utils._host.collector.stream import DEADLINE_PASSED, NOT_RUN, Answer, decode
+from ..host_access import BECOME_TIMEOUT, NO_OUTPUT, SUDO_RS_PROMPT
 from ..run.errors import printable
+from . import interrupted_call
 
 # Extra time after the host deadline for connecting, privilege escalation and transfer.
 GRACE_S = 5.0
@@ -34,10 +35,11 @@ GRACE_S = 5.0
 _CLOCK_RESOLUTION_S = 0.01
 
 _NEEDS_TERMINAL = re.compile(r"must have a tty|no tty present|must be run from a terminal|you must have a terminal", re.IGNORECASE)
+_SUDO_RS_PROMPT = "[sudo: [sudo via ansible"
 _ANSIBLE_PREAMBLE = re.compile(r"^.*(?:reached over ssh|to the host via ssh): ?", re.DOTALL)
 _SSH_NOISE = re.compile(
     r"^(debug\d:|OpenSSH_|Warning: Permanently added|Pseudo-terminal|Connection to \S+ closed|Shared connection|"
-    r"Transferred: |Bytes per|Authenticated to|#\d+ )"
+    r"Transferred: |Bytes per|Authenticated to|Disconnected from |#\d+ )"
 )
 
 
@@ -90,16 +92,30 @@ class Transport:
 
         token_key   the pseudonym key; only ever sent on standard input
         The answer has `clock`: {skew_s, skew_error_s}, the host's clock minus the controller's, in seconds.
+        A host that overruns the deadline keeps the output that has arrived.
         Raises NotReached, HostSlow (also HostFailed).
         """
         nonce = secrets.token_hex(16)
-        with self._hidden_from_logs(), self._alarm(deadline_s):
-            if self._supports_stdin():
-                text = script.compile_script(commands, nonce, deadline_s, params, token_key=token_key)
-                reply = self._run_from_stdin(text, nonce)
-                if reply is not None:
-                    return self._decode([reply], nonce, commands, round_number)
-            return self._run_as_arguments(commands, nonce, params, deadline_s, round_number)
+        replies: list[_Reply] = []
+        sent = time.time()
+        try:
+            with self._connection_settings(), self._alarm(deadline_s):
+                reply = None
+                if self._supports_stdin():
+                    reply = self._run_from_stdin(script.compile_script(commands, nonce, deadline_s, params, token_key=token_key), nonce)
+                if reply is None:
+                    is_in_time = self._run_as_arguments(commands, nonce, params, deadline_s, replies)
+                else:
+                    replies.append(reply)
+                    is_in_time = True
+        except _Alarm as alarm:
+            is_in_time = False
+            if received := interrupted_call.received_text(alarm, f"=={nonce} hello"):
+                replies.append(_Reply(0, received, "", sent, time.time()))
+            if not replies:
+                raise HostSlow(f"{NO_OUTPUT} {deadline_s + GRACE_S:.0f} s") from None
+        answer = self._decode(replies, nonce, commands, round_number)
+        return answer if is_in_time else _ended_by_deadline(answer)
 
     def _supports_stdin(self) -> bool:
         connection = self._action._connection
@@ -122,16 +138,14 @@ class Transport:
         return reply
 
     def _run_as_arguments(
-        self, commands: Sequence[Command], nonce: str, params: Params | None, deadline_s: float, round_number: int
-    ) -> Answer:
-        """Send the commands in several calls that share the deadline. Calls that do not start in time are omitted."""
-        replies: list[_Reply] = []
+        self, commands: Sequence[Command], nonce: str, params: Params | None, deadline_s: float, replies: list[_Reply]
+    ) -> bool:
+        """Send the commands in several calls, and append to `replies`. Return False if the deadline left no time for some."""
         end = time.monotonic() + deadline_s
-        chunks = script.split(commands, params)
-        for positions in chunks:
+        for positions in script.split(commands, params):
             left_s = end - time.monotonic()
             if replies and left_s < 1:
-                break
+                return False
             chosen = [commands[position] for position in positions]
             command_line = script.compile_argument(chosen, nonce, max(left_s, 1.0), params, numbers=positions)
             try:
@@ -140,10 +154,9 @@ class Transport:
                 if not replies:
                     raise
                 break
-        answer = self._decode(replies, nonce, commands, round_number)
-        if len(replies) < len(chunks):
-            return replace(answer, complete=False, reason=answer.reason or "the host deadline passed before all commands were sent")
-        return answer
+            if f"=={nonce} hello" not in replies[-1].stdout:  # the next call would be refused too
+                break
+        return True
 
     def _call(self, command_line: str, stdin: bytes | None) -> _Reply:
         """Run one remote command. Raises NotReached or HostFailed."""
@@ -162,26 +175,16 @@ class Transport:
     def _translate(self, error: AnsibleError) -> TransportError:
         """Our own exception for an error of the connection or of privilege escalation."""
         text = _message(error)
+        if _SUDO_RS_PROMPT in text or interrupted_call.received_text(error, _SUDO_RS_PROMPT):
+            return HostFailed(f"{self._become_name()}: {SUDO_RS_PROMPT}")
         about_become = "privilege escalation" in text or "become" in text
         if about_become or not isinstance(error, AnsibleConnectionFailure):
             return HostFailed(_become_reason(self._become_name(), text))
         if isinstance(error, AnsibleAuthenticationFailure):
             text = "ssh: the password is wrong"  # not tried twice: accounts get locked
         elif "censored" in text:
-            text = self._uncensored_error() or "ssh could not connect"
+            text = interrupted_call.standard_error(error) or "ssh could not connect"
         return NotReached(_last_line(_ANSIBLE_PREAMBLE.sub("", text)))
-
-    def _uncensored_error(self) -> str:
-        """Get the SSH error that no_log hides, by making an empty call without it."""
-        context = self._action._connection._play_context
-        context.no_log = False
-        try:
-            self._action._low_level_execute_command("exit 0", sudoable=False)
-        except AnsibleError as error:
-            return _message(error)
-        finally:
-            context.no_log = True
-        return ""
 
     def _become_name(self) -> str:
         become = self._action._connection.become
@@ -208,25 +211,24 @@ class Transport:
         return HostFailed(f"{NOT_RUN}: {message}")
 
     @contextlib.contextmanager
-    def _hidden_from_logs(self) -> Iterator[None]:
-        """Hide the stream from -vvv, and keep standard input open on connections that prompt for a password."""
+    def _connection_settings(self) -> Iterator[None]:
+        """Hide the stream from -vvv, keep standard input open during a password prompt, and turn off Ansible's retries.
+
+        Ansible would also retry a refused login or become, which can lock the account.
+        """
         connection = self._action._connection
-        contexts = [context for context in (getattr(connection, "_play_context", None), self._action._play_context) if context is not None]
-        no_log_before = [(context, context.no_log) for context in contexts]
-        pipelining = None
-        with contextlib.suppress(KeyError, AnsibleError):
-            pipelining = connection.get_option("pipelining")
-        for context in contexts:
-            context.no_log = True
-        if pipelining is not None and self._supports_stdin():
-            connection.set_option("pipelining", True)
-        try:
+        options: dict[str, object] = {"reconnection_retries": 0}
+        if self._supports_stdin():
+            options["pipelining"] = True
+        with contextlib.ExitStack() as restore:
+            for context in filter(None, (getattr(connection, "_play_context", None), self._action._play_context)):
+                restore.callback(setattr, context, "no_log", context.no_log)
+                context.no_log = True
+            for name, value in options.items():
+                with contextlib.suppress(KeyError, AnsibleError):  # not every plugin has the option
+                    restore.callback(connection.set_option, name, connection.get_option(name))
+                    connection.set_option(name, value)
             yield
-        finally:
-            for context, value in reversed(no_log_before):
-                context.no_log = value
-            if pipelining is not None:
-                connection.set_option("pipelining", pipelining)
 
     @contextlib.contextmanager
     def _alarm(self, deadline_s: float) -> Iterator[None]:
@@ -239,38 +241,24 @@ class Transport:
             raise _Alarm
 
         previous = signal.signal(signal.SIGALRM, raise_alarm)
-        started = time.monotonic()
         signal.setitimer(signal.ITIMER_REAL, deadline_s + GRACE_S)
         try:
             yield
         except _Alarm as alarm:
-            _kill_subprocesses(alarm.__traceback__)
+            interrupted_call.kill_subprocesses(alarm)
             with contextlib.suppress(Exception):
                 self._action._connection.close()
-            raise HostSlow(f"no answer within {time.monotonic() - started:.0f} s") from None
+            raise
         finally:
             signal.setitimer(signal.ITIMER_REAL, 0)
             signal.signal(signal.SIGALRM, previous)
 
 
-def _kill_subprocesses(trace: TracebackType | None) -> None:
-    """Kill the connection plugin's subprocesses, found in the local variables of the interrupted frames."""
-    while trace is not None:
-        for value in list(trace.tb_frame.f_locals.values()):
-            if isinstance(value, subprocess.Popen) and value.poll() is None:
-                with contextlib.suppress(OSError):
-                    _terminate(value)
-        trace = trace.tb_next
-
-
-def _terminate(process: subprocess.Popen[bytes]) -> None:
-    """Ask a process to end, and kill it if it has not after a second."""
-    process.terminate()
-    try:
-        process.wait(1)
-    except subprocess.TimeoutExpired:
-        process.kill()
-        process.wait(1)
+def _ended_by_deadline(answer: Answer) -> Answer:
+    """Name the deadline as the reason for the output that has not arrived."""
+    reason = f"{DEADLINE_PASSED} before the output had arrived"
+    outputs = [replace(output, reason=reason) if output.state in ("killed", "not_run") else output for output in answer.outputs]
+    return replace(answer, outputs=outputs, complete=False, reason=reason)
 
 
 def _clock_skew(answer: Answer, reply: _Reply) -> dict[str, float] | None:
@@ -307,13 +295,13 @@ def _become_failure(text: str) -> str:
         return "a password is needed and none was given"
     if _NEEDS_TERMINAL.search(text):
         return "must have a tty, which this connection does not provide"
-    refusal = re.compile(r"(sudo|su|doas|runuser):|.*not (in the sudoers|allowed to)|.*may not run")
-    return _last_line("\n".join(line for line in text.splitlines() if refusal.match(line)))
+    refusal = re.compile(r"(sudo|sudo-rs|su|doas|runuser):|.*not (in the sudoers|allowed to)|.*may not run")
+    return _last_line("\n".join(line for line in text.splitlines() if refusal.match(line))).removeprefix("sudo: ")
 
 
 def _become_reason(name: str, text: str) -> str:
     """The reason for a known privilege escalation failure."""
     why = _become_failure(text)
     if not why and re.search(r"timeout|timed out", text, re.IGNORECASE):
-        why = "timed out before starting or asking for a password"
+        why = BECOME_TIMEOUT
     return f"{name}: {why or _last_line(text)}"

@@ -583,7 +583,7 @@ def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Statu
 
 def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], silent: set[str]) -> list[NotChecked]:
     """The reasons why the run is incomplete."""
-    gaps = verdict.gaps(index.of("unknown"), inputs.needed, silent, inputs.uids)
+    gaps = verdict.gaps(index.of("unknown"), inputs.needed, silent, inputs.hosts)
     if inputs.lacks_layers:
         gaps.insert(0, verdict.gap("other_layers", inputs.lacks_layers))
     if inputs.run.not_handed_over:

@@ -109,7 +109,7 @@ class Functions:
         unchecked = self._unchecked(function)
         if unchecked:
             silent = inputs.silent & {finding.subject.host for finding in unchecked}
-            return _unknown_from(verdict.gaps(unchecked, needed, silent, inputs.uids)[0])
+            return _unknown_from(verdict.gaps(unchecked, needed, silent, inputs.hosts)[0])
         if inputs.impact.providers[function] is None:
             return None
         if inputs.run.not_handed_over:

@@ -94,11 +94,6 @@ class DiagnosisInput:
         return {host.name for host in self.hosts if not host.answered}
 
     @property
-    def uids(self) -> dict[str, int]:
-        """By host, the user that ran the commands there."""
-        return {host.name: host.uid for host in self.hosts if host.uid is not None}
-
-    @property
     def groups(self) -> set[str]:
         """The inventory groups that have a host in this run."""
         return {group for host in self.hosts for group in host.groups}

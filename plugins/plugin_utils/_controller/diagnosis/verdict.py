@@ -12,10 +12,12 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Final
 
+from ..host_access import REFUSALS, access_problem
 from ..model import Finding, duration
 from ..record.manifest import Run
 from ..texts import count, t
 from ..texts.plain import hosts, listed, natural, plain
+from .inputs import HostSummary
 from .types import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Times
 from .wording import not_checked
 
@@ -47,14 +49,19 @@ def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplai
     return verdict == FAULTS
 
 
-def gaps(unknown: Iterable[Finding], needed: Collection[str], silent: Collection[str], uids: Mapping[str, int]) -> list[NotChecked]:
+def gaps(
+    unknown: Iterable[Finding], needed: Collection[str], silent: Collection[str], summaries: Sequence[HostSummary]
+) -> list[NotChecked]:
     """The gaps that make a run incomplete, largest first: {"text", "hosts", "fix"}.
 
     unknown    findings of checks that could not be carried out
     needed     ids of the checks that a function needs
     silent     hosts that gave no usable answer
-    uids       by host, the user that ran the commands there
+    summaries  of all hosts
     """
+    uids = {host.name: host.uid for host in summaries if host.uid is not None}
+    problems = {host.name: access_problem(host.state, host.reason) for host in summaries}
+    inaccessible = set(silent)
     unchecked = [finding for finding in unknown if finding.subject.host not in silent]
     unprivileged = set()
     by_reason: dict[tuple[str, str], list[Finding]] = {}
@@ -63,14 +70,24 @@ def gaps(unknown: Iterable[Finding], needed: Collection[str], silent: Collection
             continue
         if uids.get(finding.subject.host, _ROOT) != _ROOT:
             unprivileged.add(finding.subject.host)
+        elif problems.get(finding.subject.host) == "slow":
+            inaccessible.add(finding.subject.host)
         else:
             by_reason.setdefault((finding.reason, finding.remedy), []).append(finding)
-    entries = [gap("silent", silent, n=len(silent))] if silent else []
+    entries = _access_gaps(inaccessible, problems)
     if unprivileged:
         checks = {finding.check for finding in unchecked if finding.subject.host in unprivileged}
         entries.append(gap("root", unprivileged, n=len(checks)))
     largest_first = sorted(by_reason, key=lambda key: (-len(by_reason[key]), key))
     return entries + [_gap_of_findings(by_reason[key], unchecked) for key in largest_first]
+
+
+def _access_gaps(names: Iterable[str], problems: Mapping[str, str | None]) -> list[NotChecked]:
+    by_problem: dict[str, list[str]] = {}
+    for name in sorted(names):
+        by_problem.setdefault(problems.get(name) or "silent", []).append(name)
+    entries = [gap(problem, affected, n=len(affected)) for problem, affected in by_problem.items()]
+    return sorted(entries, key=lambda entry: -len(entry["hosts"]))
 
 
 def _gap_of_findings(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecked:
@@ -87,7 +104,7 @@ def _gap_of_findings(findings: Sequence[Finding], unchecked: Iterable[Finding]) 
 def gap(kind: str, names: Collection[str] = (), **values: object) -> NotChecked:
     """A gap on these hosts, with the texts gap.KIND and gap.KIND_fix.
 
-    kind  silent; root: checks need it; unconfirmed; interrupted; no_slice: hosts of the plan are in none; nothing: no check was done
+    kind  an AccessProblem; root: checks need it; unconfirmed; interrupted; no_slice: hosts are in none; nothing: no check was done
     """
     return {"text": t(f"gap.{kind}", hosts=hosts(names), **values), "hosts": sorted(names, key=natural), "fix": t(f"gap.{kind}_fix")}
 
@@ -148,15 +165,21 @@ def extent(diagnosis: Diagnosis) -> str:
     return "; ".join(filter(None, (*parts, diagnosis["verdict"]["scope"])))
 
 
+def checked_nothing(diagnosis: Diagnosis) -> bool:
+    """Tell whether no host has answered, or no check has passed."""
+    host_counts = diagnosis["coverage"]["hosts"]
+    has_output = host_counts["complete"] or host_counts["partial"]
+    return not has_output or not any(counts["pass"] for counts in diagnosis["counts"]["by_layer"].values())
+
+
 def headline(diagnosis: Diagnosis) -> tuple[str, str]:
     """(status, sentence) of a run that found no cause."""
     result = diagnosis["verdict"]["outcome"]
-    passed = sum(counts["pass"] for counts in diagnosis["counts"]["by_layer"].values())
     if diagnosis["tool_errors"]:
         return "fail", t("verdict.tool_failed")
     if result == FAULTS:
         return "fail", t("verdict.warnings", n=len(diagnosis["warnings"]))
-    if not passed:
+    if checked_nothing(diagnosis):
         return "unknown", t("verdict.nothing")
     if result == INCOMPLETE:
         return "unknown", t("verdict.incomplete")
@@ -192,6 +215,8 @@ def _states_text(counts: Mapping[str, int]) -> str:
 
 def witnesses(silent: IncompleteHost) -> str:
     """Whether other hosts can reach a host that did not answer (an IncompleteHost)."""
+    if access_problem(silent["state"], silent["reason"]) in REFUSALS:
+        return t("coverage.refused")
     if silent["reached_by"]:
         return t("coverage.up", hosts=hosts(silent["reached_by"], 2))
     missed_by = silent["missed_by"]

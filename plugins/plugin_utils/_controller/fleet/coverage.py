@@ -11,6 +11,7 @@ from typing import Annotated, Literal
 
 from msgspec import Struct
 
+from ..host_access import AccessProblem, access_fix, access_problem
 from ..network.ip import short_name
 from ..record.commands import with_labels
 from ..topology.model import Host as NsdbHost
@@ -27,6 +28,8 @@ class FleetHost(Struct, kw_only=True):
     groups: Annotated[list[str] | None, "Inventory groups of the host."] = None
     answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "How the host answered."] = None
     answer_reason: Annotated[str | None, "Why it did not answer completely."] = None
+    problem: Annotated[AccessProblem | None, "The kind of that reason; null if at most single commands have failed."] = None
+    fix: Annotated[str, "The advice for that problem, as a clause."] = ""
     missing: Annotated[list[str] | None, "Labels of the commands that did not finish."] = None
 
 
@@ -63,6 +66,8 @@ def build_hosts(fleet: Fleet) -> Built[Iterable[FleetHost]]:
             groups=list(host.groups),
             answer=host.info["answer"],
             answer_reason=host.info["answer_reason"],
+            problem=access_problem(host.info["answer"], host.info["answer_reason"] or ""),
+            fix=access_fix(host.info["answer"], host.info["answer_reason"] or ""),
             missing=[with_labels(command_id) for command_id in host.info["missing"] or ()],
         )
         entries.append(entry)

@@ -30,6 +30,7 @@ from ..diagnosis.types import (
 )
 from ..diagnosis.verdict import coverage, headline, witnesses
 from ..diagnosis.wording import label, not_checked, perhaps_from
+from ..host_access import access_fix, access_problem
 from ..record.playbooks import playbook_named
 from ..texts import t
 from ..texts.clauses import split_details, without_names
@@ -47,7 +48,7 @@ _DETAIL_LINES = 4  # a quoted message ends with its exception, which says the mo
 _ADDRESS = re.compile(r"\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
 _KINDS = 4  # kinds of symptoms per cause
 _SUSPECTS = 2  # unevaluated checks that could explain a cause
-_SILENT = 2  # reasons for which hosts did not answer
+_SILENT = 4  # reasons for which hosts did not answer
 _UNKNOWN = 2
 _WARNINGS = 3
 _WARNING_LINES = 3  # without a cause, warnings are the only lead
@@ -301,7 +302,7 @@ class _Screen(Page):
         for error in diagnosis["tool_errors"][:_BROKEN]:
             self.put(" !! ", t("screen.error", error=plain(error)), "magenta", most=2)
         self.more(" !! ", diagnosis["tool_errors"][_BROKEN:], "magenta")
-        self._silent(silent_hosts(diagnosis))
+        self._silent(silent_hosts(diagnosis), diagnosis)
         self._unknown(diagnosis)
         unread = diagnosis["coverage"]["unread"]
         if unread:
@@ -319,7 +320,9 @@ class _Screen(Page):
             until = min(finding["waiver"]["until"] for finding in waived if finding["waiver"])
             self.put(" -  ", t("screen.waived", n=len(waived), until=plain(until)), "dim", most=1)
 
-    def _silent(self, silent: Sequence[IncompleteHost]) -> None:
+    def _silent(self, silent: Sequence[IncompleteHost], diagnosis: Diagnosis) -> None:
+        shown_gaps = [] if diagnosis["causes"] else diagnosis["verdict"]["not_checked"][:_GAPS]
+        advised = {host for gap in shown_gaps for host in gap["hosts"]}
         by_reason: dict[tuple[str, str], list[IncompleteHost]] = {}
         for entry in silent:
             masked_reason = _ADDRESS.sub("…", entry["reason"].replace(entry["host"], "…"))
@@ -328,6 +331,8 @@ class _Screen(Page):
         for number, ((state, masked_reason), entries) in enumerate(by_reason.items()):
             if number < _SILENT:
                 self.put(" !  ", _silent_text(state, masked_reason, entries), "yellow", most=2)
+                if entries[0]["host"] not in advised and access_problem(state, masked_reason) != "silent":
+                    self.fix(access_fix(state, masked_reason))
             else:
                 omitted += [entry["host"] for entry in entries]
         if omitted:

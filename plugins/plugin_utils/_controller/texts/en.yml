@@ -106,9 +106,11 @@ coverage:
   up: "{hosts} can reach it: the host is up, check SSH there"
   down: "{hosts} cannot reach it either: probably down"
   missed: "{hosts} cannot reach it either"
+  refused: the host is up
   no_witness: no peer could tell whether it is up
 
 progress:
+  slow: "{host} overran midonet_host_deadline ({deadline} s); it gets {seconds} s more for {n:command}"
   watching_agents: "watching {hosts} for up to {seconds} s, until the agent shows that it handles packets"
   outwaiting: "waiting {seconds} s for older flows to expire"
   watched: watched
@@ -306,7 +308,27 @@ gap:
   one_not_checked: ["not checked: {what} ({hosts}): {reason}", "not checked: {what}: {reason}"]
   whether: whether {assertion}
   silent: "{n:host} did not answer: {hosts}"
-  silent_fix: restore access and run again
+  silent_fix: check that the host is up, and that SSH reaches it at the address and port in the inventory
+  host_key: "the SSH host key of {n:host} is unknown or has changed: {hosts}"
+  host_key_fix: >-
+    compare the fingerprint that ssh shows with the one on the host's console (ssh-keygen -lf on /etc/ssh/ssh_host_*.pub), and update
+    known_hosts only if they match
+  login: "{n:host} refused the login: {hosts}"
+  login_fix: give a valid user with -u, and its key with --private-key or its password with -k
+  become: "become failed on {n:host}: {hosts}"
+  become_fix: give the right password with -K, and check that the user may run any command as root there
+  sudo_rs: "sudo-rs needs a password on {n:host}: {hosts}"
+  sudo_rs_fix: >-
+    allow the user NOPASSWD in sudoers, or set ansible_become_exe to the classic sudo and add -K; ansible-core 2.21 does not recognise
+    the prompt of sudo-rs
+  become_timeout: "the login or become timed out on {n:host}: {hosts}"
+  become_timeout_fix: run again with -T 60 -e midonet_host_deadline=120; if it still times out, log in by hand and see what sudo waits for
+  unresponsive: "{n:host} sent nothing in time: {hosts}"
+  unresponsive_fix: check the host's load on its console, and run again with a larger -T and midonet_host_deadline (10 and 30 s by default)
+  slow: "{n:host} did not finish, even with more time: {hosts}"
+  slow_fix: run again with a larger midonet_host_deadline (30 s by default)
+  no_shell: "the login shell ran no commands on {n:host}: {hosts}"
+  no_shell_fix: use an account with an unrestricted shell
   root: "{n:check needs} root on {hosts}"
   root_fix: run again with --become
   unconfirmed: "not confirmed by anything else: {message}"

@@ -2,20 +2,26 @@
 
 from __future__ import annotations
 
+import signal
 import subprocess
 import time
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
 from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.connection import ssh
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import transport
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import TaskHost
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import (
     HostFailed,
     HostSlow,
     NotReached,
     Transport,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_access import access_problem
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
 
 ITEMS = [Command("a.one", "a", "x", {"any": "echo one"}), Command("a.two", "a", "x", {"any": ": " + "x" * 20000 + "; echo two"})]
 ITEMS += [Command("a.three", "a", "x", {"any": ": " + "y" * 20000 + "; printf '\\377\\r\\n'"})]
@@ -143,7 +149,7 @@ def test_requiretty_is_answered_by_arguments(how):
             lambda *_: reply(1, "", "sudo: x is not allowed to run sudo on h.\n"),
             SUDO,
             HostFailed,
-            "sudo: sudo: x is not allowed to run sudo on h.",
+            "sudo: x is not allowed to run sudo on h.",
         ),
         (lambda *_: reply(255, "", "debug1: x\nssh: no route\ndebug1: Exit status 255\n"), None, NotReached, "ssh: no route"),
         (
@@ -162,15 +168,79 @@ def test_reasons(call, become, kind, reason):
     assert str(caught.value) == reason
 
 
-def test_a_reason_that_no_log_hides_is_asked_for():
-    def call(command, _data):
-        hidden = "<error censored due to no log>" if action.context.no_log else "ssh: connect to host x port 22: refused"
-        raise AnsibleConnectionFailure(f"Failed to connect to the host via ssh: {hidden}")
+def test_a_reason_that_no_log_hides_costs_no_second_login():
+    def call(_command, _data):
+        assert action.options["reconnection_retries"] == 0
+        ssh._handle_error(0, b"ssh", (255, b"", b"ops@x: Permission denied (publickey).\r\n"), True, "x")
 
     action = Action(call)
-    with pytest.raises(NotReached, match=r"^ssh: connect to host x port 22: refused$"):
+    action.options["reconnection_retries"] = 3
+    with pytest.raises(NotReached, match=r"^ops@x: Permission denied \(publickey\).$"):
         ask(action)
-    assert action.calls[-1][0] == "exit 0"
+    assert (len(action.calls), action.options["reconnection_retries"]) == (1, 3)
+
+
+def test_a_refused_become_is_not_repeated_for_each_argument():
+    action = Action(lambda *_: reply(1, "su: Authentication failure\n"), SU)
+    with pytest.raises(HostFailed):
+        ask(action)
+    assert len(action.calls) == 1
+
+
+def test_the_prompt_of_sudo_rs_is_named():
+    def call(_command, _data):
+        _unread = b"[sudo: [sudo via ansible, key=abc] password:] Password: "
+        raise AnsibleConnectionFailure("Timeout (12s) waiting for privilege escalation prompt: ")
+
+    with pytest.raises(HostFailed, match="prompt of sudo-rs"):
+        ask(Action(call, SUDO))
+
+
+def overrun(command, data):
+    """Deliver the stream up to the output of a.two, and let the deadline pass."""
+    _received = Action().shell(command, data)["stdout"].partition("two\n")[0].encode()
+    signal.raise_signal(signal.SIGALRM)
+
+
+def host_with(*calls, run_id=""):
+    remaining = list(calls)
+    action = Action(lambda command, data: remaining.pop(0)(command, data))
+    action.said = []
+    action.say = action.said.append
+    return TaskHost(action, {}, HostOptions(), "compute1", ["compute"], run_id)
+
+
+def test_a_slow_host_keeps_its_output_and_gets_more_time_for_the_rest():
+    host = host_with(overrun, Action().shell)
+    answer = host.collect(ITEMS)
+    assert (answer.state, [output.stdout for output in answer.outputs][:2]) == ("complete", ["one\n", "two\n"])
+    second_script = host.action.calls[1][1]
+    assert b"echo one" not in second_script and b" soft=8700 " in second_script
+    assert "midonet_host_deadline" in host.action.said[0]
+
+
+@pytest.mark.parametrize("second", [overrun, raising(AnsibleConnectionFailure("ssh: no route"))])
+def test_a_host_that_stays_slow_is_partial(second):
+    answer = host_with(overrun, second).collect(ITEMS)
+    assert (answer.outputs[0].stdout, access_problem(answer.state, answer.reason)) == ("one\n", "slow")
+
+
+def test_a_silent_host_gets_no_more_time():
+    answer = host_with(lambda *_: signal.raise_signal(signal.SIGALRM)).collect(ITEMS)
+    assert access_problem(answer.state, answer.reason) == "unresponsive"
+
+
+def test_a_command_that_changes_the_host_is_not_repeated():
+    assert host_with(overrun).collect([replace(command, effect="changes") for command in ITEMS]).state == "partial"
+
+
+@pytest.mark.parametrize(
+    ("error", "calls"), [("ops@x: Permission denied (publickey).", 1), ("ssh: connect to host x port 22: No route", 2)]
+)
+def test_a_refusal_lasts_for_the_run(error, calls, tmp_path):
+    host = host_with(*[raising(AnsibleConnectionFailure(error))] * 2, run_id=str(tmp_path))
+    assert host.collect(ITEMS) == host.run(ITEMS)
+    assert len(host.action.calls) == calls
 
 
 def test_the_alarm(monkeypatch):

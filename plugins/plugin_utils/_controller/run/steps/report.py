@@ -9,7 +9,7 @@ from typing import Any
 
 from ...diagnosis.impact import hosts_at_fault
 from ...diagnosis.types import Diagnosis
-from ...diagnosis.verdict import UNEXPLAINED, extent, unmet_requirements
+from ...diagnosis.verdict import UNEXPLAINED, checked_nothing, extent, unmet_requirements
 from ...record.record import ANSWERED, RecordError
 from ...report.screen import screen
 from ...texts import plain, t
@@ -114,7 +114,7 @@ def summary(diagnosis: Diagnosis) -> str:
     if verdict["outcome"] == "incomplete":
         first, *others = verdict["not_checked"]
         line = t("verdict.line_incomplete", reason=first["text"], more=len(others)) + scope
-        can_be_accepted = verdict["exceeded"] and not unmet_requirements(diagnosis["functions"])
+        can_be_accepted = verdict["exceeded"] and not unmet_requirements(diagnosis["functions"]) and not checked_nothing(diagnosis)
         return t("verdict.accept", verdict=line) if can_be_accepted else line
     if verdict["outcome"] == UNEXPLAINED:
         return t("verdict.line_unexplained", n=len(diagnosis["unexplained"])) + scope

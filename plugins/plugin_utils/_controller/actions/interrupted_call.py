@@ -1,0 +1,57 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Recover what a connection plugin had received when an exception ended its call.
+
+Ansible returns output only from a call that ends normally, and hides SSH's error under no_log. Both are still in the local variables of
+the interrupted functions. They are searched by type and content, because their names differ between plugins and releases.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import subprocess
+import traceback
+from collections.abc import Iterator
+
+
+def received_text(error: BaseException, marker: str) -> str:
+    """Return the longest buffer that contains the marker, or an empty string."""
+    buffers = (buffer for buffer in map(_as_bytes, _local_values(error)) if marker.encode() in buffer)
+    return max(buffers, key=len, default=b"").decode("utf-8", "surrogateescape")
+
+
+def standard_error(error: BaseException) -> str:
+    """Return the standard error of a command that had ended, or an empty string."""
+    for value in _local_values(error):
+        match value:
+            case (int(), bytes(), bytes(stderr)):
+                return stderr.decode("utf-8", "replace")
+    return ""
+
+
+def kill_subprocesses(error: BaseException) -> None:
+    """End the subprocesses that the plugin has left running."""
+    for value in _local_values(error):
+        if isinstance(value, subprocess.Popen) and value.poll() is None:
+            with contextlib.suppress(OSError):
+                _terminate(value)
+
+
+def _local_values(error: BaseException) -> Iterator[object]:
+    for frame, _line in traceback.walk_tb(error.__traceback__):
+        yield from list(frame.f_locals.values())
+
+
+def _as_bytes(value: object) -> bytes:
+    chunks = value if isinstance(value, list) else [value]  # Popen.communicate() keeps a list
+    return b"".join(chunk for chunk in chunks if isinstance(chunk, bytes | bytearray))
+
+
+def _terminate(process: subprocess.Popen[bytes]) -> None:
+    """Ask a process to end, and kill it if it has not after a second."""
+    process.terminate()
+    try:
+        process.wait(1)
+    except subprocess.TimeoutExpired:
+        process.kill()
+        process.wait(1)

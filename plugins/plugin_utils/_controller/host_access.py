@@ -1,0 +1,51 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Classify why a host's output is missing, from the reason that the record keeps.
+
+Each problem has a sentence and a fix under `gap` in texts/en.yml.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Literal
+
+from .texts import t
+
+AccessProblem = Literal["host_key", "login", "sudo_rs", "become", "become_timeout", "slow", "unresponsive", "no_shell", "silent"]
+
+# The host is up, and another attempt could lock the account.
+REFUSALS = ("host_key", "login", "sudo_rs", "become")
+
+SUDO_RS_PROMPT = "Ansible does not recognise the password prompt of sudo-rs"
+BECOME_TIMEOUT = "timed out before starting or asking for a password"
+TOO_SLOW = "too slow for midonet_host_deadline"
+NO_OUTPUT = "no answer within"
+
+# The first match wins. The words are those of OpenSSH, paramiko, sudo-rs, Ansible and actions/transport.py.
+_PATTERNS: dict[AccessProblem, str] = {
+    "host_key": r"(?i)host key|authenticity of host",
+    "login": r"Permission denied[ ,]+(\(|please)|Too many authentication|Failed to authenticate|^ssh: the password|password has expired"
+    r"|Password change required|account has expired",
+    "sudo_rs": r"sudo-rs|interactive authentication is required",
+    "become_timeout": BECOME_TIMEOUT,
+    "unresponsive": f"^{NO_OUTPUT}|during banner exchange",
+    "no_shell": "did not run the collector",
+}
+_BECOME_METHOD = re.compile(r"[\w.]+: ")
+
+
+def access_problem(state: str | None, reason: str) -> AccessProblem | None:
+    """Return the problem of a host with this collection state and reason, or None if at most single commands have failed."""
+    if state not in ("not_reached", "failed"):
+        return "slow" if TOO_SLOW in reason else None
+    for problem, pattern in _PATTERNS.items():
+        if re.search(pattern, reason):
+            return problem
+    return "become" if state == "failed" and _BECOME_METHOD.match(reason) else "silent"
+
+
+def access_fix(state: str | None, reason: str) -> str:
+    """Return the advice for the host's problem as a clause, or an empty string if it has none."""
+    problem = access_problem(state, reason)
+    return t(f"gap.{problem}_fix") if problem else ""
