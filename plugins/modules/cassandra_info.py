@@ -75,8 +75,7 @@ cassandra:
         type: {description: The message type., type: str}
         count: {description: Number of dropped messages., type: int}
     running: {description: Whether Cassandra is running., type: bool}
-    probe_lost: {description: 'Whether the handshake got no answer in time, but nodetool reports that CQL is served.',
-      type: bool}
+    probe_failure: {description: 'Why a running server did not answer the handshake, as a clause; otherwise null.', type: str}
     config:
       description: Settings from cassandra.yaml; null if it was not read. Unset values are null.
       type: dict
@@ -143,7 +142,7 @@ cassandra:
     dropped:
       - {type: READ_RSP, count: 0}
     running: true
-    probe_lost: false
+    probe_failure: null
     config:
       cluster_name: midonet
       seeds: [172.16.1.16, 172.16.2.17]

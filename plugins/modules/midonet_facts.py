@@ -954,8 +954,8 @@ ansible_facts:
             kind: {description: tomcat (up to 2015.06) or cluster (5.x)., type: str}
             service: {description: 'The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown.', type: str}
             answers: {description: Whether it responds to HTTP requests., type: bool}
-            probe_lost: {description: 'Whether the anonymous request got no answer in time, but those with a login read
-                NSDB.', type: bool}
+            probe_failure: {description: 'Why a running server did not answer the anonymous request, as a clause; otherwise
+                null.', type: str}
             http_status: {description: HTTP status of an anonymous request to the API root., type: int}
             http_json: {description: Whether the response is JSON., type: bool}
             config:

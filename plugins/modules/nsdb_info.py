@@ -16,7 +16,8 @@ description:
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
-  - Runs the commands C(agent.config), C(agent.log), C(api.log), C(nsdb.cassandra_connect), C(nsdb.sessions), C(nsdb.zookeeper_connect).
+  - Runs the commands C(agent.config), C(agent.log), C(api.log), C(nsdb.cassandra_connect), C(nsdb.remote_probes), C(nsdb.sessions),
+    C(nsdb.zookeeper_connect).
 seealso:
   - module: midonet.diagnostics.zookeeper_info
   - module: midonet.diagnostics.cassandra_info
@@ -72,6 +73,13 @@ nsdb:
       type: list
       elements: dict
       contains: *id001
+    remote_probes:
+      description: Requests to servers that did not answer on their own hosts; null if none was sent.
+      type: list
+      elements: dict
+      contains:
+        target: {description: 'The server as service@address:port.', type: str}
+        served: {description: Whether its reply shows that it serves clients., type: bool}
     events:
       description: NSDB session events from the event logs; null if there is no event log.
       type: dict
@@ -89,6 +97,7 @@ nsdb:
       - {server: '172.16.1.11:2181', address: 172.16.1.11, port: 2181, result: open}
     cassandra:
       - {server: '172.16.1.16:9042', address: 172.16.1.16, port: 9042, result: open}
+    remote_probes: null
     event_log: false
     events: null
 about:

@@ -95,6 +95,7 @@ zookeeper:
         null if its configuration was not read.', type: bool}
     ruok: {description: 'The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused
         or timeout.', type: str}
+    probe_failure: {description: 'Why a running server answered no status command, as a clause; otherwise null.', type: str}
     clients:
       description: Clients with a session, by address; null if not reported.
       type: list
@@ -240,6 +241,7 @@ zookeeper:
     tls_only: false
     requires_authentication: false
     ruok: imok
+    probe_failure: null
     clients:
       - {address: 172.16.1.31, connections: 1, queued: 0, latency_max_ms: 253}
     current_latency_ms: 1

@@ -69,16 +69,17 @@ checks:
     subject: {kind: server}
     # 401 is an answer of a living server to someone without a token.
     fails_when: >-
-      not probe_lost and (not answers or http_status >= 500 or http_status == 404 or (known(reads_database) and not reads_database)
-      or (http_status == 200 and not http_json))
-    # The requests that were answered may have gone to another server behind the same address.
-    warns_when: probe_lost or http_status not in [200, 401]
+      not answers or http_status >= 500 or http_status == 404 or (known(reads_database) and not reads_database)
+      or (http_status == 200 and not http_json)
+    warns_when: (answers and known(probe_failure)) or http_status not in [200, 401]
     log: api
     message:
-      - when: probe_lost
-        text: one request to the API on {host} got no answer, but the others did
+      - when: &only_the_probe_failed answers and not known(http_status)
+        text: could not query the API on {host}, because {probe_failure}; it does serve clients
       - the API on {host} {trouble}
     remedy:
+      - when: *only_the_probe_failed
+        text: Leave the server running. If this recurs, look on {host} for a firewall rule on lo, a port that differs from its settings, or long pauses.
       - when: not running
         text: Start the API server on {host}.
       - when: not answers and any(one.program in ['cluster', 'tomcat'] and one.age_s < 120 for one in facts.processes)

@@ -80,12 +80,12 @@ checks:
     groups: [cassandra]
     subjects: facts.cassandra
     subject: {kind: server}
-    fails_when: (not native_answers and not probe_lost) or (known(native_transport) and not native_transport)
-    warns_when: probe_lost
+    fails_when: not native_answers or (known(native_transport) and not native_transport)
+    warns_when: &only_the_probe_failed native_answers and known(probe_failure)
     log: cassandra
     message:
-      - when: probe_lost
-        text: one CQL handshake with Cassandra on {host} got no answer, but nodetool reports that it serves CQL
+      - when: *only_the_probe_failed
+        text: could not query Cassandra on {host}, because {probe_failure}; it does serve clients
       - when: not config.start_native_transport
         text: "Cassandra on {host} does not serve CQL: start_native_transport is off"
       - when: not native_answers
@@ -94,8 +94,8 @@ checks:
     remedy:
       - when: not running
         text: Start Cassandra on {host}.
-      - when: probe_lost
-        text: Run again. If it recurs, look for long garbage collections in system.log on {host}.
+      - when: *only_the_probe_failed
+        text: Leave the server running. If this recurs, look on {host} for a firewall rule on lo, a port that differs from its settings, or long pauses.
       - when: not config.start_native_transport
         text: Run `nodetool enablebinary` on {host}, and set start_native_transport to true in cassandra.yaml.
       - when: any(one.program in ['cassandra'] and one.age_s < 120 for one in facts.processes)
@@ -126,7 +126,6 @@ checks:
         because: After a disk error, a node stops serving both clients and other nodes.
       - checks: [nsdb.cassandra.connect]
         join: server
-        from_warning: true
         because: The listen queue of a hung server fills up.
         when: [{effect: result, in: [timeout]}]
 

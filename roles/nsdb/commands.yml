@@ -44,3 +44,15 @@ commands:
     timeout: 15
     cap: 16384
     redact: table
+
+  - id: nsdb.remote_probes
+    label: the test requests from a client
+    describes: Whether a server that did not answer on its own host answers from here. Runs on one host for each such server.
+    groups: [compute, gateway]
+    rounds: [2]
+    needs: [remote_probes]
+    script: remote_probes.sh
+    lane: slow
+    timeout: 25
+    cap: 16384
+    redact: table

@@ -75,6 +75,7 @@ checks:
     skip_when: known(tls_only) and tls_only
     skip_reason: the server accepts only TLS
     fails_when: ruok not in ['imok', 'not_allowed'] and not (ruok in ['timeout', 'silent'] and known(serving) and serving)
+    warns_when: serving and known(probe_failure)
     info_when: ruok != 'imok'
     message:
       fail:
@@ -83,12 +84,14 @@ checks:
         - when: ruok == 'timeout'
           text: ZooKeeper does not answer ruok in time
         - ZooKeeper refuses connections (ruok)
+      warn: could not query ZooKeeper on {host}, because {probe_failure}; it does serve clients
       info:
         - when: ruok == 'not_allowed'
           text: ruok is not in the server's whitelist; its mode was checked instead
         - one ruok got no answer, but the server answered the next command and is serving
     log: zookeeper
     remedy:
+      warn: Leave the server running. If this recurs, look on {host} for a firewall rule on lo, a port that differs from its settings, or long pauses.
       fail: >-
         Read the ZooKeeper log on {host}, and check that the other servers have a quorum. Then run `service zookeeper restart`, which interrupts the
         connections of this server's clients.

@@ -53,7 +53,7 @@ class Api(TypedDict):
     kind: Annotated[ServerKind | None, "tomcat (up to 2015.06) or cluster (5.x)."]
     service: Annotated[str | None, "The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown."]
     answers: Annotated[bool | None, "It responds to HTTP requests."]
-    probe_lost: Annotated[bool | None, "The anonymous request got no answer in time, but those with a login read NSDB."]
+    probe_failure: Annotated[str | None, "Why a running server did not answer the anonymous request, as a clause; otherwise null."]
     http_status: Annotated[int | None, "HTTP status of an anonymous request to the API root."]
     http_json: Annotated[bool | None, "The response is JSON."]
     config: Config | None
@@ -88,7 +88,9 @@ _CONFIG = "api.config"
 _LOG = "api.log"
 
 _ZOOKEEPER_PORT = 2181
-_DEFAULT_PORTS = (8181, 8080)
+_CLUSTER_PORT = 8181
+_TOMCAT_PORT = 8080
+_DEFAULT_PORTS = (_CLUSTER_PORT, _TOMCAT_PORT)
 _SERVER_ERROR = 500
 _PROXY_ERRORS = (502, 503, 504)
 _DATABASE_ERRORS = ("Can not access topology information", "Resource read timeout")
@@ -126,7 +128,7 @@ def build(evidence: Evidence) -> Api:
         kind=server.kind,
         service=_service_name(evidence, log),
         answers=probe.answers,
-        probe_lost=None,
+        probe_failure=daemons.describe_no_answer(probe.no_answer, server.running),
         http_status=status,
         http_json=_is_json(probe.response, evidence.ended_early(_HTTP)),
         open=status == OK if status in (OK, UNAUTHORIZED) else None,
@@ -141,14 +143,16 @@ def build(evidence: Evidence) -> Api:
     )
     if probe.no_answer is None:
         api["trouble"] = _trouble_with_response(api, evidence.stdout(_HTTP), log)
+        if _reached_other_server(api):
+            api["probe_failure"] = "the local request reached a web server without the API"
     elif server.running and _waits_for_zookeeper(log):
         # A server that starts without ZooKeeper opens its port late (5.x) or at once (before), and waits.
         api["answers"] = False
+        api["probe_failure"] = None
         api["trouble"] = "is waiting for ZooKeeper"
     else:
         api["trouble"] = _trouble_without_response(probe)
     evidence.require_any(api, "nothing was collected about the API")
-    api["probe_lost"] = probe.no_answer in ("timeout", "silent") and api["reads_database"] is True
     return api
 
 
@@ -269,6 +273,13 @@ def _probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe
     if no_answer == "refused" and not daemons.refusal_is_conclusive(evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS):
         return _Probe(answers=None, no_answer=no_answer)
     return _Probe(answers=False, no_answer=no_answer)
+
+
+def _reached_other_server(api: Api) -> bool:
+    """Tell whether the probe found no API on the default port, which it prefers, while the clients use another port."""
+    lacks_api = api["http_status"] == NOT_FOUND or (api["http_status"] == OK and api["http_json"] is False)
+    default_port = _TOMCAT_PORT if api["kind"] == "tomcat" else _CLUSTER_PORT
+    return lacks_api and _client_port(api["config"]) not in (None, default_port)
 
 
 def _client_port(config: Config | None) -> int | None:

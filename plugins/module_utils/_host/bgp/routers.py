@@ -372,14 +372,14 @@ def _discard_borrowed_answers(evidence: Evidence, routers: list[Router]) -> None
             twins.remove(owners[0])
         for twin in twins:
             evidence.note_gap(f"{_SUMMARY}: {twin['namespace']} was answered by another namespace's daemon")
-            _forget_daemon(twin)
+            forget_daemon(twin)
 
 
 def _has_router_id_as_address(router: Router) -> bool:
     return any(cidr.split("/", 1)[0] == router["router_id"] for cidr in router["addresses"] or ())
 
 
-def _forget_daemon(router: Router) -> None:
+def forget_daemon(router: Router) -> None:
     """Make what the daemon reported unknown."""
     router["has_router"] = None
     router["router_id"] = None

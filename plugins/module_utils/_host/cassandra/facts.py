@@ -19,7 +19,7 @@ class Cassandra(Handshake, nodetool.Info, nodetool.Pools):
     """A Cassandra server."""
 
     running: Annotated[bool | None, "Cassandra is running."]
-    probe_lost: Annotated[bool | None, "The handshake got no answer in time, but nodetool reports that CQL is served."]
+    probe_failure: Annotated[str | None, "Why a running server did not answer the handshake, as a clause; otherwise null."]
     config: Config | None
     ring: Annotated[list[nodetool.RingMember] | None, "The nodes of the ring as this node sees them; null if not reported."]
     schema_versions: Annotated[
@@ -58,7 +58,7 @@ def build(evidence: Evidence) -> Cassandra:
         **thread_pools,
         # Not every server is called CassandraDaemon.
         running=handshake["native_answers"] or running,
-        probe_lost=None,
+        probe_failure=daemons.describe_no_answer(daemons.why_unanswered(evidence, _HANDSHAKE), running),
         config=config,
         ring=ring,
         schema_versions=_read_details(evidence, "describecluster", nodetool.parse_nodetool_describecluster),
@@ -66,7 +66,6 @@ def build(evidence: Evidence) -> Cassandra:
         compactions=_compactions(evidence),
     )
     evidence.require_any(server, "nothing was collected about Cassandra")
-    server["probe_lost"] = daemons.why_unanswered(evidence, _HANDSHAKE) in ("timeout", "silent") and info["native_transport"] is True
     return server
 
 

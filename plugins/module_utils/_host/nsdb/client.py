@@ -36,6 +36,11 @@ class Events(TypedDict):
     last_age_s: Annotated[float | None, "Age of the last occurrence, in seconds."]
 
 
+class RemoteProbe(TypedDict):
+    target: Annotated[str, "The server as service@address:port."]
+    served: Annotated[bool, "Its reply shows that it serves clients."]
+
+
 class Nsdb(TypedDict):
     """Connectivity to NSDB."""
 
@@ -50,12 +55,14 @@ class Nsdb(TypedDict):
         list[daemons.Connection] | None,
         "The result of connecting to each configured Cassandra server; null without a second round.",
     ]
+    remote_probes: Annotated[list[RemoteProbe] | None, "Requests to servers that did not answer on their own hosts; null if none was sent."]
     events: Events | None
 
 
 _SESSIONS = "nsdb.sessions"
 _ZOOKEEPER_CONNECT = "nsdb.zookeeper_connect"
 _CASSANDRA_CONNECT = "nsdb.cassandra_connect"
+_REMOTE_PROBES = "nsdb.remote_probes"
 _LOGS = ("agent.log", "api.log")
 
 _ZOOKEEPER_PORT = 2181
@@ -63,7 +70,7 @@ _ZOOKEEPER_PORT = 2181
 _EVENTS: dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
 
 
-@subsystem("nsdb", [_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, *_LOGS], groups=["compute", "gateway", "api"])
+@subsystem("nsdb", [_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, _REMOTE_PROBES, *_LOGS], groups=["compute", "gateway", "api"])
 def build(evidence: Evidence) -> Nsdb:
     """The host's open sessions, its attempts to connect, and the session events that it has logged."""
     sessions = _sessions(evidence)
@@ -75,11 +82,19 @@ def build(evidence: Evidence) -> Nsdb:
         sessions=sessions,
         zookeeper=zookeeper,
         cassandra=cassandra,
+        remote_probes=_remote_probes(evidence),
         event_log=_keeps_event_log(evidence, logs_by_command),
         events=_events(evidence, logs_by_command),
     )
     evidence.require_any(nsdb, "no data on NSDB connections was collected", besides="event_log")
     return nsdb
+
+
+def _remote_probes(evidence: Evidence) -> list[RemoteProbe] | None:
+    if not evidence.was_collected(_REMOTE_PROBES, round_number=2):
+        return None
+    results = re.findall(r"^(\S+) (served|failed)$", evidence.stdout(_REMOTE_PROBES, round_number=2), re.MULTILINE)
+    return [RemoteProbe(target=target, served=result == "served") for target, result in results]
 
 
 def _sessions(evidence: Evidence) -> list[Session] | None:

@@ -32,6 +32,11 @@ class Connection(TypedDict):
 
 # Why a TCP exchange got no answer; silent means connected, but no reply.
 NoAnswer = Literal["refused", "timeout", "silent"]
+NO_ANSWER_CLAUSES = {
+    "refused": "the local connection was refused",
+    "timeout": "the local connection timed out",
+    "silent": "the local request got no reply",
+}
 
 PROCESSES = "agent.processes"
 _SOCKETS = "underlay.sockets"
@@ -94,6 +99,13 @@ def why_unanswered(evidence: Evidence, command_id: str) -> NoAnswer | None:
     if not errors.strip() and output.exit_code in (0, 1):
         return "silent"
     return None
+
+
+def describe_no_answer(no_answer: NoAnswer | None, running: bool | None) -> str | None:
+    """Return why a probe failed, as a clause. Return None if it did not, or if the server is stopped."""
+    if no_answer is None or running is False:
+        return None
+    return NO_ANSWER_CLAUSES[no_answer]
 
 
 def refusal_is_conclusive(

@@ -46,6 +46,7 @@ class Zookeeper(Status):
         Ruok | None,
         "The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused or timeout.",
     ]
+    probe_failure: Annotated[str | None, "Why a running server answered no status command, as a clause; otherwise null."]
     clients: Annotated[list[Client] | None, "Clients with a session, by address; null if not reported."]
     limits: Limits | None
     current_latency_ms: Annotated[int | None, "How long a request takes now, in milliseconds; null if nothing shows it."]
@@ -111,6 +112,7 @@ def build(evidence: Evidence) -> Zookeeper:
         tls_only=tls_only,
         requires_authentication=_requires_authentication(evidence, config, log),
         ruok=ruok or unanswered.get(_RUOK),
+        probe_failure=None if replies or ruok else daemons.describe_no_answer(unanswered.get(_SRVR), running),
         clients=_clients(connections),
         current_latency_ms=latency.estimate(timed_ms, connections, srvr, second_status),
         limits=evidence.read_if_answered(_CONF, four_letter_words.parse_conf),
@@ -133,20 +135,19 @@ def _config(evidence: Evidence) -> Config | None:
     if truncated:
         text = complete_lines(text)  # "clientPort=218" may have been 2181
     files = sections_by_name(text, is_name=lambda name: name == "myid")
-    config = evidence.parse_section(_CONFIG, files.get(""), zoo_cfg.parse_config)
+    my_id_file = files.get("myid")
+    my_id = evidence.parse_section_if_any(_CONFIG, my_id_file, zoo_cfg.parse_my_id)
+    config = evidence.parse_section(_CONFIG, files.get(""), lambda zoo_text: zoo_cfg.parse_config(zoo_text, my_id))
     if config is None:
         evidence.note_gap(f"{_CONFIG}: zoo.cfg was not read")
         return None
-    my_id_file = files.get("myid")
     if truncated and my_id_file is None:
         # The server lines may have been truncated.
         config["servers"] = None
         return config
     if config["servers"] is None:
         evidence.note_gap(f"{_CONFIG}: the file with the list of servers (dynamicConfigFile) was not read")
-    if my_id_file is not None and my_id_file.text.strip():
-        config["my_id"] = evidence.parse_section(_CONFIG, my_id_file, zoo_cfg.parse_my_id)
-    elif config["servers"]:  # a standalone server needs no ID
+    if my_id is None and config["servers"]:  # a standalone server needs no ID
         evidence.note_gap(f"{_CONFIG}: the myid file was not read")
     return config
 

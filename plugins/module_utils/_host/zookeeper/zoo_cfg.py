@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ZooKeeper's configuration, 3.3 to 3.9: the Java properties in zoo.cfg, and the file myid."""
+"""Read ZooKeeper's configuration, 3.3 to 3.10: the Java properties in zoo.cfg, and the file myid."""
 
 from __future__ import annotations
 
@@ -41,18 +41,19 @@ _KNOWN = frozenset(
 )
 # Each is also a Java property, with "zookeeper." before it.
 AUTHENTICATION_SWITCHES = ("sessionRequireClientSASLAuth", "enforce.auth.enabled")
+_PLAIN, _TLS = 1, 2  # the positions of the client ports in a server line
 _SETTING = re.compile(r"(\w[\w.\-]*)(?:\s*[=:]\s*|\s+|$)(.*)")
 
 
-def parse_config(text: str) -> Parsed[Config]:
-    """zoo.cfg. Unset values are None, because the defaults depend on the version. So is my_id, which is in another file."""
+def parse_config(text: str, my_id: int | None = None) -> Parsed[Config]:
+    """Parse the zoo.cfg of the server with this ID. Unset values are None, because the defaults depend on the version."""
     scan = Scan(text)
     settings = read_settings(scan)
     config = Config(
         servers=_servers(settings),
-        my_id=None,
-        client_port=maybe_integer(settings.get("clientPort", "")) or _dynamic_client_port(settings),
-        secure_client_port=maybe_integer(settings.get("secureClientPort", "")),
+        my_id=my_id,
+        client_port=maybe_integer(settings.get("clientPort", "")) or _client_port(settings, _PLAIN, my_id),
+        secure_client_port=maybe_integer(settings.get("secureClientPort", "")) or _client_port(settings, _TLS, my_id),
         requires_authentication=any(settings.get(name, "").lower() == "true" for name in AUTHENTICATION_SWITCHES),
         data_dir=settings.get("dataDir"),
         data_log_dir=settings.get("dataLogDir"),
@@ -132,11 +133,13 @@ def _server(number: int, value: str) -> Server | None:
     }
 
 
-def _dynamic_client_port(settings: dict[str, str]) -> int | None:
-    """The client port from a server line of a dynamic configuration, when all agree."""
-    ports = set()
-    for name, value in settings.items():
-        if _SERVER.fullmatch(name) and ";" in value:
-            client_address = value.rpartition(";")[2]
-            ports.add(client_address.rpartition(":")[2])
-    return maybe_integer(ports.pop().strip()) if len(ports) == 1 else None
+def _client_port(settings: dict[str, str], position: int, my_id: int | None) -> int | None:
+    """Return a client port from the server's own line, or else the one that all lines agree on.
+
+    A line can end with ``;[address:]plain``, and since 3.10 with ``;[[address:]plain];[address:]tls``.
+    """
+    own_line = settings.get(f"server.{my_id}")
+    server_lines = [own_line] if own_line else [value for name, value in settings.items() if _SERVER.fullmatch(name)]
+    endpoints = (line.split(";")[position] for line in server_lines if line.count(";") >= position)
+    ports = {endpoint.rpartition(":")[2].strip() for endpoint in endpoints}
+    return maybe_integer(ports.pop()) if len(ports) == 1 else None

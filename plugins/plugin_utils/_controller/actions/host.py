@@ -19,7 +19,7 @@ from ....module_utils._host.collector.stream import DEADLINE_PASSED, Answer
 from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
-from ..record.record import DEADLINE_PASSED, AnswerState, Record
+from ..record.record import AnswerState, Record
 from ..run import common, readers
 from ..run import options as public
 from ..run.errors import one_line

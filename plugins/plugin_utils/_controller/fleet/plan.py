@@ -9,6 +9,7 @@ from typing import Any, cast
 
 from ....module_utils._host.collector.command import is_word
 from ..network.ip import host_of, is_everywhere
+from . import probe_failures
 from .agent import metadata
 from .builders import fleet_fact
 from .entry import Built, RoundTwo, about
@@ -44,6 +45,8 @@ def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: 
     api_addresses = list(_api_addresses(fleet))
     for name, server_pings in reachability.plan(fleet, round_two, api_addresses).items():
         round_two.setdefault(name, {}).update(_drop_invalid(server_pings))
+    for name, targets in probe_failures.plan_remote_probes(fleet).items():
+        round_two.setdefault(name, {}).update(_drop_invalid({"remote_probes": targets}))
     return round_two
 
 

@@ -15,6 +15,7 @@ from ..checks.evaluate import Evaluation
 from ..diagnosis.entries import change_entry
 from ..diagnosis.inputs import HostSummary
 from ..diagnosis.types import RecentChange, TimelineRow
+from ..fleet import probe_failures
 from ..fleet.index import Fleet, index_hosts
 from ..fleet.providers import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
@@ -83,6 +84,10 @@ class LoadedFacts:
 
     @cached_property
     def hosts(self) -> list[fleet.Host]:
+        return probe_failures.correct(self._hosts_as_collected, lambda: self.topology)
+
+    @cached_property
+    def _hosts_as_collected(self) -> list[fleet.Host]:
         return [fleet.Host(facts, self._is_look) for facts in facts_of_hosts(self.record, self.errors)]
 
     @cached_property
@@ -95,11 +100,11 @@ class LoadedFacts:
     def after(self, look: Record) -> LoadedFacts:
         """The facts as of a second look. A host that did not list all its links in that look keeps its earlier facts."""
         later = LoadedFacts(look, is_look=True)
-        renewed = {host.name: host for host in later.hosts if host.lists_all("links")}
+        renewed = {host.name: host for host in later._hosts_as_collected if host.lists_all("links")}
         later._first_record = self._first_record
         later.replaced = [host for host in self.hosts if host.name in renewed]
         later.renewed = set(renewed)
-        later.hosts = [renewed.get(host.name, host) for host in self.hosts]
+        later._hosts_as_collected = [renewed.get(host.name, host) for host in self.hosts]
         return later
 
     def indexed(self) -> Fleet:

@@ -303,6 +303,24 @@ function_fix:
   no_servers: add the hosts of the group {group} to the inventory and the run
   unknown: look up the failed command under "Not checked" in the report, correct it and run again
 
+# A server that did not answer our probe, and the evidence that it works.
+probe:
+  failed: could not query {service}, because {why}, although {evidence}
+  zookeeper: ZooKeeper
+  cassandra: Cassandra
+  api: the API
+  client: it answers the same request from another host
+  later: it answered in the second round
+  also_on: it may be serving, like {host}, where the same happened
+  topology: the topology was read from it
+  session: it keeps the session of {host} alive
+  in_sync: the leader has it in sync
+  followed: it may be the leader that the others follow
+  nodetool: nodetool shows CQL as enabled
+  ring: the other nodes see it as up
+  login: the requests with a login were answered
+  bgpd: could not query bgpd, because vtysh reached a daemon without a BGP router, although the agent's daemon has learned routes
+
 gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]
   one_not_checked: ["not checked: {what} ({hosts}): {reason}", "not checked: {what}: {reason}"]
@@ -1314,6 +1332,7 @@ drawing:
   interface: ["{address} on {device}", "link to {device}"]
   vip: ["balances {address} to {members}", "balances {address} to no member"]
   down: "{what} (down)"
+  later: it answered in the second round
   also_on: "also on {network}"
   disabled: disabled
   inactive: port inactive

@@ -204,7 +204,11 @@ def overrun(command, data):
 
 def host_with(*calls, run_id=""):
     remaining = list(calls)
-    action = Action(lambda command, data: remaining.pop(0)(command, data))
+
+    def call(command, data):
+        return remaining.pop(0)(command, data)
+
+    action = Action(call)
     action.said = []
     action.say = action.said.append
     return TaskHost(action, {}, HostOptions(), "compute1", ["compute"], run_id)

@@ -29,13 +29,12 @@ zookeeper_config() {
 }
 
 #:: zookeeper_port
-# zookeeper_port [FILE]: the configured client port, or 2181. Since 3.5 it can follow ";" in a server line.
+# zookeeper_port [FILE]: the configured plain client port, or 2181. Since 3.5 it can follow the first ";" in the server's own line, which
+# may be in a dynamic file. A second ";" is followed by the TLS port.
 zookeeper_port() {
   for c_file in "$@" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg; do
     [ -f "$c_file" ] && [ -r "$c_file" ] || continue
-    sed -n '
-      s/^[[:space:]]*clientPort[[:space:]]*=[[:space:]]*\([0-9][0-9]*\).*/\1/p
-      s/^[[:space:]]*server\.[0-9][^;]*;\(.*:\)\{0,1\}\([0-9][0-9]*\)[[:space:]]*$/\2/p' "$c_file" | tail -n 1 | grep . && return
+    awk -v root="$service_root" "$(include programs/zookeeper_port.awk)" "$c_file" | grep . && return
     break
   done
   echo 2181
@@ -44,6 +43,7 @@ zookeeper_port() {
 #:: zookeeper_at
 # zookeeper_at: the server's client address and port.
 zookeeper_at() {
+  find_service zookeeper
   listening "$(zookeeper_port "$(zookeeper_config)")"
 }
 

@@ -118,7 +118,7 @@ def _add_server_side(connection: ServerConnection, server: Host, service: _Servi
         connection.serves_itself = bool(server.zookeeper["serving"])
         connection.tls_only = bool(server.zookeeper["tls_only"])
     else:
-        connection.serves_itself = bool(server.cassandra["native_answers"] or server.cassandra["probe_lost"])
+        connection.serves_itself = bool(server.cassandra["native_answers"])
     if connection.result == "refused":
         connection.listens_at = listens_elsewhere(server, service, host_of(connection.key), port=connection.key.rpartition(":")[2])
 

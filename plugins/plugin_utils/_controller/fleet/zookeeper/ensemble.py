@@ -69,7 +69,7 @@ _NOT_ATTEMPTED = ("no_tool", "unresolved", None)  # results that say nothing abo
 
 @fleet_fact("ensemble_states")
 def build_ensemble_states(fleet: Fleet) -> Built[list[EnsembleState]]:
-    """Each ZooKeeper server's state, corrected by evidence from clients and other servers."""
+    """Each ZooKeeper server's state, corrected by evidence from the other servers."""
     servers = fleet.in_group("zookeeper")
     return _states(fleet, servers, count_voters(fleet, servers)), about(evidence=_STATUS_COMMAND_IDS)
 
@@ -132,15 +132,8 @@ def _have_no_sessions(fleet: Fleet, servers: list[Host]) -> bool | None:
 
 
 def _states(fleet: Fleet, servers: list[Host], voters: int) -> list[EnsembleState]:
-    """Each server's state in the ensemble: its own report, corrected by evidence from clients and other servers."""
+    """Each server's state in the ensemble: its own report, corrected by evidence from the other servers."""
     states = [_reported_state(host) for host in servers]
-    undecided = [state for state in states if state.serving is None]
-    if undecided:
-        in_use = _servers_with_sessions(fleet)
-        for state in undecided:
-            # Clients cannot hold sessions on a server that is not serving.
-            if state.host in in_use and fleet.by_name[state.host].facts["zookeeper"]:
-                state.serving = True
     leader = _leader_without_clients(fleet, states, voters)
     if leader:
         leader.mode = "leader"
@@ -168,7 +161,7 @@ def _reported_state(host: Host) -> EnsembleState:
         mode=zookeeper["mode"],
         serving=zookeeper["serving"],
         read_only=zookeeper["read_only"],
-        reason=host.why("zookeeper") if zookeeper["serving"] is None else None,
+        reason=host.why("zookeeper") if zookeeper["serving"] is None or zookeeper["probe_failure"] else None,
     )
 
 

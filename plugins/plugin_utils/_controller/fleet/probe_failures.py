@@ -1,0 +1,243 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Tell a failure of our own probe from an outage of the server.
+
+A running server that does not answer on its own host is probed again from a client in round 2. It then counts as:
+
+- serving, if it has served a client during this run. An open socket does not show that;
+- not serving, if the client's probe has failed too, and the same probe works on another server;
+- unknown, if indirect evidence says that it works, or the probe has only ever failed, even on a server that serves;
+- otherwise not serving.
+
+The facts of its host are corrected accordingly, before any check reads them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from itertools import cycle
+from typing import Any, Literal, NamedTuple, cast
+
+from ....module_utils._host.bgp.model import Router
+from ....module_utils._host.bgp.routers import forget_daemon
+from ....module_utils._host.facts import HostFacts
+from ....module_utils._host.services.daemons import NO_ANSWER_CLAUSES
+from ..network import ip
+from ..texts import t
+from ..topology.model import Topology
+from .bgp.daemons import without_prefix_length
+from .hosts import Host
+from .index import Fleet, index_hosts
+from .server_ports import api_port, cassandra_port, zookeeper_port
+from .underlay.routing import egress
+from .zookeeper.config import count_voters
+
+_BGP_PORT = 179
+_URL_HOST = re.compile(r"//(?:[^/@]*@)?\[?([^/\]]*?)\]?(?::[0-9]+)?(?:/|$)")
+
+
+class _Service(NamedTuple):
+    """A service with a probe. Its functions return evidence as a clause, or an empty string if there is none."""
+
+    name: Literal["zookeeper", "cassandra", "api"]
+    state_field: str  # the fact that says whether it serves
+    probed_fields: tuple[str, ...]  # other facts that a failed probe has made up
+    port: Callable[[Host], int]
+    proof: Callable[[Fleet, Host], str]
+    indication: Callable[[Fleet, Host], str]
+
+    def facts(self, host: Host) -> dict[str, Any]:
+        return cast(dict[str, Any], host.facts[self.name] or {})
+
+    def failure(self, host: Host) -> str:
+        return self.facts(host).get("probe_failure") or ""
+
+
+def correct(hosts: list[Host], topology: Callable[[], Topology]) -> list[Host]:
+    """Return the hosts, with copies of those whose facts rest on a failed probe. The topology is only loaded if there are any."""
+    if not any(map(_has_failed_probe, hosts)):
+        return hosts
+    fleet = index_hosts(hosts, topology())
+    corrected = {host.name: _correct_bgp(fleet, host) for host in hosts}
+    for service in _SERVICES:
+        for host, serves, evidence in _assess(fleet, service):
+            reason = t("probe.failed", service=t(f"probe.{service.name}"), why=service.failure(host), evidence=evidence)
+            changes = {**dict.fromkeys(service.probed_fields), service.state_field: serves}
+            corrected[host.name] = _with_facts(corrected[host.name], service.name, changes, reason)
+    return list(corrected.values())
+
+
+def plan_remote_probes(fleet: Fleet) -> dict[str, list[str]]:
+    """Return the targets, as service@address:port, by the agent that probes them in round 2."""
+    failed = [(service, host) for service in _SERVICES for host in fleet.in_group(service.name) if service.failure(host)]
+    servers = {host.name for _service, host in failed}
+    clients = [host for host in fleet.agents if host.nsdb["sessions"] and host.name not in servers]
+    targets: dict[str, list[str]] = {}
+    for (service, host), client in zip(failed, cycle(clients)):
+        endpoint = _endpoint(fleet, service, host, client)
+        if endpoint:
+            targets.setdefault(client.name, []).append(f"{service.name}@{endpoint}")
+    return targets
+
+
+def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:
+    """Return address:port as the client is configured, or else the server's address on the network of NSDB."""
+    configured = [] if service.name == "api" else client.servers(service.name)
+    for endpoint in configured:
+        if fleet.whose(ip.host_of(endpoint)) == host.name:
+            return endpoint
+    for session in client.nsdb["sessions"] or ():
+        if address := egress(host, ip.host_of(session["server"])).source:
+            return f"{address}:{service.port(host)}"
+    return ""
+
+
+def _has_failed_probe(host: Host) -> bool:
+    return any(service.failure(host) for service in _SERVICES) or bool(_daemons_without_router(host))
+
+
+def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None, str]]:
+    """Yield each server whose failed probe does not show an outage, with True if it serves or None if unknown, and the evidence."""
+    servers = fleet.in_group(service.name)
+    failed = list(filter(service.failure, servers))
+    remote_results = _remote_results(fleet, service)
+    proofs = {host.name: t("probe.client") if remote_results.get(host.name) else service.proof(fleet, host) for host in failed}
+    works_locally = any(service.facts(host).get(service.state_field) for host in servers if host not in failed)
+    works_somewhere = works_locally or any(remote_results.values())
+    serving = [name for name, proof in proofs.items() if proof]
+    for host in failed:
+        is_confirmed = works_somewhere and remote_results.get(host.name) is False
+        if proofs[host.name]:
+            yield host, True, proofs[host.name]
+        elif is_confirmed or service.failure(host) == NO_ANSWER_CLAUSES["refused"]:
+            continue
+        elif indication := service.indication(fleet, host):
+            yield host, None, indication
+        elif serving and not works_locally:
+            yield host, None, t("probe.also_on", host=serving[0])
+
+
+def _remote_results(fleet: Fleet, service: _Service) -> dict[str | None, bool]:
+    results = {}
+    for client in fleet.agents:
+        for probe in client.nsdb["remote_probes"] or ():
+            name, _at, endpoint = probe["target"].partition("@")
+            if name == service.name:
+                results[fleet.whose(ip.host_of(endpoint))] = probe["served"]
+    return results
+
+
+def _with_facts(host: Host, subsystem: str, changes: dict[str, Any], reason: str) -> Host:
+    facts: dict[str, Any] = dict(host.facts)
+    facts[subsystem] = {**facts[subsystem], **changes}
+    facts["about"] = {**host.about, subsystem: {**host.about[subsystem], "state": "partial", "reason": reason}}
+    return Host(cast(HostFacts, facts), host.is_asked_again)
+
+
+# --- ZooKeeper
+
+
+def _zookeeper_proof(fleet: Fleet, host: Host) -> str:
+    if host.zookeeper["outstanding_again"] is not None:
+        return t("probe.later")
+    origin = fleet.topology.origin
+    if origin.reading is None or not fleet.topology.hosts.was_read:
+        return ""
+    if fleet.whose(ip.host_of(origin.reading.server or ""), says=origin.host) == host.name:
+        return t("probe.topology")
+    if _leader_counts_silent_followers(fleet) is False:
+        return ""  # a session outlives the server's last reply by its timeout
+    for agent in fleet.agents:
+        registered = fleet.topology.hosts.get(agent.host_id or "")
+        used_servers = {fleet.whose(ip.host_of(session["server"]), says=agent.name) for session in agent.nsdb["sessions"] or ()}
+        if registered and registered.alive and used_servers == {host.name}:
+            return t("probe.session", host=agent.name)
+    return ""
+
+
+def _zookeeper_indication(fleet: Fleet, _host: Host) -> str:
+    """Accept a place in the quorum only if no client has run round 2. A server whose client threads have died keeps its place."""
+    if any(agent.nsdb["zookeeper"] for agent in fleet.agents):
+        return ""
+    if _leader_counts_silent_followers(fleet):
+        return t("probe.in_sync")
+    servers = fleet.in_group("zookeeper")
+    modes = [server.zookeeper["mode"] for server in servers]
+    may_be_leader = "follower" in modes and "leader" not in modes and len(servers) >= count_voters(fleet, servers)
+    return t("probe.followed") if may_be_leader else ""
+
+
+def _leader_counts_silent_followers(fleet: Fleet) -> bool | None:
+    """Tell whether the leader has all voters in sync, except those that are known not to serve. Return None without its count."""
+    servers = fleet.in_group("zookeeper")
+    down = sum(server.zookeeper["serving"] is False and not server.zookeeper["probe_failure"] for server in servers)
+    for server in servers:
+        if server.zookeeper["followers_synced"] is not None:
+            return server.zookeeper["followers_synced"] >= count_voters(fleet, servers) - 1 - down
+    return None
+
+
+# --- Cassandra
+
+
+def _cassandra_proof(_fleet: Fleet, _host: Host) -> str:
+    return ""  # nodetool shows that CQL is enabled, but not that it is answered
+
+
+def _cassandra_indication(fleet: Fleet, host: Host) -> str:
+    if host.cassandra["native_transport"] is not None:
+        return t("probe.nodetool") if host.cassandra["native_transport"] else ""
+    members = (member for other in fleet.in_group("cassandra") if other is not host for member in other.cassandra["ring"] or ())
+    views = {member["up"] for member in members if fleet.named(member["address"]) == host.name}
+    return t("probe.ring") if views == {True} else ""
+
+
+# --- the API
+
+
+def _api_proof(fleet: Fleet, host: Host) -> str:
+    """Accept the requests with a login, unless they may have gone through a load balancer to another server."""
+    config = host.api["config"]
+    url_host = _URL_HOST.search(config["client_api_url"] or "") if config else None
+    is_own_url = url_host is not None and fleet.whose(url_host[1], says=host.name) == host.name
+    return _api_indication(fleet, host) if is_own_url else ""
+
+
+def _api_indication(_fleet: Fleet, host: Host) -> str:
+    return t("probe.login") if host.api["reads_database"] else ""
+
+
+_SERVICES = (
+    _Service("zookeeper", "serving", ("ruok",), zookeeper_port, _zookeeper_proof, _zookeeper_indication),
+    _Service("cassandra", "native_answers", (), cassandra_port, _cassandra_proof, _cassandra_indication),
+    _Service("api", "answers", ("http_status", "http_json", "open", "trouble"), api_port, _api_proof, _api_indication),
+)
+
+
+# --- bgpd: without a reply its sessions are unknown anyway, but vtysh can also reach the host's own, unconfigured daemon
+
+
+def _daemons_without_router(host: Host) -> list[Router]:
+    bgp = host.facts["bgp"]
+    return [daemon for daemon in bgp["routers"] if daemon["daemon_pids"] and daemon["has_router"] is False] if bgp else []
+
+
+def _correct_bgp(fleet: Fleet, host: Host) -> Host:
+    bgp = host.facts["bgp"]
+    working = [daemon for daemon in _daemons_without_router(host) if _learns_routes(fleet, host, daemon)]
+    if bgp is None or not working:
+        return host
+    daemons = [daemon.copy() for daemon in bgp["routers"]]
+    for daemon in daemons:
+        if daemon in working:
+            forget_daemon(daemon)
+    return _with_facts(host, "bgp", {"routers": daemons}, t("probe.bgpd"))
+
+
+def _learns_routes(fleet: Fleet, host: Host, daemon: Router) -> bool:
+    """Tell whether NSDB has routes from the daemon. They can outlast it, so it must also listen, which it only does with a router."""
+    addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
+    ports = {port.id for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses}
+    has_routes = any(route.learned and route.port_id in ports for route in fleet.topology.routes.known)
+    return has_routes and host.is_listening(_BGP_PORT, daemon["namespace"]) is True
