@@ -224,6 +224,7 @@ bgp:
                 direction: {description: in or out., type: str}
                 network: {description: The network in CIDR notation., type: str}
                 filter: {description: 'The kind and name of the filter, such as prefix-list PUBLIC.', type: str}
+        timed_out: {description: Whether vtysh waited for this daemon until its timeout., type: bool}
         has_router: {description: Whether the daemon has a BGP router configured; null if it did not answer., type: bool}
     namespaces: {description: 'All network namespaces of the host, sorted; null when they were not listed.', type: list,
       elements: str}
@@ -284,6 +285,7 @@ bgp:
             - {address: 203.0.113.2, remote_as: 64512, shutdown: false}
           networks: [198.51.100.0/24]
           denials: []
+        timed_out: false
         has_router: true
     namespaces: [bgp-b1f0437]
     log:

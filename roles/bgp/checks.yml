@@ -306,13 +306,15 @@ checks:
     subjects: fleet.bgp_routers
     subject: {kind: namespace, name: namespace}
     none_reason: no gateway has a BGP namespace
-    fails_when: daemons < 1 or (by_agent and known(daemon.has_router) and not daemon.has_router)
+    fails_when: daemons < 1 or hangs or (by_agent and known(daemon.has_router) and not daemon.has_router)
     warns_when: daemons > 1
     log: bgp
     message:
       fail:
         - when: daemons < 1
           text: no BGP daemon is running in {namespace}
+        - when: hangs
+          text: the BGP daemon in {namespace} does not answer, and NSDB has neither a session nor a route from it
         - the BGP daemon in {namespace} has no AS number or peers
       warn: several BGP daemons are running in {namespace}
     remedy:

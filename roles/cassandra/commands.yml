@@ -26,6 +26,7 @@ commands:
     describes: The answer to a CQL OPTIONS request on the native port.
     groups: [cassandra]
     command: printf '\004\000\000\000\005\000\000\000\000' | say $(cassandra_at)
+    timeout: 8    # longer than `say` waits for a connection
     cap: 65536
     redact: table
 

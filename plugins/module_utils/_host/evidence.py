@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Callable, Collection, Iterable, Literal, Mapping, Optional, Sequence, Tuple, TypeVar
 
+from .collector.command import DEADLINE_PASSED
 from .parsing.lines import strip_ansi
 from .parsing.memo import memoised
 from .parsing.parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
@@ -141,6 +142,11 @@ class Evidence:
     def failed(self, command_id: str) -> bool:
         """Whether the command has an exit code other than 0."""
         return self.exit_code(command_id) not in (0, None)
+
+    def timed_out(self, command_id: str) -> bool:
+        """Tell whether the command has used up its own timeout, and not only the rest of the host's deadline."""
+        output = self.output(command_id)
+        return output is not None and output.state == "timeout" and not (output.reason or "").startswith(DEADLINE_PASSED)
 
     def ended_early(self, command_id: str) -> bool:
         """Whether the command's round 1 output is incomplete: it hit its size limit, or the command did not finish."""

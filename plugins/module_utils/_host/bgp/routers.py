@@ -83,6 +83,12 @@ class _Namespace:
         by_namespace = self._sections_by_command.get(command_id) or {}
         return by_namespace.get(self.name)
 
+    def timed_out(self, command_id: str) -> bool:
+        """Tell whether the command timed out while it was waiting for this namespace, whose section is then the last one, and empty."""
+        printed = list((self._sections_by_command.get(command_id) or {}).values())
+        is_waiting = any(last.name == self.name and not last.text.strip() for last in printed[-1:])
+        return is_waiting and self.evidence.timed_out(command_id)
+
     def reports_no_router(self, command_id: str) -> bool:
         section = self.section(command_id)
         return section is not None and _NO_ROUTER.match(section.text.strip()) is not None
@@ -251,6 +257,7 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
         paths=None if paths is None else paths["routes"],
         zebra=_zebra(namespace.evidence, namespace.section(_ZEBRA)),
         configured=None if config is None else _configured(config, namespace),
+        timed_out=namespace.timed_out(_SUMMARY),
         has_router=None,
     )
     if summary:

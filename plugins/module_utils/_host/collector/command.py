@@ -12,6 +12,8 @@ Group = Literal["compute", "gateway", "zookeeper", "cassandra", "api"]
 GROUPS: tuple[Group, ...] = get_args(Group)
 
 State = Literal["ok", "failed", "timeout", "killed", "abandoned", "not_run"]
+# Prefix of the reason of a command that only needed more time.
+DEADLINE_PASSED = "the host deadline passed"
 
 # The kinds of output. redaction/outputs.py has the filters of each, and docs/internals/redaction.md describes them.
 Redaction = Literal[

@@ -60,7 +60,7 @@ COMMANDS: list[dict[str, Any]] = [
      'settings': ('cluster_name', 'seeds', '*_address', '*_interface', 'native_transport_port', 'storage_port',
                   'start_native_transport', 'endpoint_snitch', 'seed_provider', 'JMX_PORT', 'MAX_HEAP_SIZE', 'HEAP_NEWSIZE',
                   'num_tokens', 'partitioner', 'data_file_directories', 'commitlog_directory')},
-    {'id': 'cassandra.native_handshake', 'timeout_s': 5, 'cap_bytes': 65536, 'redact': 'table', 'scrub': ()},
+    {'id': 'cassandra.native_handshake', 'timeout_s': 8, 'cap_bytes': 65536, 'redact': 'table', 'scrub': ()},
     {'id': 'cassandra.log', 'timeout_s': 8, 'cap_bytes': 98304, 'redact': 'log', 'scrub': ('ini_secrets',)},
     {'id': 'cassandra.nodetool_status', 'timeout_s': 15, 'cap_bytes': 262144, 'redact': 'java_tool', 'scrub': ()},
     {'id': 'cassandra.nodetool_details', 'timeout_s': 20, 'cap_bytes': 131072, 'redact': 'java_tool', 'scrub': ()},
@@ -1040,7 +1040,7 @@ SCRIPT: str = (
     '5\nc_run 2 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments$nl$c_sed_xml_secrets"\'\nc_run 4 500 32769\nc_run 5 5'
     '00 4097\nc_run 6 500 65537\nc_run 8 500 65537\nc_run 11 500 65537 \'c_scrub "$c_sed_config_secrets$nl$c_sed_xml_secrets"\'\nc_run 12 8'
     '00 131073 \'c_scrub "$c_sed_ini_secrets"\'\nc_run 13 500 65537\nc_run 14 500 262145\nc_run 15 500 262145\nc_run 16 500 65537\nc_run 22'
-    ' 500 262145 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 23 500 65537\nc_run 27 500 131073\nc_run 29 1000 163'
+    ' 500 262145 \'c_scrub "$c_sed_config_secrets$nl$c_sed_process_arguments"\'\nc_run 23 800 65537\nc_run 27 500 131073\nc_run 29 1000 163'
     '85\nc_run 35 500 16385\nc_run 36 500 1048577\nc_run 37 500 524289\nc_run 38 500 262145\nc_run 39 500 262145\nc_run 41 500 131073\nc_ru'
     'n 44 500 1048577\nc_run 45 500 262145\nc_run 46 500 524289\nc_run 47 500 524289\nc_run 52 500 524289\nc_run 53 500 524289\nc_run 55 50'
     '0 65537 \'c_scrub "$c_sed_config_secrets"\'\nc_run 56 500 4097\nc_run 57 500 65537\nc_run 58 500 131073\nc_run 59 500 4097\nc_run 60 5'

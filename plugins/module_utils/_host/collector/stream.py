@@ -15,12 +15,10 @@ from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
 from ..parsing.strings import sent_bytes
-from .command import Command, Output, State
+from .command import DEADLINE_PASSED, Command, Output, State
 
 # Prefix of the reason when the remote shell exits without running the collector.
 NOT_RUN = "the remote shell did not run the collector"
-# Prefix of the reason of a command that only needed more time.
-DEADLINE_PASSED = "the host deadline passed"
 
 # Reaching the size limit causes SIGPIPE, which is not a failure.
 _SIGPIPE = 141

@@ -184,6 +184,9 @@ def _has_refused_a_client(log: log_summary.Log, within_s: int) -> bool:
 
 def _unanswered_commands(evidence: Evidence, running: bool | None, config: Config | None) -> dict[str, daemons.NoAnswer]:
     """Why status commands got no answer. Leaves out refusals if the server may be listening on another address."""
+    # Once the listen queue of a hung server is full, connecting takes as long as each command may.
+    if running and all(evidence.timed_out(command_id) and not evidence.stdout(command_id) for command_id in _STATUS_COMMANDS):
+        return dict.fromkeys(_STATUS_COMMANDS, "timeout")
     unanswered: dict[str, daemons.NoAnswer] = {}
     for command_id in _STATUS_COMMANDS:
         reason = daemons.why_unanswered(evidence, command_id)

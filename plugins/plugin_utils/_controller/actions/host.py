@@ -14,8 +14,8 @@ from msgspec import structs
 
 from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import script
-from ....module_utils._host.collector.command import Command, Output
-from ....module_utils._host.collector.stream import DEADLINE_PASSED, Answer
+from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, Output
+from ....module_utils._host.collector.stream import Answer
 from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ..host_access import REFUSALS, TOO_SLOW, access_problem

@@ -22,8 +22,8 @@ from typing import Any
 from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailure, AnsibleError
 
 from ....module_utils._host.collector import script
-from ....module_utils._host.collector.command import Command, Params
-from ....module_utils._host.collector.stream import DEADLINE_PASSED, NOT_RUN, Answer, decode
+from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, Params
+from ....module_utils._host.collector.stream import NOT_RUN, Answer, decode
 from ..host_access import BECOME_TIMEOUT, NO_OUTPUT, SUDO_RS_PROMPT
 from ..run.errors import printable
 from . import interrupted_call

@@ -26,7 +26,7 @@ from ....module_utils._host.services.daemons import NO_ANSWER_CLAUSES
 from ..network import ip
 from ..texts import t
 from ..topology.model import Topology
-from .bgp.daemons import without_prefix_length
+from .bgp.daemons import works_in_nsdb
 from .hosts import Host
 from .index import Fleet, index_hosts
 from .server_ports import api_port, cassandra_port, zookeeper_port
@@ -139,7 +139,7 @@ def _with_facts(host: Host, subsystem: str, changes: dict[str, Any], reason: str
 
 
 def _zookeeper_proof(fleet: Fleet, host: Host) -> str:
-    if host.zookeeper["outstanding_again"] is not None:
+    if host.zookeeper["outstanding_again"] is not None or host.zookeeper["current_latency_ms"] is not None:
         return t("probe.later")
     origin = fleet.topology.origin
     if origin.reading is None or not fleet.topology.hosts.was_read:
@@ -225,7 +225,7 @@ def _daemons_without_router(host: Host) -> list[Router]:
 
 def _correct_bgp(fleet: Fleet, host: Host) -> Host:
     bgp = host.facts["bgp"]
-    working = [daemon for daemon in _daemons_without_router(host) if _learns_routes(fleet, host, daemon)]
+    working = [daemon for daemon in _daemons_without_router(host) if _speaks_bgp(fleet, host, daemon)]
     if bgp is None or not working:
         return host
     daemons = [daemon.copy() for daemon in bgp["routers"]]
@@ -235,9 +235,6 @@ def _correct_bgp(fleet: Fleet, host: Host) -> Host:
     return _with_facts(host, "bgp", {"routers": daemons}, t("probe.bgpd"))
 
 
-def _learns_routes(fleet: Fleet, host: Host, daemon: Router) -> bool:
-    """Tell whether NSDB has routes from the daemon. They can outlast it, so it must also listen, which it only does with a router."""
-    addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
-    ports = {port.id for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses}
-    has_routes = any(route.learned and route.port_id in ports for route in fleet.topology.routes.known)
-    return has_routes and host.is_listening(_BGP_PORT, daemon["namespace"]) is True
+def _speaks_bgp(fleet: Fleet, host: Host, daemon: Router) -> bool:
+    """Tell whether NSDB shows the daemon at work. Its routes can outlast it, so it must also listen, which it only does with a router."""
+    return bool(works_in_nsdb(fleet, daemon) and host.is_listening(_BGP_PORT, daemon["namespace"]))

@@ -30,7 +30,7 @@ from ..diagnosis.types import (
 )
 from ..diagnosis.verdict import coverage, headline, witnesses
 from ..diagnosis.wording import label, not_checked, perhaps_from
-from ..host_access import access_fix, access_problem
+from ..host_access import access_problem
 from ..record.playbooks import playbook_named
 from ..texts import t
 from ..texts.clauses import split_details, without_names
@@ -48,7 +48,7 @@ _DETAIL_LINES = 4  # a quoted message ends with its exception, which says the mo
 _ADDRESS = re.compile(r"\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
 _KINDS = 4  # kinds of symptoms per cause
 _SUSPECTS = 2  # unevaluated checks that could explain a cause
-_SILENT = 4  # reasons for which hosts did not answer
+_SILENT = 2  # reasons for which hosts did not answer
 _UNKNOWN = 2
 _WARNINGS = 3
 _WARNING_LINES = 3  # without a cause, warnings are the only lead
@@ -328,11 +328,14 @@ class _Screen(Page):
             masked_reason = _ADDRESS.sub("…", entry["reason"].replace(entry["host"], "…"))
             by_reason.setdefault((entry["state"], masked_reason), []).append(entry)
         omitted = []
+        shown_problems: set[str | None] = set()
         for number, ((state, masked_reason), entries) in enumerate(by_reason.items()):
-            if number < _SILENT:
+            problem = access_problem(state, entries[0]["reason"])
+            if number < _SILENT or problem not in shown_problems:
                 self.put(" !  ", _silent_text(state, masked_reason, entries), "yellow", most=2)
-                if entries[0]["host"] not in advised and access_problem(state, masked_reason) != "silent":
-                    self.fix(access_fix(state, masked_reason))
+                if entries[0]["host"] not in advised and problem not in ("silent", *shown_problems):
+                    self.fix(t(f"gap.{problem}_fix"))
+                shown_problems.add(problem)
             else:
                 omitted += [entry["host"] for entry in entries]
         if omitted:

@@ -310,7 +310,7 @@ probe:
   cassandra: Cassandra
   api: the API
   client: it answers the same request from another host
-  later: it answered in the second round
+  later: it answered a later request
   also_on: it may be serving, like {host}, where the same happened
   topology: the topology was read from it
   session: it keeps the session of {host} alive
@@ -319,7 +319,7 @@ probe:
   nodetool: nodetool shows CQL as enabled
   ring: the other nodes see it as up
   login: the requests with a login were answered
-  bgpd: could not query bgpd, because vtysh reached a daemon without a BGP router, although the agent's daemon has learned routes
+  bgpd: could not query bgpd, because vtysh reached a daemon without a BGP router, although NSDB has routes or sessions of the agent's daemon
 
 gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]
@@ -1332,7 +1332,7 @@ drawing:
   interface: ["{address} on {device}", "link to {device}"]
   vip: ["balances {address} to {members}", "balances {address} to no member"]
   down: "{what} (down)"
-  later: it answered in the second round
+  later: it answered a later request
   also_on: "also on {network}"
   disabled: disabled
   inactive: port inactive

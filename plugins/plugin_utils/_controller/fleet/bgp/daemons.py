@@ -131,3 +131,14 @@ def has_peers(fleet: Fleet, router_id: str) -> bool | None:
     """Whether a router of 5.x has a BGP peer; None if its list was not read. Without one, the agent starts no daemon."""
     peers = fleet.topology.routers.resolve(router_id).bgp_peers
     return certain(bool(peers.known), peers.is_whole)
+
+
+def works_in_nsdb(fleet: Fleet, daemon: Daemon) -> bool | None:
+    """Tell whether the agent has published a learned route or an established session of the daemon. Return None if that is unknown."""
+    addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
+    ports = {port.id: port for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses}
+    has_routes = any(route.learned and route.port_id in ports for route in fleet.topology.routes.known)
+    has_session = any(session.state in WORKING_STATES for port in ports.values() for session in port.bgp_sessions or ())
+    # Only 5.x keeps the state of sessions with the port.
+    is_complete = bool(ports and nsdb_lists_as_numbers(fleet)) and fleet.has_read_nsdb and fleet.is_complete()
+    return certain(has_routes or has_session, is_complete)

@@ -27,6 +27,7 @@ from .daemons import (
     peers_of,
     why_daemons_are_unknown,
     without_prefix_length,
+    works_in_nsdb,
 )
 from .route_stages import Stop, default_route_stop
 
@@ -39,6 +40,7 @@ class BgpRouter(HostEntry, kw_only=True):
     uplink_port: Annotated[str | None, "UUID of the virtual port that the daemon speaks from; null unless exactly one is known."] = None
     uplink: Annotated[str | None, "The interface of the host that this port is bound to."] = None
     daemons: Annotated[int | None, "BGP daemons in it."] = None
+    hangs: Annotated[bool, "The daemon does not answer vtysh, and NSDB has neither a session nor a route from it."] = False
     links: Annotated[int | None, "Interfaces that the agent made in it: one for the sessions, one for configuring the daemon."] = None
     links_down: Annotated[list[str] | None, "Those of them that are down."] = None
     cut_off: Annotated[bool | None, "The interface that carries its sessions is missing, down or without an address."] = None
@@ -111,6 +113,7 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
         generation=host.info["generation"],
         lost_peers=_lost_peers(fleet, host, daemon),
         daemon=daemon,
+        hangs=daemon["timed_out"] and works_in_nsdb(fleet, daemon) is False,
         nsdb_as=_local_as_in_nsdb(daemon, port_numbers),
         numbers_told=by_agent and nsdb_lists_as_numbers(fleet),
         refused_as_peers=_peers_refused_for_as(host, daemon),
