@@ -275,6 +275,7 @@ def _ntpd_status(peers: list[ListedSource]) -> SyncStatus:
 def _ntpd_rs_status(status: NtpdRsStatus) -> SyncStatus:
     """Derive the status of ntpd-rs. The source with the median offset stands for those that it combines."""
     sources = status["sources"]
+    # It keeps its last stratum after it has lost all sources.
     has_lost_all = bool(sources) and all(source["reach"] == 0 for source in sources)
     if status["stratum"] == _UNSYNCHRONISED_STRATUM or has_lost_all:
         return _status("ntpd-rs", synced=False)

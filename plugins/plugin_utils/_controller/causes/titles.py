@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from ..check_files import ByCheck
 from ..check_files.definition import Outage, Traits
+from ..host_access import REFUSALS
 from ..model import Finding
 from ..texts import catalogue, t
 from ..texts.clauses import mentions, split_details, without_names
@@ -39,6 +40,8 @@ def _statement(group: FindingGroup, traits: ByCheck[Traits], observers: _Observe
     match group.rule:
         case "" if rule := traits[first.check].needs_confirmation:
             witnesses = sorted(observers.get(first.check, {}).get(first.subject.host, ()))
+            if first.values.get("problem") in REFUSALS:
+                return t("title.up_but_cut_off", host=first.subject.host, witnesses=listed(witnesses))
             return rule.title.format(host=first.subject.host, witnesses=listed(witnesses))
         case "":
             return _with_host(first)

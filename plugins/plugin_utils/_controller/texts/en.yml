@@ -207,6 +207,7 @@ table:
   more: -v shows all the data. A dash means none, and ? means not reported.
 
 title:
+  up_but_cut_off: "{host} is up, but {witnesses} cannot reach it, and this run has no access to it"
   more: ["{title} (and {n} more)", "{title}"]
   also: "{title} (also {names})"
   names: "{names} and {n} more"

@@ -274,6 +274,7 @@ class TestClock:
     def test_ntpd_rs(self) -> None:
         assert self.clock("### ntp-ctl\n" + fixture("ntp_ctl", "1.9")) == ("ntpd-rs", True, "172.16.1.5")
         assert self.clock("### ntp-ctl\n" + fixture("ntp_ctl", "1.9_no_source")) == ("ntpd-rs", False, None)
+        assert self.clock("### ntp-ctl\n" + fixture("ntp_ctl", "1.9_source_lost")) == ("ntpd-rs", False, None)
 
     def test_systemd_does_not_speak_for_ntpd_rs(self) -> None:
         assert self.clock("### ntp-ctl\n### running\nntp-daemon\n### timedatectl\nSystem clock synchronized: yes\n") == (None, None, None)

@@ -1,0 +1,116 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Break each probe on the healthy fleet, and keep the run out of its hosts."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import report
+from test_cases import HERE, Fleets, fleets, write_record  # noqa: F401, a fixture
+
+WORDS = [f"zookeeper.{word}" for word in ("ruok", "srvr", "mntr", "isro", "cons", "conf")]
+SILENCE = {"regex": [["(?s).+", ""]], "state": "failed", "rc": 1}
+# By host: the commands to break, the remote probe that follows, and the check. zk2 has no clients.
+PROBES = {
+    "zk2": (WORDS, "zookeeper@172.16.2.12:2181", "zookeeper.ruok"),
+    "cas1": (["cassandra.native_handshake"], "cassandra@172.16.1.16:9042", "cassandra.native_port"),
+    "api1": (["api.http", "topology.rest"], "api@172.16.1.21:8181", "api.http"),
+}
+
+
+@pytest.fixture
+def edited(tmp_path: Path, fleets: Fleets) -> Any:  # noqa: F811
+    def write(*edits: dict[str, Any], base: str = "healthy") -> Record:
+        write_record(HERE, {"base": base, "edits": edits}, tmp_path / "record", fleets)
+        return Record.open(tmp_path / "record")
+
+    return write
+
+
+def silenced(host: str, command_ids: list[str]) -> list[dict[str, Any]]:
+    return [{"hosts": [host], "item": command_id, **SILENCE} for command_id in command_ids]
+
+
+def causes(diagnosis: Any) -> list[str]:
+    return [finding["check"] for cause in diagnosis["causes"] for finding in cause["findings"]]
+
+
+def shut_out(record: Record, host: str, state: Any, reason: str) -> None:
+    shutil.rmtree(record.path / "hosts" / host)
+    record.write_answer(host, record.planned(host).groups, 1, state, reason, ())
+
+
+@pytest.mark.parametrize("result", ["served", "failed"])
+@pytest.mark.parametrize("host", PROBES)
+def test_a_client_decides_whether_a_silent_server_is_down(host: str, result: str, edited: Any) -> None:
+    command_ids, target, check = PROBES[host]
+    record = edited(*silenced(host, command_ids))
+    assert pipeline.plan(record).params["compute1"]["remote_probes"] == [target]
+    record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout=f"{target} {result}\n")])
+    diagnosis = pipeline.diagnose(Record.open(record.path))
+    assert causes(diagnosis) == ([] if result == "served" else [check])
+    assert ("could not query" in screen(diagnosis, 200)) is (result == "served")
+
+
+def test_nodetool_alone_does_not_make_a_silent_cassandra_healthy(edited: Any) -> None:
+    diagnosis = pipeline.diagnose(edited(*silenced("cas1", ["cassandra.native_handshake"])))
+    assert not diagnosis["causes"]
+    assert any("could not query Cassandra" in group["reason"] for group in diagnosis["unknown"])
+
+
+@pytest.mark.parametrize(("followers", "expected"), [(2, []), (1, ["zookeeper.ruok"])])
+def test_sessions_do_not_speak_for_a_follower_that_the_leader_has_lost(followers: int, expected: list[str], edited: Any) -> None:
+    elsewhere = {"hosts": ["api1"], "item": "topology.nsdb", "replace": [["172.16.1.11:2181", "172.16.2.12:2181"]]}
+    count = {"hosts": ["zk3"], "item": "zookeeper.mntr", "replace": [["synced_followers\t2", f"synced_followers\t0{followers}"]]}
+    assert causes(pipeline.diagnose(edited(*silenced("zk1", WORDS), elsewhere, count))) == expected
+
+
+@pytest.mark.parametrize("listens", [True, False])
+def test_vtysh_may_reach_another_daemon(listens: bool, edited: Any) -> None:
+    edits = [{"hosts": ["gw1"], "item": "bgp.summary", "regex": [["(?s)(### \\S+\n).*", "\\1% BGP instance not found\n"]]}]
+    if not listens:
+        edits.append({"hosts": ["gw1"], "item": "underlay.sockets", "regex": [["^.*:179 .*\n", ""]]})
+    diagnosis = pipeline.diagnose(edited(*edits))
+    assert causes(diagnosis) == ([] if listens else ["bgp.process"])
+    assert ("could not query bgpd" in screen(diagnosis, 200)) is listens
+
+
+def test_each_access_problem_gets_its_reason_and_its_own_advice(edited: Any) -> None:
+    # The reasons are from a run against OpenSSH 10.6, sudo and sudo-rs 0.2.15.
+    problems = [
+        ("not_reached", "ops@127.0.0.1: Permission denied (publickey,password).", "--private-key"),
+        ("not_reached", "Host key verification failed.", "compare the fingerprint"),
+        ("failed", "sudo: interactive authentication is required", "ansible_become_exe"),
+        ("failed", "sudo: the password is wrong", "right password with -K"),
+        ("failed", "no answer within 35 s", "midonet_host_deadline"),
+    ]
+    record = edited()
+    for number, (state, reason, _advice) in enumerate(problems, start=1):
+        shut_out(record, f"compute{number}", state, reason)
+    text = screen(pipeline.diagnose(Record.open(record.path)), 200)
+    assert [(reason in text, text.count(advice)) for _state, reason, advice in problems] == [(True, 1)] * len(problems)
+
+
+@pytest.mark.parametrize("answering", [0, 13])
+def test_a_run_that_checked_nothing_is_not_offered_exit_code_0(answering: int, edited: Any) -> None:
+    record = edited()
+    for host in record.hosts()[answering:]:
+        shut_out(record, host, "failed", "sudo: the password is wrong")
+    assert ("midonet_accept_incomplete" in report.summary(pipeline.diagnose(Record.open(record.path)))) is bool(answering)
+
+
+def test_a_host_that_refuses_the_login_is_not_called_down(edited: Any) -> None:
+    clients = ["compute1", "compute2", "compute3", "compute4", "compute5", "compute6", "gw1", "gw2"]
+    record = edited(
+        {"hosts": clients, "item": "nsdb.cassandra_connect", "replace": [["172.16.1.16 9042 open", "172.16.1.16 9042 timeout"]]}
+    )
+    shut_out(record, "cas1", "failed", "sudo: the password is wrong")
+    assert pipeline.diagnose(Record.open(record.path))["causes"][0]["title"].startswith("cas1 is up, but")
