@@ -166,7 +166,7 @@ def test_an_interruption_blames_no_host_and_loses_no_earlier_cause(tmp_path):
     after = Record.open(after.path)
     after.update_manifest({"finished": None})
     diagnosis = pipeline.diagnose(after)
-    assert "restore access" not in str(diagnosis["verdict"]) and "does not answer" not in str(diagnosis["next"])
+    assert "that SSH reaches" not in str(diagnosis["verdict"]) and "does not answer" not in str(diagnosis["next"])
     assert [cause["judged"] for cause in pipeline.compare(before, after)["causes"]["gone"]] == [False]
 
     before.update_manifest({"finished": None})

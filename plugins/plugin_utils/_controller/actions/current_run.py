@@ -1,20 +1,18 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The outcome of the current run, the hosts that have refused it, and the cloud that its inventory names.
+"""The outcome of the current run, and the cloud that its inventory names.
 
-They are in Ansible's private directory, because each task runs in a process of its own.
+Both are in Ansible's private directory, because each task runs in a process of its own.
 """
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 from pathlib import Path
 
 from ansible import constants
 
-from ..record.record import AnswerState
 from ..run.errors import UserError
 from ..run.outcome import Outcome
 
@@ -45,24 +43,6 @@ def chosen_cloud() -> str:
         return private_file("cloud").read_text(encoding="utf-8")
     except FileNotFoundError:
         return os.environ.get("OS_CLOUD", "")
-
-
-def save_refusal(run_id: str, host: str, state: AnswerState, reason: str) -> None:
-    """Remember that a host has refused the login or become."""
-    _refusal_file(run_id, host).write_text(json.dumps([state, reason]), encoding="utf-8")
-
-
-def load_refusal(run_id: str, host: str) -> tuple[AnswerState, str] | None:
-    """Return the state and the reason of a host's refusal in this run, or None."""
-    try:
-        state, reason = json.loads(_refusal_file(run_id, host).read_text(encoding="utf-8"))
-    except FileNotFoundError:
-        return None
-    return state, reason
-
-
-def _refusal_file(run_id: str, host: str) -> Path:
-    return private_file("refusal-" + hashlib.sha256(json.dumps([run_id, host]).encode()).hexdigest())
 
 
 def private_file(name: str) -> Path:

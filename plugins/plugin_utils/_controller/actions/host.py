@@ -25,7 +25,7 @@ from ..run import options as public
 from ..run.errors import one_line
 from ..run.options import HostOptions
 from ..texts import t
-from . import current_run, display, neutron, nsdb_call
+from . import display, neutron, nsdb_call, refusals
 from .base import BaseAction
 from .transport import HostSlow, NotReached, Transport
 
@@ -108,11 +108,11 @@ class TaskHost:
 
     def _call(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostAnswer:
         """Return the raw output. A host that has refused a login or become in this run is not contacted again."""
-        if refusal := current_run.load_refusal(self.run_id, self.name):
+        if refusal := refusals.load(self.run_id, self.name):
             return HostAnswer(*refusal)
         answer = ask(self.action, self.variables, self.name, commands, round_number, params, self.options)
         if self.run_id and access_problem(answer.state, answer.reason) in REFUSALS:
-            current_run.save_refusal(self.run_id, self.name, answer.state, redact(answer, commands, self.options).reason)
+            refusals.save(self.run_id, self.name, answer.state, redact(answer, commands, self.options).reason)
         return answer
 
     def save(self, record: Record, round_number: int, answer: HostAnswer) -> None:

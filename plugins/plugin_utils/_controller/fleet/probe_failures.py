@@ -50,6 +50,9 @@ class _Service(NamedTuple):
     def facts(self, host: Host) -> dict[str, Any]:
         return cast(dict[str, Any], host.facts[self.name] or {})
 
+    def has_answered(self, host: Host) -> bool:
+        return bool(self.facts(host).get(self.state_field)) and not self.failure(host)
+
     def failure(self, host: Host) -> str:
         return self.facts(host).get("probe_failure") or ""
 
@@ -103,7 +106,7 @@ def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None
     failed = list(filter(service.failure, servers))
     remote_results = _remote_results(fleet, service)
     proofs = {host.name: t("probe.client") if remote_results.get(host.name) else service.proof(fleet, host) for host in failed}
-    works_locally = any(service.facts(host).get(service.state_field) for host in servers if host not in failed)
+    works_locally = any(map(service.has_answered, servers))
     works_somewhere = works_locally or any(remote_results.values())
     serving = [name for name, proof in proofs.items() if proof]
     for host in failed:

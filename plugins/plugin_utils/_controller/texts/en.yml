@@ -129,7 +129,7 @@ progress:
   api_stands_in: the topology comes from the API, because no host could read NSDB ({why})
   nsdb_so_far: ["reading NSDB: {arrived} of about {expected} MB after {seconds} s", "reading NSDB: {seconds} s so far"]
   asking: asking
-  deadline: at most {seconds} s per host in each round
+  deadline: "{seconds} s per host in each round (midonet_host_deadline)"
   round: collect {n}
   watching: watching {n:host}
   answered: "{n} of {hosts} answered"

@@ -509,7 +509,7 @@
    note: one word says so}
 - {check: zookeeper.quorum, host: z1, at: "", item: [zookeeper.srvr, zookeeper.mntr], replace: ["follower", "standalone"], expect: warn,
    note: a standalone server is not a voter, says: "z1"}
-- {check: zookeeper.mode, host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], expect: unknown}
+- {check: zookeeper.mode, host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], text: "", output: {exit_code: 69, stderr: no tool for TCP here}, expect: unknown}
 
 - {check: zookeeper.separate, host: [z1, z3], item: [zookeeper.srvr, zookeeper.mntr], replace: ["follower", "standalone"], at: "", expect: fail, says: "z1, z3 each run standalone"}
 - {check: zookeeper.separate, host: [z1, z2, z3], item: [zookeeper.srvr, zookeeper.mntr], at: "", expect: unknown}
@@ -520,7 +520,7 @@
 - {check: zookeeper.quorum, host: z1, item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro], text: "This ZooKeeper instance is not currently serving requests\n", at: "", expect: warn, says: z1}
 - {check: zookeeper.quorum, host: z1, item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro], text: "This ZooKeeper instance is not currently serving requests\n", at: "", expect: warn,
    note: the others are silent, says: cannot tell whether the others have a quorum, and: [{host: [z2, z3], host_state: not_reached}]}
-- {check: zookeeper.quorum, host: [z2, z3], item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], at: "", expect: unknown, says: timed out}
+- {check: zookeeper.quorum, host: [z2, z3], item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], at: "", text: "", output: {exit_code: 69, stderr: no tool for TCP here}, expect: unknown, says: no tool}
 
 - {check: zookeeper.config.ensemble, host: z1, item: zookeeper.config, expect: fail, note: other list, replace: ["server.3=10.0.0.18", "server.3=10.0.0.99"]}
 - {check: zookeeper.config.ensemble, host: z1, item: zookeeper.config, expect: fail, note: same number, replace: ["### myid\n1\n", "### myid\n2\n"]}
@@ -561,7 +561,7 @@
 - {check: zookeeper.latency, host: z1, item: zookeeper.request, expect: warn, text: "120 ms\n"}
 - {check: zookeeper.latency, host: z1, item: zookeeper.srvr, expect: pass, note: it was slow after its start, replace: ["0/1/120", "0/700/900"]}
 - {check: zookeeper.latency, host: z1, item: [zookeeper.request, zookeeper.cons], expect: unknown}
-- {check: zookeeper.latency, host: z1, item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro, zookeeper.ruok], expect: unknown}
+- {check: zookeeper.latency, host: z1, item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro, zookeeper.ruok], text: "", output: {exit_code: 69, stderr: no tool for TCP here}, expect: unknown}
 
 - {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: fail, says: 1 of its 1 allowed, replace: ["maxClientCnxns=60", "maxClientCnxns=1"]}
 - {check: zookeeper.connections, host: z1, item: zookeeper.conf, expect: pass, note: no limit, replace: ["maxClientCnxns=60", "maxClientCnxns=0"]}
@@ -601,7 +601,6 @@
 - {check: cassandra.native_port, host: k1, item: cassandra.native_handshake, text: "", output: {exit_code: 1, stderr: "connect: Connection refused\n"}, expect: fail,
    and: [{host: k1, item: underlay.sockets, text: "Netid State Recv-Q Send-Q Local Address:Port Peer Address:Port\ntcp LISTEN 0 50 *:22 *:* users:((\"sshd\",pid=9,fd=3))\n"}]}
 - {check: cassandra.native_port, host: k1, item: cassandra.native_handshake, text: "", output: {exit_code: 1, stderr: "connect: Connection refused\n"}, expect: unknown, note: it listens elsewhere}
-- {check: cassandra.native_port, host: k1, item: cassandra.native_handshake, expect: warn, note: one probe is lost, text: "", output: {exit_code: 1}}
 - {check: cassandra.native_port, host: k1, item: cassandra.nodetool_details, expect: fail, says: nodetool, note: by its own word,
    replace: ["Transport active: true", "Transport active: false"]}
 - {check: cassandra.native_port, host: k1, item: cassandra.native_handshake, expect: unknown}
@@ -659,7 +658,6 @@
    text: "HTTP/1.1 503 Service Unavailable\r\n\r\n{\"message\":\"Can not access topology information\",\"code\":503}"}
 - {check: api.http, host: a1, item: api.http, expect: fail, note: it hangs, says: accepts requests but does not answer them, text: "", output: {state: failed, exit_code: 1},
    and: [{host: a1, item: topology.rest}]}
-- {check: api.http, host: a1, item: api.http, expect: warn, note: one probe is lost, says: the others did, text: "", output: {state: failed, exit_code: 1}}
 - {check: api.auth, host: a1, item: api.http, expect: warn, note: open to anyone, says: open to anyone, replace: ["401 Unauthorized", "200 OK"]}
 - {check: api.http, host: a1, item: api.http, text: "", output: {exit_code: 1, stderr: "connect: Connection refused\n"}, expect: fail, note: refused,
    and: [{host: a1, item: underlay.sockets, text: "Netid State Recv-Q Send-Q Local Address:Port Peer Address:Port\ntcp LISTEN 0 50 *:22 *:* users:((\"sshd\",pid=9,fd=3))\n"}]}

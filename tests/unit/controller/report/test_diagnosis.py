@@ -43,7 +43,13 @@ def test_broken_fleet() -> None:
     assert made["verdict"] == {
         "outcome": "faults",
         "scope": "",
-        "not_checked": [{"text": "1 host did not answer: compute7", "hosts": ["compute7"], "fix": "restore access and run again"}],
+        "not_checked": [
+            {
+                "text": "1 host did not answer: compute7",
+                "hosts": ["compute7"],
+                "fix": "check that the host is up, and that SSH reaches it at the address and port in the inventory",
+            }
+        ],
         "worst": "fail",
         "threshold": "fail",
         "exceeded": True,

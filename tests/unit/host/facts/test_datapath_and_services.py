@@ -169,7 +169,8 @@ def test_states_of_an_ensemble(state: str, host: str, serving: bool, mode: str |
         (printed("", exit_code=1, stderr="connect: timed out\n"), "timeout", False),
         (printed("", exit_code=1, stderr=""), "silent", False),
         (printed("", exit_code=69, stderr="no tool for TCP here\n"), None, None),
-        (printed("", exit_code=None, stderr="", state="timeout"), None, None),
+        (printed("", exit_code=None, stderr="", state="timeout"), "timeout", False),
+        (printed("", exit_code=None, stderr="", state="timeout", reason="the host deadline passed while it was running"), None, None),
     ],
 )
 def test_a_server_that_says_nothing(output: Any, ruok: str | None, serving: bool | None) -> None:

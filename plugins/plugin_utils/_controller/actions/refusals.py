@@ -1,0 +1,30 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Remember the hosts that have refused a login or become, so that a run does not lock an account by trying again."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from pathlib import Path
+
+from ..record.record import AnswerState
+from .current_run import private_file
+
+
+def save(run_id: str, host: str, state: AnswerState, reason: str) -> None:
+    """Remember that a host has refused the login or become."""
+    _refusal_file(run_id, host).write_text(json.dumps([state, reason]), encoding="utf-8")
+
+
+def load(run_id: str, host: str) -> tuple[AnswerState, str] | None:
+    """Return the state and the reason of a host's refusal in this run, or None."""
+    try:
+        state, reason = json.loads(_refusal_file(run_id, host).read_text(encoding="utf-8"))
+    except FileNotFoundError:
+        return None
+    return state, reason
+
+
+def _refusal_file(run_id: str, host: str) -> Path:
+    return private_file("refusal-" + hashlib.sha256(json.dumps([run_id, host]).encode()).hexdigest())
