@@ -8,7 +8,8 @@ here=$(mktemp -d)
 trap 'kill $(cat "$here"/*.pid 2>/dev/null) 2>/dev/null || true; rm -rf "$here"' EXIT
 cd "$here"
 curl -fsS -o ntpd-rs.deb http://deb.debian.org/debian/pool/main/r/rust-ntpd/ntpd-rs_1.9.0-1+b2_amd64.deb
-dpkg-deb -x ntpd-rs.deb .
+curl -fsS -o libc.deb http://deb.debian.org/debian/pool/main/g/glibc/libc6_2.43-7_amd64.deb
+for package in *.deb; do dpkg-deb -x "$package" .; done
 cc -shared -fPIC -o read_only.so -x c - <<'C'
 #include <sys/syscall.h>
 #include <sys/timex.h>
@@ -45,7 +46,8 @@ sleep 20
 kill "$(cat server.pid)"
 rm server.pid
 sleep 20
-usr/bin/ntp-ctl -c ntp.toml status | tee status
+libraries=usr/lib/x86_64-linux-gnu
+"$libraries/ld-linux-x86-64.so.2" --library-path "$libraries" usr/bin/ntp-ctl -c ntp.toml status | tee status
 SHELL
 if ! grep -q 'Stratum:.2$' status || ! grep -q 'Missing polls:.*8$' status; then
   echo "it behaves differently now" >&2
