@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""ZooKeeper's snapshots and transaction logs, as releases 3.4 to 3.9 write them. See docs/internals/topology-code.md."""
+"""ZooKeeper's snapshots and transaction logs, as releases 3.4 to 3.10 write them. See docs/internals/topology-code.md."""
 
 import collections
 import gzip
@@ -11,6 +11,7 @@ import struct
 import zlib
 
 from zookeeper_client import CLOSE_SESSION, take_bytes
+from zookeeper_snappy import SnappyReader
 
 DELETE, SET_DATA, MULTI, ERROR = 2, 5, 14, -1
 CREATES = (1, 15)
@@ -19,6 +20,8 @@ DELETES = (DELETE, 20)
 WITHOUT_WRITES = (CLOSE_SESSION, -10, 7, 13, 16)  # and: a new session, an ACL, a check, the ensemble's members
 END_MARK = b"\0\0\0\1/"
 LONGEST_RECORD = 1 << 25
+# The gzip of Python 2 raises TypeError for a truncated header.
+DECOMPRESSION_ERRORS = (EnvironmentError, EOFError, IndexError, TypeError, ValueError, struct.error, zlib.error)
 
 LENGTH = struct.Struct(">i")
 RECORD_HEAD = struct.Struct(">qi")
@@ -139,7 +142,10 @@ class SnapshotStream(object):
         self.checksum = zlib.adler32(b"")
 
     def take(self, size):
-        data = self.read(size) if 0 <= size <= LONGEST_RECORD else b""
+        try:
+            data = self.read(size) if 0 <= size <= LONGEST_RECORD else b""
+        except DECOMPRESSION_ERRORS:
+            data = b""
         if len(data) != size:
             raise self.damaged
         self.checksum = zlib.adler32(data, self.checksum)
@@ -158,18 +164,25 @@ class SnapshotStream(object):
                 self.take(self.number())
 
     def check_seal(self):
-        if self.take(1) != b"/" or self.read(13) != struct.pack(">q", self.checksum & 0xFFFFFFFF) + END_MARK:
+        last_path = self.take(1)
+        seal = struct.pack(">q", self.checksum & 0xFFFFFFFF) + END_MARK
+        if last_path != b"/" or self.take(len(seal)) != seal:
             raise self.damaged
+
+
+def decompressed(stream):
+    """Undo snapshot.compression.method, which the file's name shows."""
+    if stream.name.endswith(".gz"):
+        return gzip.GzipFile(fileobj=stream)
+    return SnappyReader(stream) if stream.name.endswith(".snappy") else stream
 
 
 def snapshot_nodes(snapshot):
     """Yield each node's path, data and NODE_TAIL. The checksum comes last, so nothing counts until this has ended without Unusable."""
     if not snapshot.path:
         return
-    if snapshot.path.endswith(".snappy"):
-        raise Unusable("%s is compressed with snappy, which Python lacks" % snapshot.path)
-    with io.BufferedReader((gzip.open if snapshot.path.endswith(".gz") else io.FileIO)(snapshot.path), 1 << 18) as opened:
-        stream = SnapshotStream(opened, snapshot.path)
+    with io.FileIO(snapshot.path) as opened:
+        stream = SnapshotStream(io.BufferedReader(decompressed(opened), 1 << 18), snapshot.path)
         if stream.take(16)[:8] != b"ZKSN\0\0\0\2":
             raise Unusable("%s has an unknown format" % snapshot.path)
         stream.skip_sessions_and_acls()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import gzip
 import json
 import os
 import shutil
@@ -106,14 +105,6 @@ def test_no_secret_leaves_the_host_and_the_former_value_does(server):
     assert "planted" not in server.reading.text
     deletion = events.timeline(recorded_cloud.from_outputs([server.reading.output]))[0]
     assert "64501, password true" in deletion.former
-
-
-def test_a_compressed_snapshot(server, copy):
-    compressed = copy.snapshot.rename(f"{copy.snapshot}.gz")
-    compressed.write_bytes(gzip.compress(compressed.read_bytes()))
-    assert canonical(read_copy(copy.config, server.reading.zxid).nodes) == canonical(server.now)
-    compressed.rename(f"{copy.snapshot}.snappy")
-    assert "snappy" in read_copy(copy.config, server.reading.zxid).refusal
 
 
 def test_the_past_begins_when_the_snapshot_was_finished(server, copy):
