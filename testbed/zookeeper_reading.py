@@ -40,8 +40,9 @@ class Member(NamedTuple):
 class Reading:
     """What the record keeps. With a refusal, it has only `text`, which is empty."""
 
-    def __init__(self, output: Output | None, host: str = "", refusal: str = "") -> None:
-        self.refusal, self.host, self.output = refusal, host, output
+    def __init__(self, output: Output | None, host: str = "", failure: str = "") -> None:
+        self.failure, self.host, self.output = failure, host, output
+        self.refusal = "" if output else failure
         self.text = output.stdout if output else ""
         self.is_confirmed = output is not None and output.item == readers.NSDB_COMMAND
         if output:
@@ -100,5 +101,6 @@ def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callabl
                 TopologyReader(Record.for_writing(record.path), record.run.playbook).read(host, attempt["source"])
             elif readers.Progress.of(record).ensemble.furthest_back():
                 break
-        readings = (Reading(output, host) for host in members for output in record.outputs(host).values())
-        return next(readings, None) or Reading(None, refusal=readers.Progress.of(record).ensemble.failure)
+        failure = readers.Progress.of(record).ensemble.failure
+        readings = (Reading(output, host, failure) for host in members for output in record.outputs(host).values())
+        return next(readings, None) or Reading(None, failure=failure)

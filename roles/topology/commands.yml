@@ -13,6 +13,8 @@ commands:
     command: |
       c_now
       left=$((soft - t < c_timeout ? soft - t : c_timeout))
+      ZOO_CFG=$(zookeeper_config 2>/dev/null)
+      export ZOO_CFG
       find_service 'agent cluster'
       export service_root
       run_python "$(include read_nsdb.py)" "$((left * 3 / 400)) 127.0.0.1:$(zookeeper_port) $generation $nsdb_question"

@@ -23,7 +23,8 @@ commands:
     settings: [
       'server.*', 'clientPort*', 'secureClientPort*', dataDir, dataLogDir, tickTime, initLimit, syncLimit, maxClientCnxns,
       '*SessionTimeout', '4lw.*', leaderServes, peerType, 'group.*', 'weight.*', 'autopurge.*', dynamicConfigFile, reconfigEnabled,
-      standaloneEnabled, quorumListenOnAllIPs, sessionRequireClientSASLAuth, enforce.auth.enabled
+      standaloneEnabled, quorumListenOnAllIPs, sessionRequireClientSASLAuth, enforce.auth.enabled, 'localSessions*', syncEnabled,
+      snapshot.compression.method
     ]
 
   - id: zookeeper.ruok
@@ -81,6 +82,8 @@ commands:
     groups: [zookeeper]
     command: |
       find_python 2>/dev/null || exit 0
+      ZOO_CFG=$(zookeeper_config 2>/dev/null)
+      export ZOO_CFG
       run_python "$(include time_request.py)" "$(zookeeper_at)"
     priority: normal
     timeout: 8

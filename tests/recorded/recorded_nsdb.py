@@ -31,7 +31,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 
 READER = recorded_cloud.ROLES / "topology/files/read_nsdb.py"
 MODELS = "/midonet/zoom/0/models"
-GET_DATA, GET_CHILDREN, CLOSE_SESSION = 4, 8, -11
+GET_DATA, GET_CHILDREN, SYNC, CLOSE_SESSION = 4, 8, 9, -11
 NO_NODE = -101
 
 
@@ -87,6 +87,8 @@ class Server(socketserver.ThreadingTCPServer):
     def answer(self, operation: int, path: str) -> tuple[int, bytes]:
         """The error code and the body."""
         error = self.before(path)
+        if operation == SYNC:
+            return error or 0, b""
         if error or path not in self.tree:
             return error or NO_NODE, b""
         if operation == GET_CHILDREN:

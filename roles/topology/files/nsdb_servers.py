@@ -16,15 +16,25 @@ SLOW_MS = 100
 OVERLOADED_MS = 500
 TIMED_SESSIONS = 3
 TIMING_S = 3
+UNFIT_MODES = {
+    "unreachable": "is unreachable",
+    "silent": "does not answer: it hangs, or this port needs TLS (secureClientPort)",
+    "read-only": "is read-only, so it has no quorum",
+}
 
 Server = collections.namedtuple("Server", "address mode latency_ms")
 
 
-def time_session(address):
-    """Return the milliseconds that opening a session takes, up to the timeout. Like any write, it needs a quorum and its disks."""
+def time_session(address, is_local):
+    """Return the milliseconds that opening a session takes, up to the timeout. Like any write, it needs a quorum and its disks.
+
+    A local session needs neither, so a sync is timed with it. That waits for the leader, and for the writes under way.
+    """
     began = time.time()
     try:
         zookeeper = ZooKeeper(address, 0)
+        if is_local:
+            zookeeper.sync()
     except socket.timeout:
         zookeeper = None
     elapsed_ms = int(1000 * (time.time() - began))
@@ -33,13 +43,13 @@ def time_session(address):
     return elapsed_ms
 
 
-def measure_latency(address):
+def measure_latency(address, is_local=False):
     """Return the median time of a few sessions in milliseconds, so that one pause does not count; None if the server refuses them."""
     deadline = time.time() + TIMING_S
     times_ms = []
     try:
         while len(times_ms) < TIMED_SESSIONS and time.time() < deadline:
-            times_ms.append(time_session(address))
+            times_ms.append(time_session(address, is_local))
     except (EnvironmentError, struct.error):
         return None
     return sorted(times_ms)[(len(times_ms) - 1) // 2]
@@ -54,13 +64,17 @@ def status_of(address):
 
 
 def reported_status(address):
-    """Return the mode and the average latency from srvr. The mode is "unknown" if it is not reported, and "silent" without an answer."""
+    """Return the mode and the average latency from srvr.
+
+    The mode is "unreachable" without a connection, "silent" without an answer, and "unknown" if the answer has none.
+    """
+    connection = None
     try:
         connection = connect(address, 1)
         connection.sendall(b"srvr")
         text = connection.makefile("rb").read(4096).decode("latin-1")
     except (EnvironmentError, OverflowError, ValueError):
-        return Server(address, "silent", 0)
+        return Server(address, "silent" if connection else "unreachable", 0)
     mode = re.search(r"Mode: ([\w-]+)", text)
     latency = re.search(r"Latency min/avg/max: \d+/(\d+)", text)
     return Server(address, mode.group(1) if mode else "unknown", int(latency.group(1)) if latency else 0)
@@ -84,4 +98,4 @@ def why_unfit(server):
     """Empty if the server may be asked."""
     if server.latency_ms >= OVERLOADED_MS:
         return "was not asked, because its requests take %d ms" % server.latency_ms
-    return {"silent": "is unreachable", "read-only": "is read-only, so it has no quorum"}.get(server.mode, "")
+    return UNFIT_MODES.get(server.mode, "")

@@ -11,6 +11,8 @@ NAME...     the ends of a question, as UTF-8 in hexadecimal. With them, only the
 +copies     with such a part, read all copies of Neutron's objects too
 +root       read nothing, and print only the generation and the root that this host uses
 
+$ZOO_CFG names the configuration of this host's own server, if it has one.
+
 The collector puts the modules that this one imports into one text with it, so their names must not clash.
 """
 
@@ -29,6 +31,7 @@ from nsdb_servers import by_preference, why_unfit
 from nsdb_tree import Tree
 from nsdb_whole import NeedsMoreTime, WholeReading
 from zookeeper_client import ZooKeeper, setting
+from zookeeper_config import ONLY_TLS, own_config
 
 ONLY_ROOT = "+root"
 WITH_COPIES = "+copies"
@@ -90,6 +93,8 @@ def main(seconds, own_server="", generation="-", *question):
             return give_up(error, NEEDS_MORE_TIME)
         except ValueError as error:
             return give_up(error, INCOMPLETE)
+    if servers == [own_server] and own_config().is_tls_only():
+        return give_up(ONLY_TLS, INCOMPLETE)
     return give_up("; ".join(problems) or "this host knows no ZooKeeper server", INCOMPLETE)
 
 

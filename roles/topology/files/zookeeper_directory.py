@@ -6,9 +6,7 @@ Zxids are consecutive within an epoch, which is their upper half. Nothing in the
 crossing, the last zxid of one epoch with the first of the next, counts as a gap unless other members have logged the same.
 """
 
-import io
 import os
-import re
 import time
 
 from zookeeper_files import DataFile, Unusable, data_files, is_unfinished, transactions
@@ -17,14 +15,12 @@ FLUSH_WAITS = 5
 
 
 class DataDirectory(object):
-    """The files of the server with this zoo.cfg. Raises Unusable or EnvironmentError, as all methods do."""
+    """The files of the server with this ServerConfig. Raises Unusable or EnvironmentError, as all methods do."""
 
     def __init__(self, config):
-        with io.open(config, encoding="utf-8", errors="replace") as stream:
-            settings = dict(re.findall(r"(?m)^[ \t]*(data(?:Log)?Dir)[ \t]*[=:][ \t]*(.*\S)", stream.read()))
+        settings, container = config.settings, config.container
         if "dataDir" not in settings:
-            raise Unusable("%s names no dataDir" % config)
-        container = re.match(r"(/proc/\d+/root)?", config).group()
+            raise Unusable("%s names no dataDir" % config.path)
         snapshots = data_files(os.path.join(container + settings["dataDir"], "version-2"), "snapshot")
         self.snapshots = [snapshot for snapshot in snapshots if not is_unfinished(snapshot)]
         self.log_directory = os.path.join(container + settings.get("dataLogDir", settings["dataDir"]), "version-2")
@@ -32,16 +28,17 @@ class DataDirectory(object):
         self.logs = data_files(self.log_directory, "log")
         self.known_stretches = {}
 
-    def opening_of(self, session):
-        """The first transaction of a session that was just opened. A follower may answer before it has written that."""
+    def wait_for(self, is_wanted):
+        """Return the first such transaction in the newest logs, or None. A follower may answer before it has written a transaction."""
         oldest = max([0] + [log.zxid for log in self.logs])
+        self.known_stretches.clear()
         for _attempt in range(FLUSH_WAITS):
             self.logs = data_files(self.log_directory, "log")
             for transaction in self.transactions_from(oldest):
-                if transaction.session == session:
+                if is_wanted(transaction):
                     return transaction
             time.sleep(0.2)
-        raise Unusable("the log lacks the reader's own session, so it is damaged, has an unknown format or is another server's")
+        return None
 
     def transactions_from(self, oldest):
         return (transaction for log in self.logs if log.zxid >= oldest for transaction in transactions(log))

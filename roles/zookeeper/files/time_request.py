@@ -5,12 +5,13 @@
 import sys
 
 from nsdb_servers import measure_latency, reported_status
+from zookeeper_config import own_config
 
 
 def main():
     address = "[%s]:%s" % tuple(sys.argv[1].split())
     if reported_status(address).mode in ("leader", "follower", "observer", "standalone"):
-        latency_ms = measure_latency(address)
+        latency_ms = measure_latency(address, is_local=own_config().has("localSessionsEnabled", "true"))
         if latency_ms is not None:
             sys.stdout.write("%d ms\n" % latency_ms)
 

@@ -19,8 +19,10 @@ OLD_ROOT = "/midonet/v1"
 
 GET_DATA = 4
 GET_CHILDREN = 8
+SYNC = 9
 CLOSE_SESSION = -11
 NO_NODE = -101
+NOT_PERMITTED = -102
 AUTHENTICATION_REQUIRED = -124
 THROTTLED = -127
 # Half of what our own check of outstanding requests warns about.
@@ -37,6 +39,11 @@ REST_PER_BURST = 1.25
 LONGEST_REST_S = 0.1
 # This many take a fraction of a second.
 UNPACED_REQUESTS = 5000
+
+
+class AuthenticationRequired(EnvironmentError):
+    def __str__(self):
+        return "it requires clients to authenticate"
 
 
 class ZooKeeper(object):
@@ -116,12 +123,24 @@ class ZooKeeper(object):
             elif error in (0, NO_NODE):
                 yield path, None if error else reply[16:]
             elif error == AUTHENTICATION_REQUIRED:
-                raise EnvironmentError("it requires clients to authenticate")
+                raise AuthenticationRequired()
+            elif error == NOT_PERMITTED:
+                raise ValueError("the ACL of %s does not let anonymous clients read it" % path)
             else:
                 raise ValueError("ZooKeeper answers error %d for %s" % (error, path))
 
     def one(self, operation, path):
         return dict(self.each(operation, [path]))[path]
+
+    def sync(self):
+        """Wait until the server has applied all that the leader has proposed, and return its zxid. This writes nothing."""
+        self.connection.sendall(framed(struct.pack(">ii", 1, SYNC) + framed(b"/")))
+        zxid, error = struct.unpack_from(">qi", self.receive(), 4)
+        if error == AUTHENTICATION_REQUIRED:
+            raise AuthenticationRequired()
+        if error:
+            raise EnvironmentError("it answers a sync with error %d" % error)
+        return zxid
 
     def close(self):
         """Wait for the server to hang up, or it logs a warning."""

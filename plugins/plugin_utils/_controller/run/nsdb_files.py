@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
 from dataclasses import replace
 from typing import Literal
 
@@ -26,7 +25,7 @@ class Survey(msgspec.Struct):
 
     serves: bool
     zxid: int  # their last
-    crossings: frozenset[tuple[int, int]]  # the last zxid of each epoch, with the first of the next
+    crossings: frozenset[tuple[int, int]]  # the last zxid of each epoch, with the first of the next; none from an observer
     reach: int  # their oldest state, in milliseconds since 1970
 
 
@@ -72,15 +71,10 @@ class Ensemble(msgspec.Struct):
             "generation": self.generation or "-",
             "members": self.size,
             "root": self.root,
-            "crossings": self._confirmed_for(host),
+            "crossings": sorted(crossing for other, survey in self.surveys.items() if other != host for crossing in survey.crossings),
             "accepts": "shorter" if accepts == "whole" and self.size == 1 else accepts,
         }
         return preceded_by(f"export NSDB_REQUEST={quote(json.dumps(request))}", command)
-
-    def _confirmed_for(self, host: str) -> list[tuple[int, int]]:
-        """The changes of epoch that a majority has logged, if this host has too. Each committed transaction is in a majority's logs."""
-        votes = Counter(crossing for other, survey in self.surveys.items() if other != host for crossing in survey.crossings)
-        return sorted(crossing for crossing, count in votes.items() if count >= self.size // 2)
 
 
 def preceded_by(line: str, command: Command) -> Command:
