@@ -225,6 +225,7 @@ def _validate_traits(check: DeclaredCheck, checks: Checks) -> None:
 
     values_named: dict[str, Iterable[str]] = {
         "other_hosts": [traits.other_hosts],
+        "except_hosts": [traits.except_hosts],
         "settings": traits.settings,
         "per_path": traits.per_path if isinstance(traits.per_path, dict) else (),
         "shows_partition": traits.shows_partition.values if traits.shows_partition else (),

@@ -139,7 +139,9 @@ class Fleet:
         if not member_check:
             return self.hosts
         if check not in self._member_cache:
-            self._member_cache[check] = tuple(sorted(self._statuses(member_check).keys() - {""}))
+            lists = (finding.values.get(self.traits[check].except_hosts) for finding in self.of_check(check))
+            excepted = {str(host) for listed in lists if isinstance(listed, (list, tuple)) for host in listed}
+            self._member_cache[check] = tuple(sorted(self._statuses(member_check).keys() - excepted - {""}))
         return self._member_cache[check]
 
     def hosts_of(self, finding: Finding) -> tuple[str, ...]:

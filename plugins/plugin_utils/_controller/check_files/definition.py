@@ -107,6 +107,7 @@ class Traits(Strict, frozen=True):
     explained_like: OneOrMore[CheckId] = []  # whatever explains those checks explains this one
     ruled_out_by: OneOrMore[CheckId] = []  # where one of those passes, this one is no possible cause
     members_from: CheckId = ""  # a finding about the whole fleet belongs to the hosts of that check
+    except_hosts: FieldName = ""  # but not to the hosts that this field lists
     served_by: CheckId = ""  # a server on which that check fails does not count as reached
     other_hosts: FieldName = ""  # a finding is also about the hosts that this field lists
     configured_in: Text = ""  # where the subject's name is configured

@@ -39,7 +39,7 @@ def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
     states, _about = build_ensemble_states(fleet)
     ensemble, _about = build_ensemble(fleet, states)
     if ensemble:
-        voters = {state.host: state.serving for state in states if state.mode != "observer"}
+        voters = {state.host: state.serving for state in states if not state.observer}
         yield _group("zookeeper", voters, ensemble.quorum_needed)
     nodes = {host.name: host.cassandra["native_answers"] for host in fleet.in_group("cassandra")}
     yield _group("cassandra", nodes, _needed_cassandra_nodes(fleet, len(nodes)))

@@ -65,6 +65,17 @@ def own_line(host: Host) -> Server | None:
     return next((server for server in configured_servers(host) if server["id"] == host.zookeeper_config["my_id"]), None)
 
 
+def is_observer(fleet: Fleet, host: Host) -> bool:
+    """Tell whether a server has no vote. Without a mode, go by the list that most servers have, or else by its own line."""
+    if host.zookeeper["mode"] in ("leader", "follower", "observer"):
+        return host.zookeeper["mode"] == "observer"
+    for line in _common_server_list(fleet, fleet.in_group("zookeeper")) or ():
+        if line.host == host.name:
+            return line.observer
+    server = own_line(host)
+    return server is not None and server["observer"]
+
+
 def count_voters(fleet: Fleet, servers: list[Host]) -> int:
     """How many servers vote: by the configuration that most have, or by the inventory when none was read."""
     common = _common_server_list(fleet, servers)

@@ -16,7 +16,7 @@ from ..builders import fleet_fact
 from ..entry import NO_SECOND_ROUND, Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from .config import configured_servers, count_voters, own_line
+from .config import configured_servers, count_voters, is_observer
 
 
 class Ensemble(Struct, kw_only=True):
@@ -28,6 +28,7 @@ class Ensemble(Struct, kw_only=True):
     down_count: Annotated[int, "Their number."]
     unknown: Annotated[list[str] | None, "Servers whose state is unknown."] = None
     unknown_count: Annotated[int, "Their number."]
+    observers: Annotated[list[str] | None, "Servers without a vote."] = None
     alone: Annotated[list[str] | None, "Servers in standalone mode."] = None
     alone_count: Annotated[int | None, "Their number; null if no server reported its mode."] = None
     leaders: Annotated[list[str] | None, "Servers in leader mode."] = None
@@ -44,6 +45,7 @@ class EnsembleState(HostEntry, kw_only=True):
     mode: Annotated[Mode | None, "Its role in the ensemble."] = None
     serving: Annotated[bool | None, "Whether it serves: a member of a quorum, or alone."] = None
     read_only: Annotated[bool | None, "Whether it serves read-only clients only."] = None
+    observer: Annotated[bool, "It has no vote, by its mode or else by the configuration."] = False
 
 
 class Access(HostEntry, kw_only=True):
@@ -133,7 +135,7 @@ def _have_no_sessions(fleet: Fleet, servers: list[Host]) -> bool | None:
 
 def _states(fleet: Fleet, servers: list[Host], voters: int) -> list[EnsembleState]:
     """Each server's state in the ensemble: its own report, corrected by evidence from the other servers."""
-    states = [_reported_state(host) for host in servers]
+    states = [_reported_state(fleet, host) for host in servers]
     leader = _leader_without_clients(fleet, states, voters)
     if leader:
         leader.mode = "leader"
@@ -154,10 +156,11 @@ def _followers_behind_tls(fleet: Fleet, states: list[EnsembleState], voters: int
     return [state for state, host in zip(states, hosts, strict=True) if host.zookeeper["tls_only"] and _is_voter(fleet, host)]
 
 
-def _reported_state(host: Host) -> EnsembleState:
+def _reported_state(fleet: Fleet, host: Host) -> EnsembleState:
     zookeeper = host.zookeeper
     return EnsembleState(
         host=host.name,
+        observer=is_observer(fleet, host),
         mode=zookeeper["mode"],
         serving=zookeeper["serving"],
         read_only=zookeeper["read_only"],
@@ -172,6 +175,7 @@ def _servers_with_sessions(fleet: Fleet) -> set[str]:
 
 def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: int) -> EnsembleState | None:
     """The leader if it takes no clients (leaderServes=no). It answers like a server without a quorum, but has followers."""
+    states = [state for state in states if not state.observer]
     if voters < 2 or len(states) != voters:
         return None
     others = [state for state in states if state.mode != "follower" or not state.serving]
@@ -208,6 +212,7 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
         down_count=len(down),
         unknown=unknown,
         unknown_count=len(unknown),
+        observers=_observers(states),
         alone=standalone,
         alone_count=len(standalone) if any(modes.values()) else None,
         leaders=leaders,
@@ -224,6 +229,10 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
     return ensemble
 
 
+def _observers(states: list[EnsembleState]) -> list[str]:
+    return [state.host for state in states if state.observer]
+
+
 def _leader_vouches_for_all(ensemble: Ensemble) -> bool:
     synced = ensemble.followers_synced
     return synced is not None and synced >= ensemble.voters - 1 and not ensemble.down
@@ -233,10 +242,12 @@ def _voters_by_state(states: list[EnsembleState], voters: int) -> tuple[list[str
     """The voters that serve the ensemble, those that don't, and those whose state is unknown."""
     names: dict[bool | None, list[str]] = {True: [], False: [], None: []}
     for state in states:
+        if state.observer:
+            continue
         if state.mode == "standalone" and voters > 1:
             # A standalone server does not serve the ensemble's data.
             names[False].append(state.host)
-        elif state.mode != "observer":
+        else:
             names[state.serving].append(state.host)
     return names[True], names[False], names[None]
 
@@ -304,9 +315,7 @@ def _attempts_by_voter(fleet: Fleet, witness: Host) -> dict[str, str]:
 
 
 def _is_voter(fleet: Fleet, host: Host) -> bool:
-    server = own_line(host)
-    is_observer = server is not None and server["observer"]
-    return not is_observer and bool(other_voters(fleet, host))
+    return not is_observer(fleet, host) and bool(other_voters(fleet, host))
 
 
 def _voter(host: Host, result_by_witness: dict[str, str]) -> Voter:
