@@ -204,8 +204,8 @@ checks:
     fails_when: alone_count > 1
     message: "{alone} each run standalone: there are {alone_count} separate databases, and each agent sees only one"
     remedy: >-
-      Back up every dataDir, and keep the data of the server with the most agents. Put the same server lines in zoo.cfg on {alone} and set each myid.
-      Stop all servers, move dataDir/version-2 aside on the others, and start the one with the data first. This
+      Back up every dataDir and dataLogDir, and keep the data of the server with the most agents. Put the same server lines in zoo.cfg on {alone}
+      and set each myid. Stop all servers, move version-2 out of dataDir and dataLogDir on the others, and start the one with the data first. This
       interrupts all agents, and loses the changes that only the other servers have.
     report:
       label: separate ZooKeeper databases
@@ -262,6 +262,7 @@ checks:
     skip_reason: each server runs standalone
     fails_when: not has_quorum or leader_count != 1
     warns_when: down_count > 0
+    keeps: [observers]
     # Only the leader can vouch for voters that are not in the run.
     unknown_when: serving_count + down_count + unknown_count < voters and not (known(followers_synced) and followers_synced >= voters - 1)
     message:
@@ -292,6 +293,7 @@ checks:
     causes:
       effect: true
       members_from: zookeeper.process
+      except_hosts: observers
       outage: {title: ZooKeeper has no quorum, members: are not serving, member: is not serving}
     explains:
       - checks: [nsdb.zookeeper.session, overlay.host.alive]
@@ -422,7 +424,7 @@ checks:
     message: "{closed_for} cannot connect to the election port of {host} ({results}), but can reach other servers"
     remedy:
       - when: "'refused' not in results"
-        text: Allow TCP 2888 and 3888 to {host} from {closed_for}, and check the route.
+        text: Allow TCP 2888 and 3888 to {host} from all other ZooKeeper servers, and check the route.
       - >-
         See with `ss -ltn` whether {host} listens on the election port in zoo.cfg. If it does, look for a firewall rule that rejects {closed_for}. If
         not, restart ZooKeeper there.
@@ -452,6 +454,7 @@ checks:
     skip_when: voters < 2 or leader_count == 0
     skip_reason: there is no leader, or the server runs standalone
     warns_when: followers_synced < voters - 1
+    keeps: [observers]
     message: the leader {leaders} has only {followers_synced} of {voters - 1} followers in sync
     remedy: Check the voters that are not serving. If all are, the leader's log names the follower that it dropped.
     unknown_reason: the leader did not report its followers (mntr)
@@ -461,6 +464,7 @@ checks:
     causes:
       effect: true
       members_from: zookeeper.process
+      except_hosts: observers
     explains:
       - checks: [zookeeper.latency]
         join: server
@@ -482,7 +486,7 @@ checks:
         text: "ZooKeeper on {host} has transactions that its leader {leader} lacks: zxid {zxid}, against {leader_zxid}"
       - "ZooKeeper on {host} has other data than {twins} at the same zxid {zxid}: {amount} {differs_in}, against {usual_amount}"
     remedy: >-
-      Back up the dataDir of every server, and check that the others have the right data. Then stop ZooKeeper on {host}, which interrupts its
+      Back up the dataDir and dataLogDir of every server, and check that the others have the right data. Then stop ZooKeeper on {host}, which interrupts its
       clients, move version-2 out of its dataDir and dataLogDir, and start it again. It then fetches the leader's copy.
     report:
       label: ZooKeeper servers with other data
@@ -717,6 +721,29 @@ checks:
     explains:
       - through: [expired_sessions]
         because: With such a short timeout, any pause in the agent expires its session.
+
+  - id: zookeeper.config.purge
+    asserts: ZooKeeper's purge interval lets it delete old snapshots and logs.
+    groups: [zookeeper]
+    subjects: facts.zookeeper
+    subject: {kind: server}
+    skip_when: autopurge == 'unset'
+    skip_reason: zoo.cfg sets no purge interval
+    warns_when: autopurge == 'overflows'
+    # Where it is turned off on purpose, a cron job often purges.
+    info_when: autopurge != 'on'
+    message:
+      warn: autopurge.purgeInterval={config.purge_interval} overflows in ZooKeeper 3.10, so nothing is purged
+      info:
+        - when: autopurge == 'off'
+          text: ZooKeeper purges nothing with autopurge.purgeInterval={config.purge_interval}, so another job must delete its old files
+        - after an upgrade to 3.10, ZooKeeper will purge nothing with autopurge.purgeInterval={config.purge_interval}
+    remedy: >-
+      Set autopurge.purgeInterval to between 1 and 596 (hours) in zoo.cfg on {host}, and restart one server at a time. Each then deletes all but its
+      newest snapshots (autopurge.snapRetainCount), and the topology's older history with them.
+    report:
+      label: old ZooKeeper files never purged
+      proof: {output: zookeeper.config, line: purgeInterval}
 
   - id: zookeeper.log.errors
     asserts: ZooKeeper repeats no warning or error.

@@ -51,12 +51,12 @@ messages:
   - regex: No snapshot found
     remedy: >-
       After an upgrade from 3.4, set snapshot.trust.empty=true for the first start. Otherwise, if the others have a quorum, stop this server,
-      move dataDir/version-2 away and keep it as a backup. The server will resync when it starts
+      move dataDir/version-2 away as a backup, and dataLogDir/version-2 too. The server will resync when it starts
   - id: zookeeper_corrupt_data
     pattern: Unable to load database on disk
     regex: Unable to load database|CRC check failed|is older than the last zxid|is less than (?:the current|accepted|our) epoch
     remedy: >-
-      Check that the other servers have a quorum, and stop this one. Move dataDir/version-2 away and keep it as a backup. The server will
+      Check that the other servers have a quorum, and stop this one. Move dataDir/version-2 away as a backup, and dataLogDir/version-2 too. The server will
       resync when it starts
   - id: zookeeper_my_id_missing
     pattern: myid file is missing

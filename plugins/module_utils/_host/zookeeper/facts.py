@@ -11,8 +11,9 @@ from ..evidence import Evidence, Parser, complete_lines, sections_by_name, subsy
 from ..parsing.parsed import blank
 from ..services import daemons, log_summary
 from ..services.programs import identify_program
-from . import four_letter_words, latency, zoo_cfg, zookeeper_tree
+from . import four_letter_words, latency, purge, zoo_cfg, zookeeper_tree
 from .four_letter_words import Connection, Latency, Limits, Ruok, Status
+from .purge import Purge
 from .zoo_cfg import Config
 from .zookeeper_tree import Node
 
@@ -49,6 +50,7 @@ class Zookeeper(Status):
     probe_failure: Annotated[str | None, "Why a running server answered no status command, as a clause; otherwise null."]
     clients: Annotated[list[Client] | None, "Clients with a session, by address; null if not reported."]
     limits: Limits | None
+    autopurge: Annotated[Purge | None, "The effect of the purge interval; null if the configuration was not read or understood."]
     current_latency_ms: Annotated[int | None, "How long a request takes now, in milliseconds; null if nothing shows it."]
     outstanding_again: Annotated[int | None, "Outstanding requests at the second sample (count); null without a second round."]
     samples: Annotated[list[Sample] | None, "Its data in both rounds; null unless it reported them twice."]
@@ -116,6 +118,7 @@ def build(evidence: Evidence) -> Zookeeper:
         clients=_clients(connections),
         current_latency_ms=latency.estimate(timed_ms, connections, srvr, second_status),
         limits=evidence.read_if_answered(_CONF, four_letter_words.parse_conf),
+        autopurge=purge.effect_of(config["purge_interval"], status["version"]) if config else None,
         outstanding_again=second_status["outstanding"] if second_status else None,
         samples=_samples(srvr, second_status, evidence.seconds_between(_SRVR)),
         peers=daemons.read_connections(evidence, _PEERS),

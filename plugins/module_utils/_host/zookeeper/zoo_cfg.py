@@ -31,6 +31,7 @@ class Config(TypedDict):
     requires_authentication: Annotated[bool, "Clients must authenticate."]
     data_dir: Annotated[str | None, "The snapshot directory."]
     data_log_dir: Annotated[str | None, "The transaction log directory; null if it is data_dir."]
+    purge_interval: Annotated[str | None, "autopurge.purgeInterval, in hours unless it has a unit; null if not set."]
 
 
 _SERVER = re.compile(r"server\.([0-9]{1,9})")
@@ -57,6 +58,7 @@ def parse_config(text: str, my_id: int | None = None) -> Parsed[Config]:
         requires_authentication=any(settings.get(name, "").lower() == "true" for name in AUTHENTICATION_SWITCHES),
         data_dir=settings.get("dataDir"),
         data_log_dir=settings.get("dataLogDir"),
+        purge_interval=settings.get("autopurge.purgeInterval"),
     )
     return scan.result(config, understood=bool(settings))
 

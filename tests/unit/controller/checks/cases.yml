@@ -1154,6 +1154,11 @@
 - {check: zookeeper.open_files, host: z1, host_state: not_reached, expect: unknown}
 - {check: zookeeper.config.timeout, host: z1, item: zookeeper.conf, expect: warn, says: "4000 ms", replace: ["Timeout=40000", "Timeout=4000"]}
 - {check: zookeeper.config.timeout, host: z1, host_state: not_reached, expect: unknown}
+- &monthly_purge {check: zookeeper.config.purge, host: z1, item: zookeeper.config, expect: info, says: after an upgrade,
+                  regex: ['purgeInterval=\d+', purgeInterval=720]}
+- {<<: *monthly_purge, expect: warn, says: nothing is purged, and: [{host: z1, item: zookeeper.srvr, regex: ['version: [\d.]+', 'version: 3.10.0']}]}
+- {<<: *monthly_purge, says: another job, regex: ['purgeInterval=\d+', purgeInterval=0]}
+- {check: zookeeper.config.purge, host: z1, host_state: not_reached, expect: unknown}
 
 
 - {check: underlay.neigh.static, host: c1, item: underlay.ip_neigh, expect: info, text: "172.16.0.12 dev eth1 lladdr 02:00:00:99:99:99 PERMANENT\n"}
