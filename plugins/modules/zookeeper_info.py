@@ -89,6 +89,7 @@ zookeeper:
         requires_authentication: {description: Whether clients must authenticate., type: bool}
         data_dir: {description: The snapshot directory., type: str}
         data_log_dir: {description: The transaction log directory; null if it is data_dir., type: str}
+        purge_interval: {description: 'autopurge.purgeInterval, in hours unless it has a unit; null if not set.', type: str}
     tls_only: {description: 'Whether it runs and accepts only TLS, so it could not be asked; null if its configuration
         was not read.', type: bool}
     requires_authentication: {description: 'Whether its configuration, command line or log shows that clients must authenticate;
@@ -112,6 +113,8 @@ zookeeper:
         max_client_connections: {description: Connection limit per address; 0 means unlimited., type: int}
         min_session_timeout_ms: {description: 'Shortest session timeout a client can have, in milliseconds.', type: int}
         max_session_timeout_ms: {description: 'Longest session timeout a client can have, in milliseconds.', type: int}
+    autopurge: {description: 'The effect of the purge interval; null if the configuration was not read or understood.
+        One of V(unset), V(on), V(off), V(overflows), V(overflows_after_upgrade).', type: str}
     current_latency_ms: {description: 'How long a request takes now, in milliseconds; null if nothing shows it.', type: int}
     outstanding_again: {description: Number of outstanding requests at the second sample; null without a second round.,
       type: int}
@@ -238,6 +241,7 @@ zookeeper:
       requires_authentication: false
       data_dir: /var/lib/zookeeper
       data_log_dir: null
+      purge_interval: '12'
     tls_only: false
     requires_authentication: false
     ruok: imok
@@ -246,6 +250,7 @@ zookeeper:
       - {address: 172.16.1.31, connections: 1, queued: 0, latency_max_ms: 253}
     current_latency_ms: 1
     limits: {max_client_connections: 60, min_session_timeout_ms: 4000, max_session_timeout_ms: 40000}
+    autopurge: 'on'
     outstanding_again: null
     samples: null
     peers: null
