@@ -18,6 +18,7 @@ _REDACTION = Path(__file__).parent.parent / "redaction"
 
 _SECTION = re.compile(r"^#:: (\w+)\n", re.MULTILINE)
 _INCLUDE = re.compile(r'"\$\(include ([\w/.]+)\)"')
+_STRING_OR_INDENT = re.compile(r'(?ms)(?P<string>""".*?""")|^(?: {4})+')
 _IMPORT = re.compile(r"^from (\w+) import (?:\([^)]*\)|.*)\n", re.MULTILINE)
 _DOCSTRING = re.compile(r'^ *"""(?:(?!""").)*"""\n', re.MULTILINE | re.DOTALL)
 
@@ -41,7 +42,7 @@ def sections() -> Mapping[str, str]:
 def read_program(path: Path) -> str:
     """The text of a shell, awk or Python program as it is sent to hosts."""
     if path.suffix == ".py":
-        return _strip_comments(_DOCSTRING.sub("", _with_own_modules(path, set())))
+        return _shorten_indents(_strip_comments(_DOCSTRING.sub("", _with_own_modules(path, set()))))
     return expand_includes(_strip_shell(path.read_text(encoding="utf-8")), path.parent)
 
 
@@ -61,6 +62,11 @@ def _with_own_modules(path: Path, included: set[Path]) -> str:
 def expand_includes(shell: str, directory: Path) -> str:
     """Replace each "$(include FILE)" with the program in that file of the directory."""
     return _INCLUDE.sub(lambda match: quote(read_program(directory / match[1])), shell)
+
+
+def _shorten_indents(python: str) -> str:
+    """Indent by one space for each level, so that the largest programs still fit into an argument."""
+    return _STRING_OR_INDENT.sub(lambda match: match["string"] or " " * (len(match[0]) // 4), python)
 
 
 def _strip_shell(text: str) -> str:
