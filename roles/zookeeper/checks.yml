@@ -723,7 +723,7 @@ checks:
         because: With such a short timeout, any pause in the agent expires its session.
 
   - id: zookeeper.config.purge
-    asserts: ZooKeeper's purge interval lets it delete old snapshots and logs.
+    asserts: ZooKeeper's purge interval takes effect.
     groups: [zookeeper]
     subjects: facts.zookeeper
     subject: {kind: server}
