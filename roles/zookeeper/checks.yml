@@ -729,15 +729,14 @@ checks:
     subject: {kind: server}
     skip_when: autopurge == 'unset'
     skip_reason: zoo.cfg sets no purge interval
-    warns_when: autopurge == 'overflows'
-    # Where it is turned off on purpose, a cron job often purges.
+    warns_when: autopurge in ['off', 'overflows']
     info_when: autopurge != 'on'
     message:
-      warn: autopurge.purgeInterval={config.purge_interval} overflows in ZooKeeper 3.10, so nothing is purged
-      info:
+      warn:
         - when: autopurge == 'off'
           text: ZooKeeper purges nothing with autopurge.purgeInterval={config.purge_interval}, so another job must delete its old files
-        - after an upgrade to 3.10, ZooKeeper will purge nothing with autopurge.purgeInterval={config.purge_interval}
+        - autopurge.purgeInterval={config.purge_interval} overflows in ZooKeeper 3.10, so nothing is purged
+      info: after an upgrade to 3.10, ZooKeeper will purge nothing with autopurge.purgeInterval={config.purge_interval}
     remedy: >-
       Set autopurge.purgeInterval to between 1 and 596 (hours) in zoo.cfg on {host}, and restart one server at a time. Each then deletes all but its
       newest snapshots (autopurge.snapRetainCount), and the topology's older history with them.

@@ -31,7 +31,7 @@ from .hosts import Host
 from .index import Fleet, index_hosts
 from .server_ports import api_port, cassandra_port, zookeeper_port
 from .underlay.routing import egress
-from .zookeeper.config import count_voters
+from .zookeeper.config import count_voters, is_observer
 
 _BGP_PORT = 179
 _URL_HOST = re.compile(r"//(?:[^/@]*@)?\[?([^/\]]*?)\]?(?::[0-9]+)?(?:/|$)")
@@ -159,9 +159,9 @@ def _zookeeper_proof(fleet: Fleet, host: Host) -> str:
     return ""
 
 
-def _zookeeper_indication(fleet: Fleet, _host: Host) -> str:
+def _zookeeper_indication(fleet: Fleet, host: Host) -> str:
     """Accept a place in the quorum only if no client has run round 2. A server whose client threads have died keeps its place."""
-    if any(agent.nsdb["zookeeper"] for agent in fleet.agents):
+    if is_observer(fleet, host) or any(agent.nsdb["zookeeper"] for agent in fleet.agents):
         return ""
     if _leader_counts_silent_followers(fleet):
         return t("probe.in_sync")
@@ -173,7 +173,7 @@ def _zookeeper_indication(fleet: Fleet, _host: Host) -> str:
 
 def _leader_counts_silent_followers(fleet: Fleet) -> bool | None:
     """Tell whether the leader has all voters in sync, except those that are known not to serve. Return None without its count."""
-    servers = fleet.in_group("zookeeper")
+    servers = [server for server in fleet.in_group("zookeeper") if not is_observer(fleet, server)]
     down = sum(server.zookeeper["serving"] is False and not server.zookeeper["probe_failure"] for server in servers)
     for server in servers:
         if server.zookeeper["followers_synced"] is not None:
