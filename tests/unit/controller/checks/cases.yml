@@ -1157,7 +1157,7 @@
 - &monthly_purge {check: zookeeper.config.purge, host: z1, item: zookeeper.config, expect: info, says: after an upgrade,
                   regex: ['purgeInterval=\d+', purgeInterval=720]}
 - {<<: *monthly_purge, expect: warn, says: nothing is purged, and: [{host: z1, item: zookeeper.srvr, regex: ['version: [\d.]+', 'version: 3.10.0']}]}
-- {<<: *monthly_purge, says: another job, regex: ['purgeInterval=\d+', purgeInterval=0]}
+- {<<: *monthly_purge, expect: warn, says: another job, regex: ['purgeInterval=\d+', purgeInterval=0]}
 - {check: zookeeper.config.purge, host: z1, host_state: not_reached, expect: unknown}
 
 
