@@ -60,6 +60,15 @@ def test_a_client_decides_whether_a_silent_server_is_down(host: str, result: str
     assert ("could not query" in screen(diagnosis, 200)) is (result == "served")
 
 
+def test_an_api_that_cannot_read_nsdb_is_not_said_to_serve(edited: Any) -> None:
+    error = {"hosts": ["api1"], "item": "topology.rest", "regex": [["(### /hosts\nHTTP/1..) 200 OK", "\\1 503 Service Unavailable"]]}
+    record = edited(*silenced("api1", ["api.http"]), error)
+    record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout="api@172.16.1.21:8181 served\n")])
+    diagnosis = pipeline.diagnose(Record.open(record.path))
+    assert causes(diagnosis) == ["api.http"]
+    assert "could not query" not in screen(diagnosis, 200)
+
+
 def test_nodetool_alone_does_not_make_a_silent_cassandra_healthy(edited: Any) -> None:
     diagnosis = pipeline.diagnose(edited(*silenced("cas1", ["cassandra.native_handshake"])))
     assert not diagnosis["causes"]

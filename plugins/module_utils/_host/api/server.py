@@ -152,6 +152,8 @@ def build(evidence: Evidence) -> Api:
         api["trouble"] = "is waiting for ZooKeeper"
     else:
         api["trouble"] = _trouble_without_response(probe)
+    if api["reads_database"] is False:  # it is broken, whatever happened to the probe
+        api["probe_failure"] = None
     evidence.require_any(api, "nothing was collected about the API")
     return api
 
