@@ -78,3 +78,20 @@ def test_a_floating_ip_that_lost_a_rule_is_still_named(version, kind):
     for path in [path for path in listings if path.endswith("/rules")]:
         listings[path] = [rule for rule in listings[path] if rule["type"] != kind or FLOATING_IP not in json.dumps(rule)]
     assert any(text.startswith(f"floating IP {FLOATING_IP} of port web1 has no {kind.upper()} rule") for text in problems(listings))
+
+
+@pytest.mark.parametrize(
+    ("lost", "fields"),
+    [
+        ("c06e1374", "src '!203.0.113.10/32' out-ports PORT type snat target 203.0.113.10:1-65535"),
+        ("fbcdb116", "dst 203.0.113.10/32 in-ports PORT type rev_snat"),
+    ],
+)
+def test_a_lost_snat_rule_is_added_in_its_place_before_5_0(lost, fields):
+    listings = recording("2015.06-agents")["api"]
+    [(path, rule)] = [(path, rule) for path in listings if path.endswith("/rules") for rule in listings[path] if lost in rule["id"]]
+    listings[path].remove(rule)
+    [port] = rule["inPorts"] or rule["outPorts"]
+    fields = f"{fields.replace('PORT', port)} fragment-policy {rule['fragmentPolicy']}"
+    command = f"`midonet-cli -e chain {rule['chainId']} add rule {fields} action accept pos {rule['position']}`"
+    assert any(command in problem.fix for problem in audit.problems(recorded_cloud.topology_of(listings)))

@@ -25,6 +25,7 @@ from .cloud import Cloud, Kind, Problem
 _ANYWHERE = "0.0.0.0/0"
 _NO_COMMAND = "No safe command is known, because MidoNet has lost more of this router. Search Neutron's log for the call that failed."
 _ROUTING_CHAINS = ("OS_PRE_ROUTING", "OS_POST_ROUTING")
+_SNAT_PORTS_BEFORE_5 = "1-65535"
 _EXEMPTION_MASKS = (0x6F90386F458E02FF2EC14164BDE7CEE6, 0x6A68EACAEC7E0075221D868B7315973B)
 
 
@@ -197,8 +198,32 @@ def _restore_snat(topology: Topology, router: str, port: Port) -> str:
     """The fix that has MidoNet make all SNAT rules again. It refuses to while some of them remain."""
     if not all(topology.chain_for(role, router) for role in _ROUTING_CHAINS):
         return _NO_COMMAND
+    if topology.is_before_5:
+        return _add_snat_rules(topology, router, port)
     requests = [*_snat_deletions(topology, router, port), *api_repairs.switch_snat_off_and_on(router, str(port.peer_id))]
     return rebuild(topology, router, "Delete what is left of its SNAT rules, and have MidoNet make them again.", requests)
+
+
+def _add_snat_rules(topology: Topology, router: str, port: Port) -> str:
+    """Write the fix that adds the missing rules as MidoNet before 5.0 makes them. It later recognises them by content, not by ID."""
+    made = topology.routers[router]
+    inbound, outbound = (str(topology.chain_for(role, router)) for role in _ROUTING_CHAINS)
+    if inbound not in made.in_filters or outbound not in made.out_filters:
+        return _NO_COMMAND
+    additions = []
+    if not _has_snat(_rules(topology, made.out_filters), port):
+        leaving = ("src", f"!{port.address}/32", "out-ports", port.id)
+        additions.append(_nat_addition(topology, outbound, *leaving, "type", "snat", "target", f"{port.address}:{_SNAT_PORTS_BEFORE_5}"))
+    if not _has_reverse_snat(_rules(topology, made.in_filters), port):
+        additions.append(_nat_addition(topology, inbound, "dst", f"{port.address}/32", "in-ports", port.id, "type", "rev_snat"))
+    return remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
+
+
+def _nat_addition(topology: Topology, chain: str, *fields: str) -> tuple[object, ...]:
+    """Return the words with which midonet-cli adds a rule after those of floating IPs, and before the drop of untranslated packets."""
+    rules = topology.rules_of(chain).all()
+    position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
+    return ("chain", chain, "add", "rule", *fields, "fragment-policy", "unfragmented", "action", "accept", "pos", position)
 
 
 def _snat_deletions(topology: Topology, router: str, port: Port) -> list[api_repairs.Request]:
