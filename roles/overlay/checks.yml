@@ -14,7 +14,13 @@ checks:
       - when: zones < 1
         text: there is no tunnel zone
       - there is no GRE or VXLAN tunnel zone
-    remedy: Create a tunnel zone of type vxlan and add every agent host to it with its tunnel address.
+    remedy:
+      - >-
+        Create a zone with all live agents: `{create_command:remedy}` on an API host. If tunnels have a network of their own, or used GRE,
+        change the addresses or the type first.
+      - >-
+        Create a zone on an API host: `midonet-cli -e tunnel-zone create name overlay type vxlan` prints the ID of the NEW zone. Then add each
+        agent HOST with its tunnel ADDRESS: `midonet-cli -e tunnel-zone NEW add member host HOST address ADDRESS`.
     report:
       label: no tunnel zone
       breaks: [tunnels]
@@ -45,9 +51,18 @@ checks:
         - >-
           Add {host} to the tunnel zone of its peers: `midonet-cli -e tunnel-zone {zones.likely_zone} add member host {host_id} address {zones.likely_address}`
           on an API host.
-        - Add {host} ({host_id}) with its tunnel address to tunnel zone {zones.likely_zone}.
-        - Add {host} ({host_id}) with its tunnel address to the same tunnel zone as its peers.
-      warn: Keep {host} only in the zone that its peers use.
+        - >-
+          Add {host} to the tunnel zone, with the ADDRESS that its peers reach:
+          `midonet-cli -e tunnel-zone {zones.likely_zone} add member host {host_id} address ADDRESS` on an API host.
+        - >-
+          Add {host} to the ZONE of its peers, with the ADDRESS that they reach:
+          `midonet-cli -e tunnel-zone ZONE add member host {host_id} address ADDRESS` on an API host.
+      warn:
+        - >-
+          Delete {host} from the smaller zone, whose members are all in the other one too:
+          `midonet-cli -e tunnel-zone {zones.spare_zone} delete member host {host_id}` on an API host.
+        - >-
+          Delete {host} from the ZONE that its peers don't use: `midonet-cli -e tunnel-zone ZONE delete member host {host_id}` on an API host.
     unknown_reason: the host's ID in NSDB is unknown
     report:
       label: zone membership problems
@@ -96,6 +111,10 @@ checks:
       - checks: [overlay.tunnel.traffic]
         join: pair
         because: No tunnels lead from one zone to another.
+      - checks: [agent.log.errors]
+        join: all
+        because: Agents log each packet that they cannot tunnel to a host outside their zone.
+        when: [{effect: signature, in: [tunnel_peer_unknown]}]
 
   - id: overlay.zone.address
     asserts: The host's tunnel zone address is its own, and is in the same subnet as other members.
@@ -120,7 +139,10 @@ checks:
         Change the address of {host} in tunnel zone {zone_name} to {likely_address}, which interrupts its tunnels. On an API host, run
         `midonet-cli -e tunnel-zone {zone} delete member host {host_id}`, then
         `midonet-cli -e tunnel-zone {zone} add member host {host_id} address {likely_address}`.
-      - Correct the address of {host} in tunnel zone {zone_name}.
+      - >-
+        Give {host} the ADDRESS that its peers reach in tunnel zone {zone_name}, which interrupts its tunnels:
+        `midonet-cli -e tunnel-zone {zone} delete member host {host_id};
+        midonet-cli -e tunnel-zone {zone} add member host {host_id} address ADDRESS` on an API host.
     report:
       label: wrong zone addresses
       breaks: [tunnels]

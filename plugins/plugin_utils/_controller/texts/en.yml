@@ -824,7 +824,7 @@ trace_fix:
   no_way_in: Check routes and firewalls outside the cloud in both directions, starting at the upstream router, and that the destination answers.
   foreign_mac: 'Give {vm} the MAC address of its port, or allow the other one: `openstack port set {options}`.'
   no_zone: 'Add {x} to the tunnel zone, with the address that its peers reach: `midonet-cli -e tunnel-zone {zone} add member host {host_id}
-    address ADDRESS` on an API host.'
+    address {address}` on an API host.'
   port_down: 'Unless it was disabled on purpose, enable the port. If Neutron has it disabled, run `openstack port set --enable {port}`,
     otherwise `midonet-cli -e port {port} set state up` on an API host.'
   chain: 'If this traffic should pass, change or delete that rule: see `midonet-cli -e chain {chain} list rule` on an API host.'

@@ -823,7 +823,11 @@ def test_a_host_without_a_tunnel_zone_explains_a_drop() -> None:
     assert told["members"]
     del told["members"][1]
     flows_of(facts, "c1")[0]["out_ports"] = []
-    assert "c2 is in no tunnel zone" in follow(told, facts, *both(told))["answer"]
+    facts["c2"]["addresses"] = [{"address": "203.0.113.2", "prefix_length": 24}, {"address": "192.0.2.77", "prefix_length": 24}]
+    told["members"][0]["address"] = "192.0.2.1"
+    path = follow(told, facts, *both(told))
+    assert "c2 is in no tunnel zone" in path["answer"]
+    assert "address 192.0.2.77`" in path["fix"]
 
 
 @pytest.mark.parametrize(("carrier", "words"), [(True, "tap-c3 of c3 dropped 9 incoming"), (False, "tap-c3 of c3 is down")])

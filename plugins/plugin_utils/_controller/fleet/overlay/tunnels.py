@@ -24,7 +24,7 @@ from ..index import Fleet
 from ..underlay.routing import RouteTable
 from ..values import most_common
 from .tunnel_timing import period_of
-from .zones import overlay_zones
+from .zones import overlay_zones, tunnel_address_candidates
 
 
 class Endpoint(HostEntry, kw_only=True):
@@ -33,7 +33,7 @@ class Endpoint(HostEntry, kw_only=True):
     zone_type: Annotated[Literal["gre", "vxlan"] | None, "Type of the tunnel zone."] = None
     address: Annotated[str | None, "The host's zone address in NSDB."] = None
     host_id: Annotated[str | None, "The host's UUID in the zone."] = None
-    likely_address: Annotated[str | None, "The host's only other address in a subnet of a member."] = None
+    likely_address: Annotated[str | None, "If the address looks wrong, the host's only other one that fits the zone."] = None
     address_on_host: Annotated[bool | None, "Whether an interface of the host holds the address."] = None
     link: Annotated[str | None, "Interface that holds the address; without zones, the one towards the NSDB."] = None
     link_up: Annotated[bool | None, "Whether that interface is administratively up."] = None
@@ -123,7 +123,17 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
     for members in members_by_zone.values():
         _compare_members(members)
         endpoints.extend(member.endpoint for member in members)
+    for endpoint in endpoints:
+        if endpoint.address_on_host is False or endpoint.in_common_subnet is False:
+            endpoint.likely_address = _likely_address(fleet.by_name[endpoint.host], zones[str(endpoint.zone)], endpoint)
     return sorted(endpoints, key=attrgetter("host", "zone"))
+
+
+def _likely_address(host: Host, zone: Zone, endpoint: Endpoint) -> str | None:
+    """Return the only address that can replace the endpoint's. All members count, including those outside the run."""
+    others = (member.address for member in zone.members.known if member.host_id != endpoint.host_id)
+    addresses = tunnel_address_candidates(host, others) - {endpoint.address}
+    return addresses.pop() if len(addresses) == 1 else None
 
 
 def _member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember) -> _Member:
@@ -199,15 +209,12 @@ def _compare_members(members: list[_Member]) -> None:
     subnets = Counter(member.subnet for member in members if member.subnet)
     common_subnet = most_common(subnets.elements())
     shared_subnets = ip.Networks(subnet for subnet, count in subnets.items() if count > 1)
-    all_subnets = ip.Networks(subnets)
     address_uses = Counter(member.endpoint.address for member in members)
     for member in members:
         endpoint = member.endpoint
         endpoint.common_mtu = common_mtu
         endpoint.members = len(members)
         endpoint.common_subnet = common_subnet
-        alternatives = [other for other in member.other_addresses if other in all_subnets]
-        endpoint.likely_address = alternatives[0] if len(alternatives) == 1 else None
         address = endpoint.address
         if address:
             endpoint.same_address = address_uses[address]

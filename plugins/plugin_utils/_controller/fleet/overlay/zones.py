@@ -14,17 +14,22 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 from msgspec import Struct
 
+from ...network import ip
+from ...topology.explain.remedies import midonet_cli
+from ...topology.model import Host as NsdbHost
 from ...topology.model import Vtep, Zone, ZoneMember, group_by
 from ...topology.model.fields import as_data, data_type
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
+from ..underlay.routing import routable_addresses, source_towards
 
 
 class Overlay(Struct, kw_only=True):
     zones: Annotated[int | None, "Tunnel zones of any type."] = None
     overlay_zones: Annotated[int | None, "Tunnel zones of type gre or vxlan, which carry the overlay."] = None
+    create_command: Annotated[str | None, "Without such a zone, a command that creates one with all agents; null if one is unknown."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
@@ -32,7 +37,8 @@ class ZoneMembership(Struct, kw_only=True):
     names: Annotated[list[str], "Names of the overlay zones that it is a member of."]
     types: Annotated[list[str], "Types of these zones."]
     likely_zone: Annotated[str | None, "If it is in no zone, UUID of the only one that fits."] = None
-    likely_address: Annotated[str | None, "Its only address in a network of that zone's members, unless a member has it."] = None
+    likely_address: Annotated[str | None, "The only address of the host that fits that zone, unless a member has it."] = None
+    spare_zone: Annotated[str | None, "If its zones differ in type, UUID of one that it can leave without losing a peer."] = None
 
 
 class ZoneReachability(HostEntry, kw_only=True):
@@ -49,6 +55,8 @@ _Zones = frozenset[str]  # the IDs of one host's zones
 _OVERLAY_TYPES = ("gre", "vxlan")  # the zone types that carry tunnels between agents
 _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _SHOWN_HOSTS = 3
+_NEW_ZONE = "overlay"
+_MOST_NEW_MEMBERS = 30  # more do not make a line that can be pasted
 
 
 @fleet_fact("overlay")
@@ -60,7 +68,35 @@ def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
     may_be_truncated = not overlay and not fleet.knows_zones("topology.rest")
     if not zones.was_read or may_be_truncated:
         return Overlay(reason=fleet.topology.origin.reason), source
-    return Overlay(zones=len(zones), overlay_zones=len(overlay)), source
+    return Overlay(zones=len(zones), overlay_zones=len(overlay), create_command=None if overlay else _create_command(fleet)), source
+
+
+def _create_command(fleet: Fleet) -> str | None:
+    """Write the command that creates a zone with every live agent in NSDB, whether or not it is in the run."""
+    addresses = {agent.id: _underlay_address(fleet, agent) for agent in fleet.topology.hosts.values() if agent.alive}
+    is_name_taken = any(zone.name == _NEW_ZONE for zone in fleet.topology.zones.values())
+    if is_name_taken or not 0 < len(addresses) <= _MOST_NEW_MEMBERS or None in addresses.values():
+        return None
+    zone = ("tunnel-zone", "name", _NEW_ZONE)
+    additions = [(*zone, "add", "member", "host", host_id, "address", address) for host_id, address in sorted(addresses.items())]
+    return str(midonet_cli(("tunnel-zone", "create", "name", _NEW_ZONE, "type", "vxlan"), *additions))
+
+
+def _underlay_address(fleet: Fleet, agent: NsdbHost) -> str | None:
+    """Return an agent's only address, or else the one from which it reaches ZooKeeper."""
+    addresses = routable_addresses(agent)
+    if len(addresses) == 1:
+        return addresses[0]
+    host = fleet.by_name.get(fleet.member(agent.id))
+    if host is None:
+        return None
+    return next(filter(None, (source_towards(host, ip.host_of(server)) for server in host.servers("zookeeper"))), None)
+
+
+def tunnel_address_candidates(host: Host, member_addresses: Iterable[str | None]) -> set[str]:
+    """Return the host's addresses in a network of these members. If it is in none, as in a rack of its own, return all."""
+    beside_members = set(filter(None, (host.address_beside(address or "") for address in member_addresses)))
+    return beside_members or {own.address for own in host.own_addresses if ip.is_ipv4_address(own.address)}
 
 
 def overlay_zones(fleet: Fleet) -> dict[str, Zone]:
@@ -92,11 +128,19 @@ def zone_memberships(fleet: Fleet) -> dict[str, ZoneMembership]:
         host_ids = fleet.identities.get(host.name, ())
         zones = [overlay[member.zone_id] for host_id in host_ids for member in by_id.get(host_id, ())]
         if zones:
-            memberships[host.name] = ZoneMembership(names=sorted(map(zone_label, zones)), types=sorted({str(zone.type) for zone in zones}))
+            types = sorted({str(zone.type) for zone in zones})
+            spare_zone = _spare_zone(zones) if len(types) > 1 and fleet.knows_zones(*_COMMAND_IDS) else None
+            memberships[host.name] = ZoneMembership(names=sorted(map(zone_label, zones)), types=types, spare_zone=spare_zone)
         elif host_ids and fleet.knows_zones(*_COMMAND_IDS):
             zone_id, address = _likely_membership(fleet, host)
             memberships[host.name] = ZoneMembership(names=[], types=[], likely_zone=zone_id, likely_address=address)
     return memberships
+
+
+def _spare_zone(zones: list[Zone]) -> str | None:
+    """Find a zone whose members are all in a larger one too. Of two equal zones, either may be the one that works."""
+    members = {zone.id: {member.host_id for member in zone.members.known} for zone in zones}
+    return next((zone_id for zone_id, own in members.items() if any(own < other for other in members.values())), None)
 
 
 def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None]:
@@ -109,7 +153,8 @@ def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None
     if len(choices) == 1:
         return choices[0]
     only_zone = next(iter(overlay)) if len(overlay) == 1 else None
-    return only_zone, None
+    addresses = tunnel_address_candidates(host, taken) - taken
+    return only_zone, (addresses.pop() if len(addresses) == 1 else None)
 
 
 # --- hosts that share no zone
@@ -169,7 +214,15 @@ def _zones_by_host(fleet: Fleet) -> dict[str, _Zones] | None:
         own_ids = list(filter(fleet.member, fleet.identities.get(host.name, ())))
         if own_ids:
             zones[host.name] = frozenset(member.zone_id for host_id in own_ids for member in by_id.get(host_id, ()))
+    for host_id, name in agents_outside_run(fleet).items():
+        zones[name] = frozenset(member.zone_id for member in by_id.get(host_id, ()))
     return zones
+
+
+def agents_outside_run(fleet: Fleet) -> dict[str, str]:
+    """Return a name for each live agent that the run does not include, by its ID."""
+    agents = (agent for agent in fleet.topology.hosts.values() if agent.alive and agent.id not in fleet.by_id)
+    return {agent.id: agent.name if agent.name and agent.name not in fleet.by_name else agent.id for agent in agents}
 
 
 def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[dict[str, set[str]], bool]:
@@ -191,8 +244,9 @@ def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[
 def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterable[dict[_Zones, set[str]]]:
     """For each bridge, the hosts with ports on it, grouped by their zones."""
     bridges: dict[str | None, dict[_Zones, set[str]]] = {}
+    outside_run = agents_outside_run(fleet)
     for port in fleet.topology.ports.values():
-        name = fleet.member(port.host_id or "")
+        name = fleet.member(port.host_id or "") or outside_run.get(port.host_id or "", "")
         zones = zones_by_host.get(name)
         if port.kind == "bridge" and zones:
             hosts_by_zones = bridges.setdefault(port.device_id, {})

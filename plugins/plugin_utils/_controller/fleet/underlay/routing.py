@@ -13,6 +13,7 @@ from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
 from ...network import ip
 from ...three_valued import all_of, negate
+from ...topology.model import Host as NsdbHost
 from ..hosts import Host
 
 UNKNOWN_TABLES = "routing rules refer to unknown tables"
@@ -37,6 +38,20 @@ def egress(host: Host, destination: str) -> Egress:
         if own.has_default_route:
             default = own
     return Egress(default.address, default.link) if default else Egress()
+
+
+def source_towards(host: Host, destination: str) -> str | None:
+    """Return the address from which the host's routes send to an IPv4 address; None if they do not show it."""
+    route = RouteTable.of(host).lookup(destination) if ip.is_ipv4_address(destination) else None
+    if route is None:
+        return None
+    return route["source"] or host.address_beside(route["gateway"] or destination)
+
+
+def routable_addresses(agent: NsdbHost) -> list[str]:
+    """Return the IPv4 addresses that an agent has reported to NSDB, except those that any host may have."""
+    links = {address: interface.name for interface in agent.interfaces.known for address in interface.addresses}
+    return [address for address in agent.addresses if ip.is_ipv4_address(address) and not ip.is_everywhere(address, links.get(address, ""))]
 
 
 def is_default(route: Route) -> bool:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ...network import ip
 from ...topology.explain.remedies import Command
 from ..observe.attachment import Attachment
 from ..observe.measurements import Measurements
@@ -80,9 +81,18 @@ def _explain_by_missing_tunnel_zone(measured: Measurements) -> Loss | None:
     for attachment in (measured.receiver, measured.sender):
         host, host_id = attachment.host_label, attachment.endpoint["host_id"]
         if host_id and not attachment.tunnel_addresses:
-            fix = phrase("trace_fix.no_zone", x=host, host_id=Command.of(host_id), zone=Command.of(zone))
+            address = _address_beside(attachment, {member.address for member in members}) or "ADDRESS"
+            fix = phrase("trace_fix.no_zone", x=host, host_id=Command.of(host_id), zone=Command.of(zone), address=Command.of(address))
             return _agent_drop(phrase("drop.no_zone", host=host), fix)
     return None
+
+
+def _address_beside(attachment: Attachment, others: set[str | None]) -> str | None:
+    """Return the host's only address in a network of the others."""
+    assigned = attachment.facts.get("addresses") if attachment.facts else None
+    networks = {own["address"]: ip.subnet(own["address"], own["prefix_length"]) for own in assigned or ()}
+    beside = [address for address, network in networks.items() if any(ip.is_in_network(network, other) for other in others)]
+    return beside[0] if len(beside) == 1 else None
 
 
 def _explain_by_foreign_mac(measured: Measurements) -> Loss | None:
