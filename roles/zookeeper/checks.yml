@@ -805,8 +805,9 @@ checks:
         text: ZooKeeper's data disk {mount} has used {filesystem.inodes_used_ratio:.0%} of its inodes
       - ZooKeeper's data disk {mount} is {filesystem.used_ratio:.0%} full
     remedy: >-
-      Free space on {mount} of {host}; `du -xah {mount} | sort -h | tail` shows what fills it. If that is old snapshots, zkCleanup.sh -n 3 deletes
-      all but the newest three; never delete any by hand. Then start ZooKeeper if it has stopped.
+      Free space on {mount} of {host}; `du -xah {mount} | sort -h | tail` shows what fills it. If that is old snapshots,
+      `PATH=$PATH:/usr/share/zookeeper/bin:/usr/lib/zookeeper/bin:/opt/zookeeper/bin zkCleanup.sh -n 3` deletes all but the newest three;
+      if ZooKeeper is installed elsewhere, add its bin directory. Never delete any by hand. Then restart ZooKeeper if it is not serving.
     report:
       label: ZooKeeper disk full
       proof: {output: underlay.filesystems, run: 'df -h {name}; df -i {name}', line: '\b([5-9]\d|100)% +{name}$'}

@@ -14,16 +14,18 @@ _BELONGINGS = {
     "agent": ("midolman", r"mn-conf|mm-\w+|ip (?:-all )?netns", r"(?<!\S)/(?:etc|var/log)/(?:midolman|midonet_host_id)"),
     "cluster": ("midonet-cluster", "mn-conf", r"(?<![^\s(])/(?:etc|var/log)/midonet\b"),
     "cassandra": ("cassandra", "nodetool", r"(?<!\S)/(?:etc|var/log|var/lib)/cassandra"),
-    "zookeeper": ("zookeeper", r"zkCli\.sh", r"(?<!\S)/(?:etc|var/log|var/lib)/zookeeper"),
+    "zookeeper": ("zookeeper", r"zkCli\.sh|zkCleanup\.sh", r"(?<!\S)/(?:etc|var/log|var/lib)/zookeeper"),
 }
 # It comes from a host and will be pasted into a shell.
 _ENTRY = re.compile(r"(docker|podman) exec [0-9a-f]{12}|(setpriv --no-new-privs )?nsenter -t \d+ -m -p( -S \d+ -G \d+)?")
 
 
 def command_for(host: HostSummary, command: str) -> str:
-    """Run the services' tools in their containers. Pipes and other programs stay on the host, so nothing needs more quotes."""
+    """Run the services' tools in their containers. Pipes and other programs stay on the host."""
     for pid, entry, service, tools, files in _containers(host):
         command = re.sub(rf"(^|[;&|] )(?=(?:{tools}) )", rf"\1{entry} ", command)
+        # The container's own shell must expand PATH.
+        command = re.sub(rf"^PATH=[\w$:/]+ (?:{tools}) [\w -]*$", rf"{entry} sh -c '\g<0>'", command)
         command = re.sub(files, rf"/proc/{pid}/root\g<0>", command)
         if " exec " in entry:
             command = command.replace(f"service {service} restart", entry.replace(" exec ", " restart "))

@@ -40,3 +40,9 @@ def test_remedies(remedy, adapted):
 
 def test_a_host_cannot_choose_the_command():
     assert command_for(gateway(f"{DOCKER}; reboot"), "mm-trace list") == "mm-trace list"
+
+
+def test_the_cleanup_searches_the_path_of_the_container():
+    cleanup = "PATH=$PATH:/usr/share/zookeeper/bin zkCleanup.sh -n 3"
+    host = HostSummary("zk1", containers=(("zookeeper", 7, DOCKER),))
+    assert remedy_for(host, f"`{cleanup}` deletes them.") == f"`{DOCKER} sh -c '{cleanup}'` deletes them."
