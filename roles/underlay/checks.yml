@@ -594,9 +594,13 @@ checks:
       - when: address_on_host
         text: Run `ip link set {link} up` on {host}.
       - >-
-        If {host} was renumbered, change the address of member {host_id} in tunnel zone {zone_name} ({zone}) to {likely_address}. Otherwise
-        add {address} to its tunnel interface.
-      - Add {address} to the tunnel interface of {host}, or correct the host's address in tunnel zone {zone_name}.
+        If {host} has lost {address}, add it to its tunnel interface again. If the zone is wrong, change it to {likely_address}:
+        `midonet-cli -e tunnel-zone {zone} delete member host {host_id};
+        midonet-cli -e tunnel-zone {zone} add member host {host_id} address {likely_address}` on an API host.
+      - >-
+        If {host} has lost {address}, add it to its tunnel interface again. If the zone is wrong, change it to the ADDRESS that the peers reach:
+        `midonet-cli -e tunnel-zone {zone} delete member host {host_id};
+        midonet-cli -e tunnel-zone {zone} add member host {host_id} address ADDRESS` on an API host.
     report:
       label: missing tunnel addresses
       breaks: [tunnels]
@@ -1162,10 +1166,20 @@ checks:
       warn: "the firewall has stopped {packets} packets of {key} ({service:words}) since its counters were reset, and may or may not still do so: {rule}"
       info: "the firewall may block {key} ({service:words}), but the rules alone are not conclusive: {rule}"
     remedy:
-      - when: service == 'metadata'
+      - when: has_placeholder
         text: >-
-          Let the VMs' metadata requests in on {host}, then make it permanent. With iptables, run `iptables -I INPUT -i metadata -j ACCEPT`. Don't
+          Allow {key} on {host} with `{accept_command:remedy}`, and make sure that the rule is permanent. Fill in the ADDRESSES of its
+          peers first{peers_gap:aside}. Don't disable the firewall.
+      - when: peers_gap != '' and is_permanent
+        text: >-
+          Run `{accept_command:remedy}` on {host} to allow {key} now and permanently. Add any peer that it lacks: {peers_gap}. Don't
           disable the firewall.
+      - when: peers_gap != ''
+        text: >-
+          Run `{accept_command:remedy}` on {host} to allow {key} ahead of that rule, then make it permanent. Add any peer that it lacks:
+          {peers_gap}. Don't disable the firewall.
+      - when: is_permanent
+        text: Run `{accept_command:remedy}` on {host} to allow {key} now and permanently. Don't disable the firewall.
       - Run `{accept_command:remedy}` on {host} to allow {key} ahead of that rule, then make it permanent. Don't disable the firewall.
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
     report:
@@ -1173,7 +1187,7 @@ checks:
       breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}}
       proof:
         run: iptables-save -c; nft list ruleset 2>/dev/null || true
-        look_for: the rule that is quoted above, with a growing counter
+        look_for: the rule that is quoted above; its counter grows, if it has one
         output: underlay.firewall
         line: '{rule}'
     causes:
@@ -2112,7 +2126,9 @@ checks:
       - when: "'zookeeper' in used_for"
         text: >-
           Free up or extend {mount} on {host}; `du -xh --max-depth 2 {mount}` shows what uses the space. If that is ZooKeeper's data,
-          zkCleanup.sh -n 3 deletes all but the newest three snapshots. The log.* files are data too: never delete a database's files by hand.
+          `PATH=$PATH:/usr/share/zookeeper/bin:/usr/lib/zookeeper/bin:/opt/zookeeper/bin zkCleanup.sh -n 3` deletes all but the newest three
+          snapshots; if ZooKeeper is installed elsewhere, add its bin directory.
+          The log.* files are data too: never delete a database's files by hand.
       - when: "'cassandra' in used_for"
         text: >-
           Free up or extend {mount} on {host}; `du -xh --max-depth 2 {mount}` shows what uses the space. If that is Cassandra's snapshots, and

@@ -178,7 +178,8 @@ commands:
 
   - id: underlay.names
     label: the name lookup
-    describes: Lookups of the host's own name and of the servers in the agent's configuration.
+    describes: Lookups of the host's own name and of the servers in the agent's configuration and in zoo.cfg.
+    # A name in zoo.cfg is listed only if it resolves, because no server may be using that file.
     command: |
       section "$(uname -n)"
       getent hosts "$(uname -n)"
@@ -187,6 +188,12 @@ commands:
         sed 's/:[0-9]*$//; s/[[:space:]]//g' | grep -E '^[A-Za-z][A-Za-z0-9._-]*$' | sort -u); do
         section "$name"
         getent hosts "$name"
+      done
+      pattern='s/^[[:space:]]*server[.][0-9]+[[:space:]]*=[[:space:]]*([A-Za-z][A-Za-z0-9._-]*):.*/\1/p'
+      for name in $(sed -n -E "$pattern" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg 2>/dev/null | sort -u); do
+        addresses=$(getent hosts "$name") || continue
+        section "$name"
+        echo "$addresses"
       done
     lane: slow
     timeout: 5

@@ -15,7 +15,7 @@ import socket
 from collections.abc import Iterable
 from functools import lru_cache
 
-from netaddr import NOHOST, AddrFormatError, IPAddress, IPNetwork, iprange_to_cidrs
+from netaddr import NOHOST, AddrFormatError, IPAddress, IPNetwork, cidr_merge, iprange_to_cidrs
 
 IPV4_BITS = 32
 # Not routed on the internet (RFC 6890). The ranges for documentation and benchmarks are left out, because labs use them as public ones.
@@ -137,6 +137,12 @@ def compact(network: IPNetwork) -> str:
 def networks_between(first: str, last: str) -> tuple[str, ...]:
     """The fewest networks that make up a range of addresses, including both ends, as compact() writes them."""
     return (first,) if first == last else tuple(map(compact, iprange_to_cidrs(first, last)))
+
+
+@lru_cache(maxsize=16)
+def merged(addresses: tuple[str, ...]) -> tuple[str, ...]:
+    """Return the fewest networks that hold exactly these addresses, as compact() writes them."""
+    return tuple(map(compact, cidr_merge(addresses)))
 
 
 def is_ipv4(text: str | None) -> bool:

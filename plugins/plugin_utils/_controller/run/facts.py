@@ -116,7 +116,9 @@ class LoadedFacts:
 
     @cached_property
     def of_fleet(self) -> fleet.FleetFacts:
-        return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=partial(verified, self.record, self._first_record))
+        verifier = partial(verified, self.record, self._first_record)
+        is_limited = bool(self._first_record.run.left_out)
+        return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=verifier, is_limited=is_limited)
 
     @cached_property
     def overview(self) -> HostOverview:

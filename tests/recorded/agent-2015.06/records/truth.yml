@@ -33,7 +33,7 @@
   exit: 2
   causes: [underlay.firewall.ports gw1]
   never: [the log covers only]
-  says: [iptables -I INPUT -s 192.0.2.0/24 -p gre -j ACCEPT]
+  says: ["iptables -I INPUT -s 192.0.2.11,192.0.2.21 -p gre -j ACCEPT"]
 2015.06-not-in-zone:
   truth: compute1 was removed from the tunnel zone
   exit: 2

@@ -45,7 +45,7 @@ neutron-gre-dropped-trace:
   playbook: trace
   vars: {midonet_from: shop1, midonet_to: store1, midonet_service: tcp/5432}
   exit: 2
-  says: [The firewall of hv2 stops, iptables -I INPUT -s 198.51.100.0/24 -p gre -j ACCEPT]
+  says: [The firewall of hv2 stops, "iptables -I INPUT -s 198.51.100.31,198.51.100.32 -p gre -j ACCEPT"]
   never: [second fault]
 neutron-group-lacks-ssh:
   truth: security group data of 10.20.2.11 does not allow tcp/22

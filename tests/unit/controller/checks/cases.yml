@@ -157,14 +157,14 @@
 - {check: underlay.mtu.server, host: c1, item: underlay.ping_servers, expect: unknown}
 
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: info, says: got through, replace: ["--dports 2181,2888", "--dports 2888"]}
-- {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: fail, says: c1 timed out, fix: "`iptables -I INPUT -s 10.0.0.0/24 -p tcp --dport 2181 -j ACCEPT`", replace: ["--dports 2181,2888", "--dports 2888"],
+- {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: fail, says: c1 timed out, fix: "10.0.0.16,10.0.0.21 -p tcp --dport 2181 -j ACCEPT`", replace: ["--dports 2181,2888", "--dports 2888"],
    and: [{host: c1, item: nsdb.zookeeper_connect, replace: [10.0.0.16 2181 open, 10.0.0.16 2181 timeout]}]}
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper, expect: fail, says: got a refusal, note: a server with sessions listens,
    replace: ["--dports 2181,2888,3888,9042,8181 -j ACCEPT", "--dports 2181 -j REJECT"],
    and: [{host: [c1, c2, c3, g1, g2, a1], item: nsdb.zookeeper_connect, replace: [10.0.0.16 2181 open, 10.0.0.16 2181 refused]}]}
 - {check: underlay.firewall.ports, host: z1, item: underlay.firewall, name: zookeeper_peers, expect: warn, says: could not connect again, replace: ["--dports 2181,2888", "--dports 2181"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: info, says: got through, replace: ["--dport 6677 -j ACCEPT", "--dport 6677 -j DROP"]}
-- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, says: "udp/6677", fix: "-s 172.16.0.0/24 -p udp", replace: ["--dport 6677 -j ACCEPT", "--dport 6677 -j DROP"],
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, says: "udp/6677", fix: "172.16.0.14,172.16.0.15 -p udp", replace: ["--dport 6677 -j ACCEPT", "--dport 6677 -j DROP"],
    and: [{host: c1, item: overlay.datapath, round: 2}]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: info, note: a limit may drop it,
    and: [{host: c1, item: overlay.datapath, round: 2}],
@@ -222,7 +222,7 @@
 - {check: overlay.zone.exists, host: a1, item: topology.rest, at: "", expect: unknown, says: API}
 
 - {check: overlay.zone.member, host: a1, item: topology.nsdb, at: c1, expect: fail, fix: "0e5e0c0b1a11 address 172.16.0.11`", replace: ['{"host_id":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a11","ip":"172.16.0.11"},', '']}
-- {check: overlay.zone.member, host: a1, item: topology.nsdb, at: c1, expect: fail, note: two addresses fit, fix: with its tunnel address to tunnel zone,
+- {check: overlay.zone.member, host: a1, item: topology.nsdb, at: c1, expect: fail, note: two addresses fit, fix: address ADDRESS,
    replace: ['0e5e0c0b1a11","ip":"172.16.0.11"', '0e5e0c0b1a99","ip":"10.0.0.99"']}
 - {check: overlay.zone.member, host: a1, item: topology.rest, at: c1, expect: unknown, says: API}
 

@@ -78,7 +78,7 @@ for midonet_facts and the info modules only:
   - datapath.open_vswitch
   - files.found.size_bytes
   - filesystems.size_bytes
-  - firewall.firewalld
+  - firewall.firewalld.*
   - memory.*_bytes
   - processors.boot_epoch_s
   - zookeeper.tree.children

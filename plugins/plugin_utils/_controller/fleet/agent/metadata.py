@@ -39,6 +39,7 @@ class MetadataProxy(HostEntry, kw_only=True):
 
 
 INTERFACE = "metadata"
+NETWORK = "169.254.0.0/16"  # from which the agent gives each VM an address for its requests
 ADDRESS = "169.254.169.254"
 PORT = 9697
 

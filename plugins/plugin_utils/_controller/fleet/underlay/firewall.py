@@ -5,22 +5,23 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall
-from ...network import ip
 from ...topology.model import group_by
-from ..builders import fleet_fact
+from ..builders import fleet_fact, intermediate
 from ..entry import UNMEASURED, Built, HostEntry, Measured, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
+from .firewall_fixes import fix_for
 from .observed_traffic import Traffic
-from .packet_filter import FilterResult, chain_of, is_aimed_at, is_unfiltered, source_networks, verdict_of
+from .packet_filter import FilterResult, is_aimed_at, is_unfiltered, source_classes, source_networks, verdict_of
 from .packet_matches import FirstPacket
+from .peers import PeerLists
 from .required_traffic import RequiredTraffic, client_services, networks_of, server_services, tunnel_services
 
 
@@ -41,9 +42,10 @@ class FirewallPort(HostEntry, kw_only=True):
         int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."
     ] = None
     measured: Annotated[Measured, "The measured result for this traffic, which overrides the rules."]
-    accept_command: Annotated[
-        str | None, "A command that accepts this traffic from its senders' networks; null if no safe one is known."
-    ] = None
+    accept_command: Annotated[str | None, "A command that accepts this traffic from its peers; null if no safe one is known."] = None
+    is_permanent: Annotated[bool, "The command also changes the stored configuration."] = False
+    has_placeholder: Annotated[bool, "The command has the word ADDRESSES in place of the peers."] = False
+    peers_gap: Annotated[str, "Why the command may not cover all peers; empty if it does."] = ""
 
 
 class _Trial(NamedTuple):
@@ -72,21 +74,26 @@ _RANKS: dict[tuple[str | None, str | None], int] = {
 _HARMLESS_RANK = 7
 
 
+@intermediate("is_limited")
+def assume_whole_fleet() -> bool:
+    """Assume that the run left out no host of the inventory. A record's manifest overrides this."""
+    return False
+
+
 @fleet_fact("firewall_ports")
 def build_firewall_ports(
-    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]], traffic: Traffic
+    fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]], traffic: Traffic, is_limited: bool
 ) -> Built[Iterable[FirewallPort]]:
     """What each host's packet filter does with new packets that its roles must receive, and with those that it must send: of tunnels, and
     of its agent to ZooKeeper and Cassandra.
     """
     ports: list[FirewallPort] = []
-    # A host probes only some of its peers, but all of them send to it.
-    tunnel_networks = _networks_with(fleet, (endpoint.address or "" for endpoint in endpoint_by_host.values()))
+    lists = PeerLists(fleet, is_limited)
     for host in fleet.hosts:
-        firewall = _HostFirewall(fleet, host, traffic, tunnel_networks)
+        firewall = _HostFirewall(host, traffic)
         if host.is_agent:
-            ports += map(firewall.evaluate, tunnel_services(fleet, host, endpoint_by_host, probed_peers.get(host.name, ())))
-        ports += map(firewall.evaluate, server_services(fleet, host, traffic))
+            ports += map(firewall.evaluate, tunnel_services(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), lists))
+        ports += map(firewall.evaluate, server_services(fleet, host, traffic, lists))
         if host.is_agent:
             # Servers are not listed separately, because the rule names them.
             for servers in client_services(host, one_per_port=not firewall.filters_outgoing):
@@ -102,10 +109,8 @@ def _rank(port: FirewallPort) -> int:
 class _HostFirewall:
     """One host's firewall."""
 
-    def __init__(self, fleet: Fleet, host: Host, traffic: Traffic, tunnel_networks: set[str]) -> None:
-        self._fleet = fleet
+    def __init__(self, host: Host, traffic: Traffic) -> None:
         self._host = host
-        self._tunnel_networks = tunnel_networks
         self._traffic = traffic
         self._rules = host.facts["firewall"]
         self._why_unknown = _why_rules_are_unknown(host, self._rules)
@@ -129,18 +134,12 @@ class _HostFirewall:
         doubt = self._doubt(service, worst)
         if doubt:
             return replace(unknown, reason=doubt)
-        if worst.verdict != "accept":
-            chain = chain_of(self._rules, worst.rule or "")
-            worst.accept_command = accept_command(chain, service.packet, self._client_networks(service))
-        return worst
-
-    def _client_networks(self, service: RequiredTraffic) -> set[str]:
-        """Where a service's packets come from; empty if that is only a guess."""
-        if service.senders_guessed:
-            return set()
-        if service.name == "tunnel":
-            return self._tunnel_networks
-        return _networks_with(self._fleet, service.clients or service.senders.values())
+        fix = None if worst.verdict == "accept" else fix_for(self._host, self._rules, service)
+        if fix is None:
+            return worst
+        return replace(
+            worst, accept_command=fix.command, is_permanent=fix.is_permanent, has_placeholder=fix.has_placeholder, peers_gap=fix.gap
+        )
 
     def _with_verdict(self, port: FirewallPort, trial: _Trial) -> FirewallPort:
         verdict = trial.verdict
@@ -211,22 +210,17 @@ def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
 
 def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_Trial]:
     """One trial for each class of sender that the rules distinguish."""
-    if not service.senders:
+    if not service.senders and not service.unmeasured:
         return [_Trial(service.packet, verdict_of(firewall, service.packet, networks))]
+    clients_at = group_by(service.senders, service.senders.__getitem__)
     trials = []
-    for clients in _sender_classes(firewall, service.senders):
-        packet = service.packet._replace(source=min(service.senders[client] for client in clients))
+    for addresses in (*source_classes(firewall, tuple(clients_at)), *source_classes(firewall, service.unmeasured)):
+        packet = service.packet._replace(source=min(addresses))
+        clients = [client for address in addresses for client in clients_at.get(address, ())]
         trials.append(_Trial(packet, verdict_of(firewall, packet, networks), clients))
     if len({trial.verdict.outcome for trial in trials}) == 1:
         return [trial._replace(clients=None) for trial in trials]
     return trials
-
-
-def _sender_classes(firewall: Firewall, senders: Mapping[str, str]) -> list[list[str]]:
-    """The clients, grouped so that no rule distinguishes the addresses within a group."""
-    networks = dict.fromkeys(source_networks(firewall))
-    classes = group_by(senders, lambda client: tuple(ip.is_in_range(senders[client], network) for network in networks))
-    return list(classes.values())
 
 
 def _try_guessed_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> _Trial:
@@ -256,60 +250,3 @@ def _packets_that_may_be_allowed(firewall: Firewall, packet: FirstPacket, networ
         yield packet._replace(source=first_address)
     for _network, link in networks:
         yield packet._replace(link=link)
-
-
-# --- the command that lets a service's packets pass ahead of the rule that stops them
-
-_MOST_NETWORKS = 6  # more do not make a command that anybody reads before pasting it
-# "CHAIN" or "TABLE CHAIN" of iptables, "FAMILY TABLE CHAIN" of nftables. The names come from a host and go into a shell.
-_CHAIN = re.compile(r"\w[\w.-]*(?: \w[\w.-]*){0,2}", re.ASCII)
-# Newer releases of firewalld lock their table.
-_FIREWALLD_TABLE = "inet firewalld "
-
-
-def _networks_with(fleet: Fleet, addresses: Iterable[str]) -> set[str]:
-    """The networks in which the hosts of the inventory have these addresses. Any other IPv4 address stands for itself."""
-    networks = set()
-    for address in addresses:
-        owner = fleet.by_name.get(fleet.named(address))
-        lengths = [own.prefix_length for own in owner.sources if own.address == address] if owner else []
-        if ip.ipv4(address) is not None:
-            networks.add(ip.subnet(address, max(lengths, default=ip.IPV4_BITS)))
-    return networks
-
-
-def accept_command(chain: str, packet: FirstPacket, networks: Collection[str]) -> str | None:
-    """An iptables or nft command that puts an accept rule first in the chain; None if no safe one is known.
-
-    networks  where incoming packets may come from. A port is never opened to everybody.
-    """
-    if not _CHAIN.fullmatch(chain) or chain.startswith(_FIREWALLD_TABLE):
-        return None
-    sources = [] if packet.outgoing else sorted(networks)
-    if not packet.outgoing and not 0 < len(sources) <= _MOST_NETWORKS:
-        return None
-    *table, name = chain.split()
-    if len(table) > 1:
-        return _nft_command(chain, packet, sources)
-    return _iptables_command(table, name, packet, sources)
-
-
-def _iptables_command(table: list[str], chain: str, packet: FirstPacket, sources: list[str]) -> str:
-    words = ["iptables"]
-    if table:
-        words += ["-t", *table]
-    words += ["-I", chain]
-    if sources:
-        words += ["-s", ",".join(sources)]
-    words += ["-p", packet.protocol]
-    if packet.port:
-        words += ["--dport", str(packet.port)]
-    return " ".join([*words, "-j", "ACCEPT"])
-
-
-def _nft_command(chain: str, packet: FirstPacket, sources: list[str]) -> str:
-    words = ["insert", "rule", chain]
-    if sources:
-        words.append(f"ip saddr {{ {', '.join(sources)} }}")
-    words.append(f"{packet.protocol} dport {packet.port}" if packet.port else f"ip protocol {packet.protocol}")
-    return f"nft '{' '.join(words)} accept'"

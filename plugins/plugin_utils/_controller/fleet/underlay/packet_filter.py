@@ -11,11 +11,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Literal, NamedTuple, cast
 
 from .....module_utils._host.underlay.firewall import Firewall, Nftables
 from .....module_utils._host.underlay.packet_filter import Chain, Match, Rule
 from ...network import ip
+from ...topology.model import group_by
 from ..entry import Facts
 from ..hosts import Host
 from .packet_matches import CONCATENATION, FirstPacket, fields_of, rule_matches, set_mark
@@ -44,6 +46,8 @@ class FilterResult(NamedTuple):
     rule: str
     packets: int | None = None
     stops: str = ""  # drop or reject, even if the match is undecidable
+    chain: str = ""  # the one whose rule or policy stops the packet
+    visited: frozenset[str] = frozenset()  # the chains that a stopped packet may have entered
 
 
 class _ChainResult(NamedTuple):
@@ -53,6 +57,7 @@ class _ChainResult(NamedTuple):
     rule: str
     packets: int | None  # that the rule has matched
     packet: FirstPacket
+    chain: str = ""  # only needed if it stops the packet
 
 
 @dataclass(slots=True)
@@ -79,22 +84,22 @@ def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple
         stops += [decision for decision in decisions if decision.outcome != "accept"]
         surviving = {decision.packet for decision in accepts}
         if not surviving:
-            return _certain_stop(stops)
+            return _certain_stop(stops, traversal.visited)
         accepted = FilterResult("accept", accepts[0].rule, accepts[0].packets)
-    return _possible_stop(stops) or accepted
+    return _possible_stop(stops, traversal.visited) or accepted
 
 
-def _certain_stop(stops: list[_ChainResult]) -> FilterResult:
+def _certain_stop(stops: list[_ChainResult], visited: frozenset[str]) -> FilterResult:
     """The verdict when every branch stops the packet. Cites the last (unconditional) rule, preferring one whose counter is not 0."""
     last = next((stop for stop in reversed(stops) if stop.packets != 0), stops[-1])
-    return FilterResult(last.outcome, last.rule, last.packets, stops=last.outcome)
+    return FilterResult(last.outcome, last.rule, last.packets, last.outcome, last.chain, visited)
 
 
-def _possible_stop(stops: list[_ChainResult]) -> FilterResult | None:
+def _possible_stop(stops: list[_ChainResult], visited: frozenset[str]) -> FilterResult | None:
     """The verdict "undecidable" if some branch stops the packet, else None. Rules that have never matched a packet are ignored."""
     for stop in stops:
         if stop.packets != 0:
-            return FilterResult("undecidable", stop.rule, stop.packets, stops=stop.outcome)
+            return FilterResult("undecidable", stop.rule, stop.packets, stop.outcome, stop.chain, visited)
     return None
 
 
@@ -167,11 +172,9 @@ def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket, is_tunn
     return any(match["field"] == naming_field and not match["negated"] for match in rule["matches"])
 
 
-def chain_of(firewall: Firewall, rule_text: str) -> str:
-    """The chain that has a verdict's rule or policy; empty if there is none, or if several have a rule that reads the same."""
-    chains = {rule["chain"] for rule in _rules(firewall) if rule["text"] == rule_text}
-    chains.update(chain["name"] for chain in _chains(firewall) if _policy_text(chain) == rule_text)
-    return chains.pop() if len(chains) == 1 else ""
+def chain_names(firewall: Firewall) -> set[str]:
+    """Return the names of all chains of iptables and nftables."""
+    return {chain["name"] for chain in _chains(firewall)}
 
 
 def _policy_text(chain: Chain) -> str:
@@ -183,6 +186,16 @@ def source_networks(firewall: Firewall) -> Iterator[str]:
     for rule in _rules(firewall):
         for match in rule["matches"]:
             yield from _source_values(match)
+
+
+def source_classes(firewall: Firewall, addresses: tuple[str, ...]) -> list[list[str]]:
+    """Group the addresses so that no rule distinguishes those of a group."""
+    return _classes(frozenset(source_networks(firewall)), addresses)
+
+
+@lru_cache(maxsize=64)  # most hosts have the same rules and the same peers
+def _classes(networks: frozenset[str], addresses: tuple[str, ...]) -> list[list[str]]:
+    return list(group_by(addresses, lambda address: tuple(ip.is_in_range(address, network) for network in networks)).values())
 
 
 def _source_values(match: Match) -> Iterator[str]:
@@ -248,6 +261,10 @@ class _Traversal:
         self._networks = networks
         self._results: dict[tuple[str, FirstPacket], _Branches] = {}
 
+    @property
+    def visited(self) -> frozenset[str]:
+        return frozenset(name for name, _packet in self._results)
+
     def run_base_chain(self, chain: Chain, packets: set[FirstPacket]) -> list[_ChainResult]:
         """The decisions of a chain's rules and policy. A packet that the chain does not apply to is accepted."""
         policy = chain["policy"] or "ACCEPT"
@@ -260,7 +277,7 @@ class _Traversal:
                 continue
             branches = self._run_chain(chain["name"], packet, _MOST_JUMPS)
             decisions += branches.decisions
-            decisions += [_ChainResult(policy_outcome, policy_text, chain["packets"], undecided) for undecided in branches.returned]
+            decisions += [_ChainResult(policy_outcome, policy_text, chain["packets"], rest, chain["name"]) for rest in branches.returned]
         return decisions
 
     def _run_chain(self, name: str, packet: FirstPacket, jumps_left: int) -> _Branches:
@@ -295,7 +312,7 @@ class _Traversal:
         target = rule["target"] or ""
         text = rule["text"] or target
         if target in _STOPPING_TARGETS:
-            branches.decisions.append(_ChainResult(_STOPPING_TARGETS[target], text, rule["packets"], packet))
+            branches.decisions.append(_ChainResult(_STOPPING_TARGETS[target], text, rule["packets"], packet, rule["chain"]))
         elif target in self._rules_by_chain:
             self._jump(target, rule["goto"], packet, branches, jumps_left)
         elif target == "RETURN":

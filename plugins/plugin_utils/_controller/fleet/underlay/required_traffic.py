@@ -19,6 +19,7 @@ from ..overlay.zones import overlay_zones
 from ..server_ports import DEFAULT_CLIENT_PORTS, api_port, cassandra_port, ensemble_ports, gossip_port, zookeeper_port
 from .observed_traffic import Traffic
 from .packet_matches import FirstPacket
+from .peers import PeerLists, Peers
 from .routing import egress
 
 _AGENT_GROUPS = ("compute", "gateway")
@@ -39,7 +40,8 @@ class RequiredTraffic:
     packet            the packet of a typical client; without a source, from anywhere
     senders           address by client, where they are known
     senders_guessed   no clients are configured, so the senders are only candidates
-    clients           the addresses of all clients, where `senders` does not have them
+    unmeasured        the addresses of further senders, whose traffic the run has not measured
+    peers             everyone that a fix must admit
     doubt             why the host may not need this traffic
     """
 
@@ -47,7 +49,8 @@ class RequiredTraffic:
     packet: FirstPacket
     senders: Mapping[str, str] = field(default_factory=dict)
     senders_guessed: bool = False
-    clients: Sequence[str] = ()
+    unmeasured: tuple[str, ...] = ()
+    peers: Peers = field(default_factory=Peers)
     doubt: str = ""
 
     @property
@@ -71,21 +74,26 @@ def networks_of(host: Host) -> Iterator[tuple[str, str]]:
 # --- tunnels
 
 
-def tunnel_services(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> Iterator[RequiredTraffic]:
-    """The tunnel packets that an agent receives and sends. peers: the hosts that it probes."""
-    incoming = [_zone_tunnel(fleet, host, endpoints, peers)] if host.name in endpoints else _guessed_tunnels(fleet, host)
+def tunnel_services(
+    fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed: Sequence[str], lists: PeerLists
+) -> Iterator[RequiredTraffic]:
+    """The tunnel packets that an agent receives and sends. probed: the peers that it pings."""
+    incoming = [_zone_tunnel(fleet, host, endpoints, probed, lists)] if host.name in endpoints else _guessed_tunnels(fleet, host)
     for received in incoming:
         yield received
         yield RequiredTraffic(received.name, received.packet.reversed(), doubt=received.doubt)
 
 
-def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], peers: Sequence[str]) -> RequiredTraffic:
+def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed: Sequence[str], lists: PeerLists) -> RequiredTraffic:
     """The incoming tunnel traffic of a zone member: from its peers to its zone address, in the zone's protocol."""
     endpoint = endpoints[host.name]
-    senders = {peer: str(endpoints[peer].address) for peer in peers if peer in endpoints}
-    first_sender = next(iter(senders.values()), "")
+    senders = {peer: str(endpoints[peer].address) for peer in probed if peer in endpoints}
+    peers, outside_run = lists.of_tunnels(host, endpoint.zone_type)
+    first_sender = next(iter(senders.values() or outside_run), "")
     packet = tunnel_packet(host, endpoint.zone_type, first_sender, str(endpoint.address), endpoint.link or "")
-    return RequiredTraffic("tunnel", packet, senders, doubt="" if senders else _why_zones_are_incomplete(fleet))
+    return RequiredTraffic(
+        "tunnel", packet, senders, unmeasured=outside_run, peers=peers, doubt="" if first_sender else _why_zones_are_incomplete(fleet)
+    )
 
 
 def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
@@ -104,7 +112,8 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
         doubt = f"its tunnel protocol is unknown: {reason}"
     senders = _candidate_senders(fleet, host, _AGENT_GROUPS)
     packets = [tunnel_packet(host, zone_type) for zone_type in sorted(zone_types or tunnels.PORT_OF_TYPE)]
-    return [RequiredTraffic("tunnel", packet, senders, senders_guessed=True, doubt=doubt) for packet in packets]
+    peers = Peers(gap="no tunnel zone is known to have this host")
+    return [RequiredTraffic("tunnel", packet, senders, senders_guessed=True, peers=peers, doubt=doubt) for packet in packets]
 
 
 def _why_zones_are_incomplete(fleet: Fleet) -> str:
@@ -127,24 +136,25 @@ def _has_traffic(port: Port | None) -> bool:
 # --- connections to the host's servers
 
 
-def server_services(fleet: Fleet, host: Host, traffic: Traffic) -> Iterator[RequiredTraffic]:
+def server_services(fleet: Fleet, host: Host, traffic: Traffic, lists: PeerLists) -> Iterator[RequiredTraffic]:
     """The services that a host's roles listen on, with configured or default ports."""
     if host.is_in("zookeeper"):
-        yield _nsdb_service(fleet, host, "zookeeper", zookeeper_port(host), traffic)
-        yield from _ensemble_services(fleet, host)
+        yield _nsdb_service(fleet, host, "zookeeper", zookeeper_port(host), traffic, lists)
+        yield from _ensemble_services(fleet, host, lists)
     if host.is_in("cassandra"):
-        yield _nsdb_service(fleet, host, "cassandra", cassandra_port(host), traffic)
-        yield from _gossip(fleet, host)
+        yield _nsdb_service(fleet, host, "cassandra", cassandra_port(host), traffic, lists)
+        yield from _gossip(fleet, host, lists)
     if host.is_in("api"):
         senders = _candidate_senders(fleet, host, _CLIENT_GROUPS["api"])
-        yield RequiredTraffic("api", FirstPacket("tcp", api_port(host)), senders, senders_guessed=True)
+        peers = Peers(gap="nothing lists the API's clients, such as Neutron's servers")
+        yield RequiredTraffic("api", FirstPacket("tcp", api_port(host)), senders, senders_guessed=True, peers=peers)
     if host.is_in("compute") and metadata.is_enabled(host):
         yield RequiredTraffic("metadata", FirstPacket("tcp", metadata.PORT, _METADATA_CLIENT, metadata.ADDRESS, metadata.INTERFACE))
 
 
-def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic) -> RequiredTraffic:
+def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, lists: PeerLists) -> RequiredTraffic:
     """ZooKeeper or Cassandra, with the hosts that tried to connect as senders."""
-    packet = _client_packet(fleet, host, _configured_addresses(fleet, name), _CLIENT_GROUPS[name])._replace(port=port)
+    packet = _client_packet(fleet, host, _configured_addresses(fleet, name, lists), _CLIENT_GROUPS[name])._replace(port=port)
     senders = {}
     for client in traffic.clients(host.name, f"tcp/{port}"):
         if client == host.name or client not in fleet.by_name:
@@ -152,35 +162,52 @@ def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traff
         source = egress(fleet.by_name[client], packet.destination).source
         if source:
             senders[client] = source
-    return RequiredTraffic(name, packet, senders)
+    network = next((network for network, _link in networks_of(host) if network.startswith(f"{packet.destination}/")), "")
+    return RequiredTraffic(name, packet, senders, peers=lists.of_clients(_CLIENT_GROUPS[name], network))
 
 
-def _ensemble_services(fleet: Fleet, host: Host) -> Iterator[RequiredTraffic]:
+def _ensemble_services(fleet: Fleet, host: Host, lists: PeerLists) -> Iterator[RequiredTraffic]:
     """The connections from the other ZooKeeper servers."""
-    servers = host.zookeeper_config["servers"] or ()
+    servers = [server["host"] for server in host.zookeeper_config["servers"] or ()]
     if len(servers) <= 1:
         return
-    packet = _client_packet(fleet, host, {server["host"] for server in servers}, ("zookeeper",))
+    peers = lists.of_servers(host, servers)
+    packet = _client_packet(fleet, host, {*servers, *peers.addresses}, ("zookeeper",))
     ports = ensemble_ports(host)
-    addresses = [server["host"] or "" for server in servers]
-    clients = addresses if all(map(is_address, addresses)) else ()
-    yield RequiredTraffic("zookeeper_peers", packet._replace(port=ports.peer), clients=clients)
-    yield RequiredTraffic("zookeeper_election", packet._replace(port=ports.election), clients=clients)
+    yield _between_servers(fleet, host, "zookeeper_peers", packet._replace(port=ports.peer), peers)
+    yield _between_servers(fleet, host, "zookeeper_election", packet._replace(port=ports.election), peers)
 
 
-def _gossip(fleet: Fleet, host: Host) -> Iterator[RequiredTraffic]:
-    """Gossip from other Cassandra nodes, only if this one runs but is seen as down. If it is seen as up, gossip passes, maybe by TLS."""
+def _gossip(fleet: Fleet, host: Host, lists: PeerLists) -> Iterator[RequiredTraffic]:
+    """Gossip from other Cassandra nodes, only if this one runs but is cut off. If it is seen as up, gossip passes, maybe by TLS."""
     members = [member for node in fleet.hosts if node.is_in("cassandra") for member in node.cassandra["ring"] or ()]
     down_at = {member["address"] for member in members if member["up"] is False and fleet.named(member["address"]) == host.name}
+    if len(members) == len(host.cassandra["ring"] or ()):  # no other node has given its view, as under --limit
+        down_at |= _address_if_alone(host)
     if down_at and host.cassandra["running"]:
         packet = _client_packet(fleet, host, down_at, ("cassandra",))._replace(port=gossip_port(host))
-        yield RequiredTraffic("cassandra_gossip", packet, clients=sorted({member["address"] for member in members}))
+        yield _between_servers(fleet, host, "cassandra_gossip", packet, lists.of_servers(host, (member["address"] for member in members)))
 
 
-def _configured_addresses(fleet: Fleet, service: str) -> set[str]:
+def _address_if_alone(host: Host) -> set[str]:
+    """Return a Cassandra node's address if it sees all other nodes as down."""
+    ring = host.cassandra["ring"] or []
+    up_at = {member["address"] for member in ring if member["up"]}
+    return up_at if len(up_at) == 1 < len(ring) else set()
+
+
+def _between_servers(fleet: Fleet, host: Host, name: str, packet: FirstPacket, peers: Peers) -> RequiredTraffic:
+    """Return the traffic that every other member of an ensemble or a ring sends to the host."""
+    senders = {fleet.named(address) or address: address for address in peers.addresses}
+    senders.pop(host.name, None)
+    return RequiredTraffic(name, packet, senders, peers=peers)
+
+
+def _configured_addresses(fleet: Fleet, service: str, lists: PeerLists) -> set[str]:
     """The addresses or names at which the agents' configurations look for a service."""
     servers = {server for host in fleet.hosts for server in host.servers(service)}
-    return set(map(host_of, servers))
+    names = set(map(host_of, servers))
+    return names.union(*map(lists.resolve, names))
 
 
 def _client_packet(fleet: Fleet, host: Host, configured_addresses: set[str], client_groups: tuple[str, ...]) -> FirstPacket:
