@@ -269,6 +269,9 @@ def parse_web_xml(text: str) -> Parsed[dict[str, str]]:
 
 def _probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe:
     no_answer = daemons.why_unanswered(evidence, _HTTP)
+    has_only_timeouts = evidence.timed_out(_HTTP) and evidence.timed_out(LISTS) and not evidence.stdout(_HTTP).strip()
+    if server.running and has_only_timeouts:
+        no_answer = "timeout"
     if no_answer is None:
         response = evidence.read_optional(_HTTP, http_response.parse, accept=(0, 1), empty_is_known=False)
         return _Probe(answers=None) if response is None else _Probe(answers=True, response=response)

@@ -6,7 +6,7 @@ A running server that does not answer on its own host is probed again from a cli
 
 - serving, if it has served a client during this run. An open socket does not show that;
 - not serving, if the client's probe has failed too, and the same probe works on another server;
-- unknown, if indirect evidence says that it works, or the probe has only ever failed, even on a server that serves;
+- unknown, if indirect evidence says that it works, or the probe has also failed on a server that serves;
 - otherwise not serving.
 
 The facts of its host are corrected accordingly, before any check reads them.
@@ -106,8 +106,7 @@ def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None
     failed = list(filter(service.failure, servers))
     remote_results = _remote_results(fleet, service)
     proofs = {host.name: t("probe.client") if remote_results.get(host.name) else service.proof(fleet, host) for host in failed}
-    works_locally = any(map(service.has_answered, servers))
-    works_somewhere = works_locally or any(remote_results.values())
+    works_somewhere = any(map(service.has_answered, servers)) or any(remote_results.values())
     serving = [name for name, proof in proofs.items() if proof]
     for host in failed:
         is_confirmed = works_somewhere and remote_results.get(host.name) is False
@@ -117,7 +116,7 @@ def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None
             continue
         elif indication := service.indication(fleet, host):
             yield host, None, indication
-        elif serving and not works_locally:
+        elif serving:
             yield host, None, t("probe.also_on", host=serving[0])
 
 
