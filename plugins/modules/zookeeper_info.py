@@ -116,6 +116,8 @@ zookeeper:
     autopurge: {description: 'The effect of the purge interval; null if the configuration was not read or understood.
         One of V(unset), V(on), V(off), V(overflows), V(overflows_after_upgrade).', type: str}
     current_latency_ms: {description: 'How long a request takes now, in milliseconds; null if nothing shows it.', type: int}
+    later_mode: {description: 'Its mode at the second sample; null if it reported none. One of V(leader), V(follower),
+        V(observer), V(standalone), V(read-only).', type: str}
     outstanding_again: {description: Number of outstanding requests at the second sample; null without a second round.,
       type: int}
     samples:
@@ -246,6 +248,7 @@ zookeeper:
     requires_authentication: false
     ruok: imok
     probe_failure: null
+    later_mode: null
     clients:
       - {address: 172.16.1.31, connections: 1, queued: 0, latency_max_ms: 253}
     current_latency_ms: 1

@@ -71,7 +71,8 @@ checks:
     fails_when: >-
       not answers or http_status >= 500 or http_status == 404 or (known(reads_database) and not reads_database)
       or (http_status == 200 and not http_json)
-    warns_when: (answers and known(probe_failure)) or http_status not in [200, 401]
+    # If only an anonymous request from elsewhere was answered, the result is unknown.
+    warns_when: (answers and known(probe_failure) and reads_database) or http_status not in [200, 401]
     log: api
     message:
       - when: &only_the_probe_failed answers and not known(http_status)

@@ -18,6 +18,8 @@ from test_cases import HERE, Fleets, fleets, write_record  # noqa: F401, a fixtu
 
 WORDS = [f"zookeeper.{word}" for word in ("ruok", "srvr", "mntr", "isro", "cons", "conf")]
 SILENCE = {"regex": [["(?s).+", ""]], "state": "failed", "rc": 1}
+AGENTS = ["compute1", "compute2", "compute3", "compute4", "compute5", "compute6", "gw1", "gw2"]
+NOBODY_REACHES_CAS1 = {"hosts": AGENTS, "item": "nsdb.cassandra_connect", "replace": [["1.16 9042 open", "1.16 9042 timeout"]]}
 # By host: the commands to break, the remote probe that follows, and the check. zk2 has no clients.
 PROBES = {
     "zk2": (WORDS, "zookeeper@172.16.2.12:2181", "zookeeper.ruok"),
@@ -28,8 +30,8 @@ PROBES = {
 
 @pytest.fixture
 def edited(tmp_path: Path, fleets: Fleets) -> Any:  # noqa: F811
-    def write(*edits: dict[str, Any], base: str = "healthy") -> Record:
-        write_record(HERE, {"base": base, "edits": edits}, tmp_path / "record", fleets)
+    def write(*edits: dict[str, Any], looks: int = 0) -> Record:
+        write_record(HERE, {"base": "healthy", "looks": looks, "edits": edits}, tmp_path / "record", fleets)
         return Record.open(tmp_path / "record")
 
     return write
@@ -58,6 +60,37 @@ def test_a_client_decides_whether_a_silent_server_is_down(host: str, result: str
     diagnosis = pipeline.diagnose(Record.open(record.path))
     assert causes(diagnosis) == ([] if result == "served" else [check])
     assert ("could not query" in screen(diagnosis, 200)) is (result == "served")
+    assert diagnosis["verdict"]["exceeded"] or host == "cas1"  # nodetool has answered for it
+
+
+def test_a_confirmation_keeps_the_result_of_the_remote_probe(edited: Any) -> None:
+    record = edited(*silenced("zk2", WORDS), looks=1)
+    record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout=f"{PROBES['zk2'][1]} served\n")])
+    assert causes(pipeline.diagnose(Record.open(record.path))) == []
+
+
+def test_a_failed_remote_probe_outweighs_sessions(edited: Any) -> None:
+    record = edited(*silenced("zk3", WORDS))
+    record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout="zookeeper@172.16.2.13:2181 failed\n")])
+    assert causes(pipeline.diagnose(Record.open(record.path))) == ["zookeeper.ruok"]
+
+
+@pytest.mark.parametrize("mode", ["observer", "read-only"])
+def test_a_later_reply_must_show_a_serving_mode(mode: str, edited: Any) -> None:
+    silence = [{**edit, "rounds": [1]} for edit in silenced("zk2", WORDS)]
+    record = edited(*silence, {"hosts": ["zk2"], "item": "zookeeper.srvr", "replace": [["follower", mode]]})
+    assert bool(pipeline.diagnose(record)["causes"]) is (mode == "read-only")
+
+
+def test_nodetool_does_not_speak_for_a_node_that_no_client_can_connect_to(edited: Any) -> None:
+    record = edited(*silenced("cas1", ["cassandra.native_handshake"]), NOBODY_REACHES_CAS1)
+    assert causes(pipeline.diagnose(record)) == ["cassandra.native_port"]
+
+
+def test_a_lost_tunnel_address_is_not_replaced_by_that_for_management(edited: Any) -> None:
+    record = edited({"hosts": ["compute1"], "item": "underlay.ip_addr", "regex": [["^.*inet 172.16.1.41/.*\n(?: +valid.*\n)?", ""]]})
+    fixes = " ".join(cause["remedy"] for cause in pipeline.diagnose(record)["causes"])
+    assert "address ADDRESS" in fixes
 
 
 def test_an_api_that_cannot_read_nsdb_is_not_said_to_serve(edited: Any) -> None:
@@ -117,9 +150,6 @@ def test_a_run_that_checked_nothing_is_not_offered_exit_code_0(answering: int, e
 
 
 def test_a_host_that_refuses_the_login_is_not_called_down(edited: Any) -> None:
-    clients = ["compute1", "compute2", "compute3", "compute4", "compute5", "compute6", "gw1", "gw2"]
-    record = edited(
-        {"hosts": clients, "item": "nsdb.cassandra_connect", "replace": [["172.16.1.16 9042 open", "172.16.1.16 9042 timeout"]]}
-    )
+    record = edited(NOBODY_REACHES_CAS1)
     shut_out(record, "cas1", "failed", "sudo: the password is wrong")
     assert pipeline.diagnose(Record.open(record.path))["causes"][0]["title"].startswith("cas1 is up, but")

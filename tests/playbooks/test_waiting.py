@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import signal
 import time
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 
 from .shop import ROOT
@@ -46,6 +48,15 @@ def test_smoke_ends_with_the_fault_when_the_time_is_up(in_process):
     assert ended.code == 2, ended.output
     assert re.search(r"(?m)^wait +time is up after \d+ s: .*not up: compute", ended.output), ended.output
     assert "eth1 has no carrier" in ended.output.partition("Diagnosis")[2]
+
+
+@pytest.mark.newest_only
+def test_smoke_does_not_wait_for_a_host_that_refuses_it(in_process):
+    cloud = Record.open(shutil.copytree(ROOT / "inventories" / "demo-healthy", in_process.path / "cloud"))
+    cloud.forget_answer("compute1")
+    cloud.write_answer("compute1", ["compute"], 1, "failed", "sudo: the password is wrong", ())
+    ended = in_process.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", f"midonet_replay={cloud.path} midonet_wait=20")
+    assert (ended.code, "not waiting for compute1" in ended.output) == (2, True), ended.output
 
 
 @pytest.mark.representative

@@ -12,7 +12,9 @@ from typing import Literal
 
 from .texts import t
 
-AccessProblem = Literal["host_key", "login", "sudo_rs", "become", "become_timeout", "slow", "unresponsive", "no_shell", "silent"]
+AccessProblem = Literal[
+    "ssh_client", "host_key", "login", "sudo_rs", "become", "become_timeout", "slow", "unresponsive", "no_shell", "silent"
+]
 
 # The host is up, and another attempt could lock the account.
 REFUSALS = ("host_key", "login", "sudo_rs", "become")
@@ -24,6 +26,7 @@ NO_OUTPUT = "no answer within"
 
 # The first match wins. The words are those of OpenSSH, paramiko, sudo-rs, Ansible and actions/transport.py.
 _PATTERNS: dict[AccessProblem, str] = {
+    "ssh_client": "Unable to negotiate|install the sshpass|Unable to execute ssh|Bad configuration option",
     "host_key": r"(?i)host key|authenticity of host",
     "login": r"Permission denied[ ,]+(\(|please)|Too many authentication|Failed to authenticate|^ssh: the password|password has expired"
     r"|Password change required|account has expired",

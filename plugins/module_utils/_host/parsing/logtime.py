@@ -95,15 +95,19 @@ def estimate_utc_offset_s(newest_s: float, modified_s: int | None, clock: Now, h
         has_utc_layout: Whether the log has a layout that is shipped with UTC.
     """
     printed_s = newest_s + clock.utc_offset_s
-    latest_s = clock.epoch_s + _READING_TIME_S
-    is_in_future = newest_s > latest_s
-    candidates = _UTC_OFFSETS_S if is_in_future else [0]
+    is_impossible = is_in_future(newest_s, clock)
+    candidates = _UTC_OFFSETS_S if is_impossible else [0]
     for offset_s in (clock.utc_offset_s, *candidates):
         if modified_s is not None and abs(printed_s - offset_s - modified_s) <= _WRITE_DELAY_S:
             return offset_s
-    if (is_in_future or has_utc_layout) and printed_s <= latest_s:
+    if (is_impossible or has_utc_layout) and not is_in_future(printed_s, clock):
         return 0
     return clock.utc_offset_s
+
+
+def is_in_future(time_s: float | None, clock: Now | None) -> bool:
+    """Tell whether a time is later than the reading of the log."""
+    return time_s is not None and clock is not None and time_s > clock.epoch_s + _READING_TIME_S
 
 
 def hour_of_day(hour: int, am_or_pm: str) -> int:

@@ -175,6 +175,8 @@ class _Reader:
         if text.startswith("#") and self._read_header(text):
             return True
         record = _record(text, self._file, self._clock)
+        if record is not None and logtime.is_in_future(record["time_s"], self._clock):
+            record = _record(text, self._file, self._host_clock)  # it is from before the logger was given its zone
         if record is not None:
             self.log["records"].append(record)
             self._record = record

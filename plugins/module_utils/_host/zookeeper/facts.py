@@ -12,7 +12,7 @@ from ..parsing.parsed import blank
 from ..services import daemons, log_summary
 from ..services.programs import identify_program
 from . import four_letter_words, latency, purge, zoo_cfg, zookeeper_tree
-from .four_letter_words import Connection, Latency, Limits, Ruok, Status
+from .four_letter_words import Connection, Latency, Limits, Mode, Ruok, Status
 from .purge import Purge
 from .zoo_cfg import Config
 from .zookeeper_tree import Node
@@ -52,6 +52,7 @@ class Zookeeper(Status):
     limits: Limits | None
     autopurge: Annotated[Purge | None, "The effect of the purge interval; null if the configuration was not read or understood."]
     current_latency_ms: Annotated[int | None, "How long a request takes now, in milliseconds; null if nothing shows it."]
+    later_mode: Annotated[Mode | None, "Its mode at the second sample; null if it reported none."]
     outstanding_again: Annotated[int | None, "Outstanding requests at the second sample (count); null without a second round."]
     samples: Annotated[list[Sample] | None, "Its data in both rounds; null unless it reported them twice."]
     peers: Annotated[
@@ -93,6 +94,8 @@ def build(evidence: Evidence) -> Zookeeper:
     mntr = _reply(evidence, _MNTR, four_letter_words.parse_mntr)
     isro = _reply(evidence, _ISRO, four_letter_words.parse_isro)
     replies = [reply for reply in (isro, srvr, mntr) if reply]
+    second_status = evidence.read_second_sample(_SRVR, four_letter_words.parse_srvr, accept=(0, 1))
+    probe_failure = None if replies or ruok else daemons.describe_no_answer(unanswered.get(_SRVR), running)
     status = _merged(replies)
     if ruok or status["mode"]:
         # A server that answers is running, whatever its process is called.
@@ -104,7 +107,6 @@ def build(evidence: Evidence) -> Zookeeper:
     status["serving"] = _is_serving(status["mode"], replies, unanswered)
     log = log_summary.build(evidence, _LOG)
 
-    second_status = evidence.read_second_sample(_SRVR, four_letter_words.parse_srvr, accept=(0, 1))
     connections = evidence.read_if_answered(_CONS, four_letter_words.parse_zookeeper_cons) or []
     timed_ms = evidence.read_if_answered(_REQUEST, latency.parse_timed_request)
     server = Zookeeper(
@@ -114,7 +116,8 @@ def build(evidence: Evidence) -> Zookeeper:
         tls_only=tls_only,
         requires_authentication=_requires_authentication(evidence, config, log),
         ruok=ruok or unanswered.get(_RUOK),
-        probe_failure=None if replies or ruok else daemons.describe_no_answer(unanswered.get(_SRVR), running),
+        probe_failure=probe_failure,
+        later_mode=second_status["mode"] if second_status else None,
         clients=_clients(connections),
         current_latency_ms=latency.estimate(timed_ms, connections, srvr, second_status),
         limits=evidence.read_if_answered(_CONF, four_letter_words.parse_conf),

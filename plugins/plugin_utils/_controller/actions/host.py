@@ -145,7 +145,7 @@ def _commands_to_repeat(commands: list[Command], answer: HostAnswer) -> list[Com
 def _merge(first: HostAnswer, second: HostAnswer, repeated: list[Command]) -> HostAnswer:
     """Combine two calls. If a command has finished in neither, its longer output is kept."""
     if not second.outputs:
-        return first
+        return replace(first, reason=f"{first.reason}; then {second.reason}")
     left_out = {command.id for command in repeated} - {output.item for output in second.outputs}
     outputs = {output.item: output for output in first.outputs if output.item not in left_out}
     for output in second.outputs:

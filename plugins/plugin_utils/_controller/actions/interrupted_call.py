@@ -39,7 +39,10 @@ def kill_subprocesses(error: BaseException) -> None:
 
 def _local_values(error: BaseException) -> Iterator[object]:
     for frame, _line in traceback.walk_tb(error.__traceback__):
-        yield from list(frame.f_locals.values())
+        for value in list(frame.f_locals.values()):
+            yield value
+            if isinstance(value, tuple):
+                yield from value
 
 
 def _as_bytes(value: object) -> bytes:

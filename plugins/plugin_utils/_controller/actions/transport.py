@@ -24,7 +24,7 @@ from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailur
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, Params
 from ....module_utils._host.collector.stream import NOT_RUN, Answer, decode
-from ..host_access import BECOME_TIMEOUT, NO_OUTPUT, SUDO_RS_PROMPT
+from ..host_access import BECOME_TIMEOUT, NO_OUTPUT, REFUSALS, SUDO_RS_PROMPT, access_problem
 from ..run.errors import printable
 from . import interrupted_call
 
@@ -92,7 +92,7 @@ class Transport:
 
         token_key   the pseudonym key; only ever sent on standard input
         The answer has `clock`: {skew_s, skew_error_s}, the host's clock minus the controller's, in seconds.
-        A host that overruns the deadline keeps the output that has arrived.
+        A host that overruns the deadline, or whose connection breaks, keeps the output that has arrived.
         Raises NotReached, HostSlow (also HostFailed).
         """
         nonce = secrets.token_hex(16)
@@ -108,10 +108,12 @@ class Transport:
                 else:
                     replies.append(reply)
                     is_in_time = True
-        except _Alarm as alarm:
-            is_in_time = False
-            if received := interrupted_call.received_text(alarm, f"=={nonce} hello"):
+        except (_Alarm, NotReached) as error:
+            is_in_time = isinstance(error, NotReached)
+            if received := interrupted_call.received_text(error.__cause__ or error, f"=={nonce} hello"):
                 replies.append(_Reply(0, received, "", sent, time.time()))
+            if not replies and is_in_time:
+                raise
             if not replies:
                 raise HostSlow(f"{NO_OUTPUT} {deadline_s + GRACE_S:.0f} s") from None
         answer = self._decode(replies, nonce, commands, round_number)
@@ -280,9 +282,10 @@ def _message(error: AnsibleError) -> str:
 
 
 def _last_line(text: str) -> str:
-    """The last non-blank line, ignoring SSH debug output."""
+    """Return the last line that is not SSH's debug output. A refusal is preferred to what follows it, as behind a jump host."""
     lines = [line.strip() for line in text.splitlines()]
     useful = [line for line in lines if line and not _SSH_NOISE.match(line)]
+    useful = [line for line in useful if access_problem("not_reached", line) in REFUSALS] or useful
     return printable(useful[-1])[:300] if useful else ""
 
 

@@ -5,8 +5,8 @@
 A running server that does not answer on its own host is probed again from a client in round 2. It then counts as:
 
 - serving, if it has served a client during this run. An open socket does not show that;
-- not serving, if the client's probe has failed too, and the same probe works on another server;
-- unknown, if indirect evidence says that it works, or the probe has also failed on a server that serves;
+- not serving, if its peers or clients have lost it too, or the client's probe has failed although it works on another server;
+- unknown, if indirect evidence says that it works, or the probe has also failed on a peer that seems to work;
 - otherwise not serving.
 
 The facts of its host are corrected accordingly, before any check reads them.
@@ -44,8 +44,9 @@ class _Service(NamedTuple):
     state_field: str  # the fact that says whether it serves
     probed_fields: tuple[str, ...]  # other facts that a failed probe has made up
     port: Callable[[Host], int]
-    proof: Callable[[Fleet, Host], str]
     indication: Callable[[Fleet, Host], str]
+    proof: Callable[[Fleet, Host], str] = lambda _fleet, _host: ""
+    is_missed: Callable[[Fleet, Host], bool] = lambda _fleet, _host: False  # its peers or clients have lost it too
 
     def facts(self, host: Host) -> dict[str, Any]:
         return cast(dict[str, Any], host.facts[self.name] or {})
@@ -84,6 +85,13 @@ def plan_remote_probes(fleet: Fleet) -> dict[str, list[str]]:
     return targets
 
 
+def keep_remote_probes(host: Host, earlier: Host) -> Host:
+    """Add the results of a host's earlier remote probes to its newer facts. A confirmation does not repeat them."""
+    if not earlier.nsdb["remote_probes"] or host.nsdb["remote_probes"]:
+        return host
+    return Host({**host.facts, "nsdb": {**host.nsdb, "remote_probes": earlier.nsdb["remote_probes"]}}, host.is_asked_again)
+
+
 def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:
     """Return address:port as the client is configured, or else the server's address on the network of NSDB."""
     configured = [] if service.name == "api" else client.servers(service.name)
@@ -103,21 +111,26 @@ def _has_failed_probe(host: Host) -> bool:
 def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None, str]]:
     """Yield each server whose failed probe does not show an outage, with True if it serves or None if unknown, and the evidence."""
     servers = fleet.in_group(service.name)
-    failed = list(filter(service.failure, servers))
     remote_results = _remote_results(fleet, service)
-    proofs = {host.name: t("probe.client") if remote_results.get(host.name) else service.proof(fleet, host) for host in failed}
-    works_somewhere = any(map(service.has_answered, servers)) or any(remote_results.values())
-    serving = [name for name, proof in proofs.items() if proof]
-    for host in failed:
-        is_confirmed = works_somewhere and remote_results.get(host.name) is False
-        if proofs[host.name]:
-            yield host, True, proofs[host.name]
-        elif is_confirmed or service.failure(host) == NO_ANSWER_CLAUSES["refused"]:
+    probe_works = any(map(service.has_answered, servers)) or any(remote_results.values())
+    without_evidence = []
+    working_peer = ""
+    for host in filter(service.failure, servers):
+        proof = t("probe.client") if remote_results.get(host.name) else service.proof(fleet, host)
+        fails_for_client = probe_works and remote_results.get(host.name) is False
+        is_refused = service.failure(host) == NO_ANSWER_CLAUSES["refused"]
+        if proof:
+            yield host, True, proof
+        elif fails_for_client or is_refused or service.is_missed(fleet, host):
             continue
         elif indication := service.indication(fleet, host):
             yield host, None, indication
-        elif serving:
-            yield host, None, t("probe.also_on", host=serving[0])
+        else:
+            without_evidence.append(host)
+            continue
+        working_peer = host.name
+    if working_peer:
+        yield from ((host, None, t("probe.also_on", host=working_peer)) for host in without_evidence)
 
 
 def _remote_results(fleet: Fleet, service: _Service) -> dict[str | None, bool]:
@@ -141,15 +154,21 @@ def _with_facts(host: Host, subsystem: str, changes: dict[str, Any], reason: str
 
 
 def _zookeeper_proof(fleet: Fleet, host: Host) -> str:
-    if host.zookeeper["outstanding_again"] is not None or host.zookeeper["current_latency_ms"] is not None:
+    if host.zookeeper["later_mode"] in ("leader", "follower", "observer") or host.zookeeper["current_latency_ms"] is not None:
         return t("probe.later")
     origin = fleet.topology.origin
     if origin.reading is None or not fleet.topology.hosts.was_read:
         return ""
-    if fleet.whose(ip.host_of(origin.reading.server or ""), says=origin.host) == host.name:
-        return t("probe.topology")
-    if _leader_counts_silent_followers(fleet) is False:
-        return ""  # a session outlives the server's last reply by its timeout
+    source = fleet.whose(ip.host_of(origin.reading.server or ""), says=origin.host)
+    return t("probe.topology") if source == host.name else ""
+
+
+def _zookeeper_indication(fleet: Fleet, host: Host) -> str:
+    return _live_session(fleet, host) or _place_in_quorum(fleet, host)
+
+
+def _live_session(fleet: Fleet, host: Host) -> str:
+    """Find a live agent that is connected to no other server. That is no proof, because a session outlives the last reply."""
     for agent in fleet.agents:
         registered = fleet.topology.hosts.get(agent.host_id or "")
         used_servers = {fleet.whose(ip.host_of(session["server"]), says=agent.name) for session in agent.nsdb["sessions"] or ()}
@@ -158,7 +177,7 @@ def _zookeeper_proof(fleet: Fleet, host: Host) -> str:
     return ""
 
 
-def _zookeeper_indication(fleet: Fleet, host: Host) -> str:
+def _place_in_quorum(fleet: Fleet, host: Host) -> str:
     """Accept a place in the quorum only if no client has run round 2. A server whose client threads have died keeps its place."""
     if is_observer(fleet, host) or any(agent.nsdb["zookeeper"] for agent in fleet.agents):
         return ""
@@ -168,6 +187,10 @@ def _zookeeper_indication(fleet: Fleet, host: Host) -> str:
     modes = [server.zookeeper["mode"] for server in servers]
     may_be_leader = "follower" in modes and "leader" not in modes and len(servers) >= count_voters(fleet, servers)
     return t("probe.followed") if may_be_leader else ""
+
+
+def _is_missed_by_leader(fleet: Fleet, host: Host) -> bool:
+    return not is_observer(fleet, host) and _leader_counts_silent_followers(fleet) is False
 
 
 def _leader_counts_silent_followers(fleet: Fleet) -> bool | None:
@@ -183,8 +206,9 @@ def _leader_counts_silent_followers(fleet: Fleet) -> bool | None:
 # --- Cassandra
 
 
-def _cassandra_proof(_fleet: Fleet, _host: Host) -> str:
-    return ""  # nodetool shows that CQL is enabled, but not that it is answered
+def _is_missed_by_clients(fleet: Fleet, host: Host) -> bool:
+    attempts = (attempt for agent in fleet.agents for attempt in agent.nsdb["cassandra"] or ())
+    return {attempt["result"] for attempt in attempts if fleet.whose(attempt["address"]) == host.name} == {"timeout"}
 
 
 def _cassandra_indication(fleet: Fleet, host: Host) -> str:
@@ -211,9 +235,9 @@ def _api_indication(_fleet: Fleet, host: Host) -> str:
 
 
 _SERVICES = (
-    _Service("zookeeper", "serving", ("ruok",), zookeeper_port, _zookeeper_proof, _zookeeper_indication),
-    _Service("cassandra", "native_answers", (), cassandra_port, _cassandra_proof, _cassandra_indication),
-    _Service("api", "answers", ("http_status", "http_json", "open", "trouble"), api_port, _api_proof, _api_indication),
+    _Service("zookeeper", "serving", ("ruok",), zookeeper_port, _zookeeper_indication, _zookeeper_proof, _is_missed_by_leader),
+    _Service("cassandra", "native_answers", (), cassandra_port, _cassandra_indication, is_missed=_is_missed_by_clients),
+    _Service("api", "answers", ("http_status", "http_json", "open", "trouble"), api_port, _api_indication, _api_proof),
 )
 
 

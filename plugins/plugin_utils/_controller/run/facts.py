@@ -104,7 +104,7 @@ class LoadedFacts:
         later._first_record = self._first_record
         later.replaced = [host for host in self.hosts if host.name in renewed]
         later.renewed = set(renewed)
-        later._hosts_as_collected = [renewed.get(host.name, host) for host in self.hosts]
+        later._hosts_as_collected = [probe_failures.keep_remote_probes(renewed.get(host.name, host), host) for host in self.hosts]
         return later
 
     def indexed(self) -> Fleet:

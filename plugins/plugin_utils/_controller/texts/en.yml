@@ -314,7 +314,7 @@ probe:
   later: it answered a later request
   also_on: it may be serving, like {host}, where the same happened
   topology: the topology was read from it
-  session: it keeps the session of {host} alive
+  session: the live agent on {host} is connected to it
   in_sync: the leader has it in sync
   followed: it may be the leader that the others follow
   nodetool: nodetool shows CQL as enabled
@@ -328,6 +328,8 @@ gap:
   whether: whether {assertion}
   silent: "{n:host} did not answer: {hosts}"
   silent_fix: check that the host is up, and that SSH reaches it at the address and port in the inventory
+  ssh_client: "the controller's SSH client is not set up for {n:host}: {hosts}"
+  ssh_client_fix: correct on the controller what its error names; an old host may need an older algorithm enabled for it in ssh_config
   host_key: "the SSH host key of {n:host} is unknown or has changed: {hosts}"
   host_key_fix: >-
     compare the fingerprint that ssh shows with the one on the host's console (ssh-keygen -lf on /etc/ssh/ssh_host_*.pub), and update
@@ -521,6 +523,7 @@ watched:
   bgp: BGP session of {host} with {name}
 
 wait:
+  refused: "not waiting for {hosts}, where the login or become was refused"
   line: "{elapsed} s of {limit} s, asking {hosts} again: {reason}"
   reason: ["{first} (and {more} more)", "{first}"]
   healthy: "healthy after {elapsed} s: {parts}"
@@ -1333,7 +1336,6 @@ drawing:
   interface: ["{address} on {device}", "link to {device}"]
   vip: ["balances {address} to {members}", "balances {address} to no member"]
   down: "{what} (down)"
-  later: it answered a later request
   also_on: "also on {network}"
   disabled: disabled
   inactive: port inactive

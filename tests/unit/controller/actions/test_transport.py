@@ -264,3 +264,23 @@ def test_the_alarm(monkeypatch):
         ask(Action(call), 0.3)
     assert time.monotonic() - began < 10
     assert started[0].poll() is not None, "its process was ended"
+
+
+@pytest.mark.parametrize(
+    ("error", "problem"),
+    [
+        ("ops@jump: Permission denied (publickey).\r\nConnection closed by UNKNOWN port 65535", "login"),
+        ("Unable to negotiate with 192.0.2.1 port 22: no matching host key type found. Their offer: ssh-rsa", "ssh_client"),
+    ],
+)
+def test_errors_of_ssh_that_look_like_others(error, problem):
+    answer = host_with(raising(AnsibleConnectionFailure(error))).collect(ITEMS)
+    assert access_problem(answer.state, answer.reason) == problem
+
+
+def test_output_survives_a_broken_connection():
+    def call(command, data):
+        ssh._handle_error(0, b"ssh", (255, Action().shell(command, data)["stdout"].partition("two\n")[0].encode(), b""), True, "x")
+
+    answer = host_with(call).collect(ITEMS)
+    assert (answer.state, answer.outputs[0].stdout) == ("partial", "one\n")

@@ -92,3 +92,8 @@ def test_the_zone_is_estimated_in_an_older_record(layout: str, host_zone: str, l
 def test_no_age_is_negative_after_the_clock_was_set_back() -> None:
     log = logs.parse(f"{clock('+0000')}\n### /one.log\n{entry('agent', -500, 0)}").data
     assert log_summary.summarise(log, end_is_missing=False)["last_error_age_s"] == 0
+
+
+def test_entries_from_before_a_change_of_zone_stay_old(tmp_path: Path) -> None:
+    write_log(tmp_path / "one.log", entry("cassandra", 18000, 9) + entry("cassandra", 600, 0), 600)
+    assert ages(logs.parse(collect(f"log_records 4000 '' {tmp_path}/one.log", "+0900")).data) == [18000, 600]

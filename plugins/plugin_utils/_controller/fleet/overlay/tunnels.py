@@ -125,14 +125,14 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
         endpoints.extend(member.endpoint for member in members)
     for endpoint in endpoints:
         if endpoint.address_on_host is False or endpoint.in_common_subnet is False:
-            endpoint.likely_address = _likely_address(fleet.by_name[endpoint.host], zones[str(endpoint.zone)], endpoint)
+            endpoint.likely_address = _likely_address(fleet, fleet.by_name[endpoint.host], zones[str(endpoint.zone)], endpoint)
     return sorted(endpoints, key=attrgetter("host", "zone"))
 
 
-def _likely_address(host: Host, zone: Zone, endpoint: Endpoint) -> str | None:
+def _likely_address(fleet: Fleet, host: Host, zone: Zone, endpoint: Endpoint) -> str | None:
     """Return the only address that can replace the endpoint's. All members count, including those outside the run."""
     others = (member.address for member in zone.members.known if member.host_id != endpoint.host_id)
-    addresses = tunnel_address_candidates(host, others) - {endpoint.address}
+    addresses = tunnel_address_candidates(fleet, host, others) - {endpoint.address}
     return addresses.pop() if len(addresses) == 1 else None
 
 

@@ -93,10 +93,17 @@ def _underlay_address(fleet: Fleet, agent: NsdbHost) -> str | None:
     return next(filter(None, (source_towards(host, ip.host_of(server)) for server in host.servers("zookeeper"))), None)
 
 
-def tunnel_address_candidates(host: Host, member_addresses: Iterable[str | None]) -> set[str]:
-    """Return the host's addresses in a network of these members. If it is in none, as in a rack of its own, return all."""
+def tunnel_address_candidates(fleet: Fleet, host: Host, member_addresses: Iterable[str | None]) -> set[str]:
+    """Return the host's addresses in a network of these members.
+
+    In a rack of its own it has none there. Then return all that are not in a network which other agents have but do not use for tunnels.
+    """
     beside_members = set(filter(None, (host.address_beside(address or "") for address in member_addresses)))
-    return beside_members or {own.address for own in host.own_addresses if ip.is_ipv4_address(own.address)}
+    if beside_members:
+        return beside_members
+    others = (agent for agent in fleet.topology.hosts.values() if fleet.member(agent.id) != host.name)
+    in_other_networks = {host.address_beside(address) for agent in others for address in agent.addresses}
+    return {own.address for own in host.own_addresses if ip.is_ipv4_address(own.address)} - in_other_networks
 
 
 def overlay_zones(fleet: Fleet) -> dict[str, Zone]:
@@ -153,7 +160,7 @@ def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None
     if len(choices) == 1:
         return choices[0]
     only_zone = next(iter(overlay)) if len(overlay) == 1 else None
-    addresses = tunnel_address_candidates(host, taken) - taken
+    addresses = tunnel_address_candidates(fleet, host, taken) - taken
     return only_zone, (addresses.pop() if len(addresses) == 1 else None)
 
 

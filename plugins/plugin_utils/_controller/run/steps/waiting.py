@@ -14,6 +14,7 @@ from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import findings_of
 from ...diagnosis.types import Diagnosis, FindingEntry
 from ...diagnosis.verdict import HEALTHY, UNEXPLAINED
+from ...host_access import REFUSALS, access_problem
 from ...record.record import Record
 from ...texts import plain, t
 from .. import pipeline, readers
@@ -45,6 +46,9 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
         diagnosis = _diagnosis_so_far(record)
         hosts = hosts_to_ask(record, diagnosis)
         up_s = times_up(record, diagnosis, up_s, elapsed_s)
+        if hosts and all(_has_refused(record, host) for host in hosts):
+            run.note(t("wait.refused", hosts=plain.hosts(hosts)), "wait")
+            return
         if not hosts and newer_than_topology:  # the topology may have broken during the wait
             hosts, reads_topology = newer_than_topology, True
         elif not hosts or left_s <= 0:
@@ -56,6 +60,11 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
             reads_topology = _pause(record, diagnosis, left_s, attempt)
         newer_than_topology = [] if reads_topology else hosts
         yield _collect_again(run, hosts, reads_topology)
+
+
+def _has_refused(record: Record, host: str) -> bool:
+    entry = record.host(host)
+    return access_problem(entry.state, entry.reason) in REFUSALS
 
 
 def _pause(record: Record, diagnosis: Diagnosis, left_s: int, attempt: int) -> bool:
