@@ -179,22 +179,7 @@ commands:
   - id: underlay.names
     label: the name lookup
     describes: Lookups of the host's own name and of the servers in the agent's configuration and in zoo.cfg.
-    # A name in zoo.cfg is listed only if it resolves, because no server may be using that file.
-    command: |
-      section "$(uname -n)"
-      getent hosts "$(uname -n)"
-      pattern='s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:space:]]*"?([^"]*)"?.*/\2/p'
-      for name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/null | tr ',' '\n' |
-        sed 's/:[0-9]*$//; s/[[:space:]]//g' | grep -E '^[A-Za-z][A-Za-z0-9._-]*$' | sort -u); do
-        section "$name"
-        getent hosts "$name"
-      done
-      pattern='s/^[[:space:]]*server[.][0-9]+[[:space:]]*=[[:space:]]*([A-Za-z][A-Za-z0-9._-]*):.*/\1/p'
-      for name in $(sed -n -E "$pattern" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookeeper/conf/zoo.cfg 2>/dev/null | sort -u); do
-        addresses=$(getent hosts "$name") || continue
-        section "$name"
-        echo "$addresses"
-      done
+    script: names.sh
     lane: slow
     timeout: 5
     cap: 16384

@@ -48,6 +48,7 @@ PARAMETERS = {
     "nova_server": "192.0.2.10:8775",
     "server_addresses": "192.0.2.10",
     "server_payload": 1472,
+    "remote_probes": ["zookeeper@127.0.0.1:2181"],
     "tunnel_address": "192.0.2.11",
     "tunnel_payload": 1472,
     "tunnel_peers": SILENT_PEER,

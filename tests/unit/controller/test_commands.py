@@ -146,7 +146,7 @@ def test_a_script_includes_programs_without_their_comments(write):
     (files / "b.awk").write_text("# why\n  { print }\n")
     (files / "b.py").write_text('''"""What.\n\nWhy.\n"""\nif True:\n    # why\n    print('b')\n''')
     (command,) = load_commands([path])
-    assert command.commands == {"any": "awk '{ print }\n' | python -c 'if True:\n    print('\\''b'\\'')\n'\n"}
+    assert command.commands == {"any": "awk '{ print }\n' | python -c 'if True:\n print('\\''b'\\'')\n'\n"}
 
 
 def test_programs_live_in_files_of_their_own_language():

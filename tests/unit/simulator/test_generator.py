@@ -97,7 +97,7 @@ def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) 
     told = answers(generation, hosts=hosts)
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
     # some hosts ping the servers. No simulated agent serves metadata.
-    sometimes = {"topology.nsdb", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
+    sometimes = {"topology.nsdb", "nsdb.remote_probes", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
     printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "overlay.flow_sample", "api.keystone", *readers.API_DETAILS}
     printed -= sometimes
     assert [one.item for first, _second in told.values() for one in first].count("topology.nsdb") == 1
@@ -119,6 +119,7 @@ def test_every_item_of_the_collection_is_printed(generation: Generation) -> None
         "api.keystone",
         "bgp.paths",
         "bgp.zebra",
+        "nsdb.remote_probes",
         "overlay.flow_sample",
         "overlay.open_vswitch",
         "overlay.path",

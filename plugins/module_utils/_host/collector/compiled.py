@@ -545,11 +545,11 @@ SCRIPT: str = (
     "/'\\'''\n"
     'c_51=\'section "$(uname -n)"\ngetent hosts "$(uname -n)"\npattern=\'\\\'\'s/^[[:space:]]*(zookeeper_hosts|servers)[[:space:]]*[=:][[:s'
     'pace:]]*"?([^"]*)"?.*/\\2/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/midolman/midolman.conf /etc/midonet/midonet.conf 2>/dev/n'
-    "ull | tr '\\'','\\'' '\\''\\n'\\'' |\n  sed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | s"
-    'ort -u); do\n  section "$name"\n  getent hosts "$name"\ndone\npattern=\'\\\'\'s/^[[:space:]]*server[.][0-9]+[[:space:]]*=[[:space:]]*('
-    '[A-Za-z][A-Za-z0-9._-]*):.*/\\1/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/'
-    'zookeeper/conf/zoo.cfg 2>/dev/null | sort -u); do\n  addresses=$(getent hosts "$name") || continue\n  section "$name"\n  echo "$addres'
-    'ses"\ndone\'\n'
+    "ull | tr '\\'','\\'' '\\''\\n'\\'' |\nsed '\\''s/:[0-9]*$//; s/[[:space:]]//g'\\'' | grep -E '\\''^[A-Za-z][A-Za-z0-9._-]*$'\\'' | sor"
+    't -u); do\nsection "$name"\ngetent hosts "$name"\ndone\npattern=\'\\\'\'s/^[[:space:]]*server[.][0-9]+[[:space:]]*=[[:space:]]*([A-Za-'
+    'z][A-Za-z0-9._-]*):.*/\\1/p\'\\\'\'\nfor name in $(sed -n -E "$pattern" /etc/zookeeper/conf/zoo.cfg /etc/zookeeper/zoo.cfg /opt/zookee'
+    'per/conf/zoo.cfg 2>/dev/null | sort -u); do\naddresses=$(getent hosts "$name") || continue\nsection "$name"\necho "$addresses"\ndone\''
+    '\n'
     "c_52='grep -s -H -E '\\''^(cpu|btime|procs_|Ip:|Udp:|TcpExt:|Xfrm|[0-9])'\\'' /proc/stat /proc/net/snmp /proc/net/netstat /proc/net/xf"
     "rm_stat \\\n  /sys/class/net/*/carrier_changes /sys/class/net/*/bonding_slave/link_failure_count'\n"
     "c_53='! command -v tc >/dev/null || tc -s qdisc show | grep -E '\\''^qdisc|^ Sent'\\''\ntrue'\n"

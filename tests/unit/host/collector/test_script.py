@@ -363,12 +363,12 @@ def test_log_records(shell, tmp_path):
     few = item("few", f"log_records 200 '' {tmp_path}/one.log")
     none = item("none", f"log_records 200 '' {tmp_path}/none*.log")
     outputs = Run([awk, few, none], shell).outputs
-    lines = outputs["all"].stdout.split("\n")
+    _last_write, *lines = outputs["all"].stdout.split("\n")
     assert lines[0] == f"### {tmp_path}/one.log" and lines[-2] == f"### {tmp_path}/empty.log"
     kept = [line for line in LOG.split("\n") if line and not any(word in line for word in ("all is well", "nothing", "four", "five"))]
     assert lines[1:-2] == [*kept[:5], "\tat four", *kept[5:]]
     # The newest, from the beginning of a record.
-    assert outputs["few"].stdout.split("\n")[1:] == [*kept[-3:], ""]
+    assert outputs["few"].stdout.split("\n")[2:] == [*kept[-3:], ""]
     assert (outputs["none"].stdout, outputs["none"].stderr.strip()) == ("", f"no log: {tmp_path}/none*.log")
 
 
@@ -495,7 +495,7 @@ def test_all_items_of_the_roles_fit_into_arguments():
         command = script.compile_argument([items[i] for i in group], "ab" * 16, 30, params, numbers=group)
         assert len(command.encode()) <= script.ARGUMENT_LIMIT * (2 if len(group) == 1 else 1)
     # The commands of the connectivity test are sent one at a time anyway.
-    assert len(script.split([item for item in items if item.role != "connectivity"], params)) <= 11
+    assert len(script.split([item for item in items if item.role != "connectivity"], params)) <= 12
     call = {items[position].id: number for number, group in enumerate(groups) for position in group}
     assert all(call[one.id] == call[one.after] for one in items if one.after in call)
 
