@@ -63,6 +63,11 @@ def test_a_client_decides_whether_a_silent_server_is_down(host: str, result: str
     assert diagnosis["verdict"]["exceeded"] or host == "cas1"  # nodetool has answered for it
 
 
+def test_a_listening_server_that_refuses_us_is_probed_from_a_client(edited: Any) -> None:
+    record = edited(*({"hosts": ["zk2"], "item": word, "refused": True} for word in WORDS))
+    assert pipeline.plan(record).params["compute1"]["remote_probes"] == [PROBES["zk2"][1]]
+
+
 def test_a_confirmation_keeps_the_result_of_the_remote_probe(edited: Any) -> None:
     record = edited(*silenced("zk2", WORDS), looks=1)
     record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout=f"{PROBES['zk2'][1]} served\n")])

@@ -95,14 +95,14 @@ def build(evidence: Evidence) -> Zookeeper:
     isro = _reply(evidence, _ISRO, four_letter_words.parse_isro)
     replies = [reply for reply in (isro, srvr, mntr) if reply]
     second_status = evidence.read_second_sample(_SRVR, four_letter_words.parse_srvr, accept=(0, 1))
-    probe_failure = None if replies or ruok else daemons.describe_no_answer(unanswered.get(_SRVR), running)
+    no_answer = None if replies or ruok else unanswered.get(_SRVR, daemons.why_unanswered(evidence, _SRVR))
     status = _merged(replies)
     if ruok or status["mode"]:
         # A server that answers is running, whatever its process is called.
         running = True
     tls_only = _is_tls_only(config, running, has_replied=bool(ruok or replies))
     if tls_only:
-        unanswered = {}
+        unanswered, no_answer = {}, None
         evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be asked")
     status["serving"] = _is_serving(status["mode"], replies, unanswered)
     log = log_summary.build(evidence, _LOG)
@@ -116,7 +116,7 @@ def build(evidence: Evidence) -> Zookeeper:
         tls_only=tls_only,
         requires_authentication=_requires_authentication(evidence, config, log),
         ruok=ruok or unanswered.get(_RUOK),
-        probe_failure=probe_failure,
+        probe_failure=daemons.describe_no_answer(no_answer, running),
         later_mode=second_status["mode"] if second_status else None,
         clients=_clients(connections),
         current_latency_ms=latency.estimate(timed_ms, connections, srvr, second_status),
