@@ -148,8 +148,15 @@ def test_the_hung_host_tells_what_it_could(walk: Walk) -> None:
 
 
 def test_the_run_is_bounded(walk: Walk) -> None:
-    """Two rounds, each with its deadline and the grace after it; all hosts at once; and the judging."""
-    assert walk.ended.seconds < 2 * (DEADLINE_S + 5) + 25
+    """Allow two rounds and the analysis. In each round, the host with hung commands gets a second, longer call."""
+    round_s = (DEADLINE_S + 5) + (3 * DEADLINE_S + 5)
+    assert walk.ended.seconds < 2 * round_s + 25
+
+
+def test_only_a_host_that_has_sent_something_gets_more_time(walk: Walk) -> None:
+    extended = set(re.findall(r"(\w+) overran midonet_host_deadline", walk.ended.output))
+    assert "hung" in extended
+    assert extended.isdisjoint(("mute", "refused", "silent", "swallowed"))
 
 
 def test_nothing_is_left_on_hosts(walk: Walk) -> None:

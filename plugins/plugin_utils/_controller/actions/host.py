@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import multiprocessing
+import os
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -95,7 +97,7 @@ class TaskHost:
             return self.run(commands, round_number, params)
         answer = self._call(commands, round_number, params or {})
         remaining = _commands_to_repeat(commands, answer)
-        if remaining:
+        if remaining and not _has_outlived_ansible():
             deadline_s = self.options.host_deadline
             longer_s = _SECOND_DEADLINE_FACTOR * deadline_s
             self.action.say(
@@ -127,6 +129,12 @@ class TaskHost:
         else:
             self.save(record, 1, answer)
         return answer.outputs
+
+
+def _has_outlived_ansible() -> bool:
+    """Tell whether Ansible was killed. Its workers can have process groups of their own, and then keep running."""
+    parent = multiprocessing.parent_process()
+    return parent is not None and parent.pid != os.getppid()
 
 
 def _missed_deadline(output: Output) -> bool:

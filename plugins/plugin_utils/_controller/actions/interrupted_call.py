@@ -24,7 +24,7 @@ def standard_error(error: BaseException) -> str:
     """Return the standard error of a command that had ended, or an empty string."""
     for value in _local_values(error):
         match value:
-            case (int(), bytes(), bytes(stderr)):
+            case (int(), bytes(), bytes() as stderr):
                 return stderr.decode("utf-8", "replace")
     return ""
 
