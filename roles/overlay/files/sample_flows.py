@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Print a sample of the flows of MidoNet's datapath (docs/internals/second-look.md). Runs on hosts, with Python 2.7 or 3.
+"""Print a sample of the flows of MidoNet's datapath (docs/internals/confirmation.md). Runs on hosts, with Python 2.7 or 3.
 
 Its one argument is the size of the sample, and after spaces any addresses whose flows come first.
 """

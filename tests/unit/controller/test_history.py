@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from nova_edits import OUT_OF_DATAPATH, READER, Edit, record_with, replaced, silent
 from simulator import generate, write
 
-from .test_second_look import WRONG_NAT
+from .test_confirmation import WRONG_NAT
 
 
 def no_metadata(host: str) -> Edit:

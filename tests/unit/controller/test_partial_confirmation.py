@@ -11,14 +11,14 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import promises
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.review import Questions, Review
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.rounds import Questions, Review
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_review, consider_looks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles_of
 from simulator import generate, simulate, topology, write
 from simulator.printers import nsdb
 
-from .test_second_look import OTHER_MAC, TORN, WRONG_NAT
+from .test_confirmation import OTHER_MAC, TORN, WRONG_NAT
 
 CUT_OFF = {"in_datapath": False}
 UNBOUND = {"bound": False}

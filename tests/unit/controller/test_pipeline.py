@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, Evaluator
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.derived import Derived
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.cache import Derived
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import (
     host_facts,

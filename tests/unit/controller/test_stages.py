@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from nova_edits import record_with
 from simulator import generate, write
 
-from .test_second_look import CASES, NOT_YET, RULE, TORN, WRONG_NAT, result_of
+from .test_confirmation import CASES, NOT_YET, RULE, TORN, WRONG_NAT, result_of
 
 VERIFYING = "verifying"
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The results of one role's checks, which derived.py keeps in the record. PRIVATE to the collection."""
+"""The results of one role's checks, which cache.py keeps in the record. PRIVATE to the collection."""
 
 from __future__ import annotations
 

@@ -14,16 +14,16 @@ from ..diagnosis.entries import FindingKey, entry_key, finding_key, symptoms_of
 from ..diagnosis.title import title_and_details
 from ..diagnosis.types import Diagnosis
 from ..model import Cause, Finding, Vm
-from ..record.derived import Derived
+from ..record.cache import Derived
 from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
-from .confirmation.review import Review
+from .confirmation.rounds import Review
 from .diagnosis_input import gather_input, with_suppression
 from .facts import LoadedFacts
 from .results import findings_of
 from .rules import Rules, checks_of_trace, roles_of
-from .stamps import stamp_of_findings
+from .cache_keys import stamp_of_findings
 
 _MOST_AT_ONCE = 5
 

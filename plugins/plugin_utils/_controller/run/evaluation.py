@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 
 from ..record.record import Record
-from .confirmation.review import Questions, Review
+from .confirmation.rounds import Questions, Review
 from .early import EarlyCauses
 from .facts import LoadedFacts
 from .promises import Verification, is_large_run

@@ -21,7 +21,7 @@ from ..fleet.providers import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
-from ..record.derived import Derived
+from ..record.cache import Derived
 from ..record.record import Record
 from ..report import timeline
 from ..texts import t

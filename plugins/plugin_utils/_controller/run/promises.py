@@ -14,11 +14,11 @@ from multiprocessing.connection import Connection
 import msgspec
 
 from ..fleet.topology.problems import TopologyProblem, verify
-from ..record.derived import Derived
+from ..record.cache import Derived
 from ..record.record import Record
 from ..topology import progress
 from ..topology.model import Topology
-from . import stamps
+from . import cache_keys
 from .errors import log_internal_error
 from .host_facts import topology_of
 
@@ -41,8 +41,8 @@ def is_verified(record: Record) -> bool:
 
 def _cache(snapshot: Record, run: Record) -> Derived[list[TopologyProblem]]:
     # No threshold or waiver changes the result, but the run's names of VMs do.
-    inputs = [(stamps.stamp_of_facts(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
-    return Derived(snapshot, "promises", list[TopologyProblem], stamps.stamp_of_findings(inputs))
+    inputs = [(cache_keys.stamp_of_facts(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
+    return Derived(snapshot, "promises", list[TopologyProblem], cache_keys.stamp_of_findings(inputs))
 
 
 class Verification:

@@ -16,11 +16,11 @@ from ..diagnosis.commands import with_login
 from ..diagnosis.containers import remedy_for
 from ..diagnosis.entries import FindingKey, finding_key
 from ..model import Finding, QuietCount, Status
-from ..record.derived import Derived
+from ..record.cache import Derived
 from ..record.findings import CheckResults, QuietSubject
 from ..record.record import Record
 from ..report.pictures import checks_drawn
-from .confirmation.review import Look, Review
+from .confirmation.rounds import Look, Review
 from .diagnosis_input import checks_needing_quiet_subjects, command_line, with_suppression
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection

@@ -27,7 +27,7 @@ from ..record.names import safe_name
 from ..record.record import Record, to_json
 from ..report.pictures import checks_drawn
 from ..schema import FileError
-from . import stamps
+from . import cache_keys
 from .garbage import without_garbage_collection
 
 # This role checks the run itself, and takes the checks that no other role claims.
@@ -60,8 +60,8 @@ class Rules:
     @classmethod
     def of(cls, record: Record) -> Rules:
         """Return the rules of a record. Raises FileError if its own checks or waivers are wrong."""
-        stamp_of_facts = stamps.stamp_of_facts(record)
-        confirmations = [(stamps.stamp_of_facts(look), look.run.lookup) for look in record.looks()]
+        stamp_of_facts = cache_keys.stamp_of_facts(record)
+        confirmations = [(cache_keys.stamp_of_facts(look), look.run.lookup) for look in record.looks()]
         key = stamp_of_facts, confirmations, to_json(record.run)
         return record.memo("rules", key, lambda: cls._load(record, stamp_of_facts, confirmations))
 
@@ -93,7 +93,7 @@ class Rules:
             waivers=load_waivers(run.waivers),
             maintenance=maintenance,
             today=today,
-            stamp=stamps.stamp_of_findings(inputs),
+            stamp=cache_keys.stamp_of_findings(inputs),
             stamp_of_facts=stamp_of_facts,
         )
 
@@ -160,7 +160,7 @@ def role_of(check: Check) -> str:
 @without_garbage_collection()
 def collection_checks() -> tuple[Check, ...]:
     """The checks of the collection's own roles, compiled once per process (100 ms): a parent may do it before it forks."""
-    stamps.code_version()  # cached too
+    cache_keys.code_version()  # cached too
     return tuple(load_checks(_check_files()))
 
 

@@ -11,7 +11,7 @@ from ....module_utils._host.evidence import Outputs
 from ....module_utils._host.facts import SUBSYSTEMS, build_subsystem
 from ..inventory.servers import Server
 from ..model import Vm
-from ..record.derived import Derived
+from ..record.cache import Derived
 from ..record.manifest import Lookup
 from ..record.record import Record, to_json
 from ..topology.explain import names

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether each agent's flows follow the virtual topology (docs/internals/second-look.md)."""
+"""Whether each agent's flows follow the virtual topology (docs/internals/confirmation.md)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Servers (VMs) that are starting, stopping or moving, so their taps and bindings need not agree yet (docs/internals/second-look.md).
+"""Servers (VMs) that are starting, stopping or moving, so their taps and bindings need not agree yet (docs/internals/confirmation.md).
 
 The facts about bindings leave these ports out. So no check offers a fix that would get in Nova's way.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate the checks, and collect again where a finding needs confirmation (docs/internals/second-look.md)."""
+"""Evaluate the checks, and collect again where a finding needs confirmation (docs/internals/confirmation.md)."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ...record.record import LOOKS, Record
 from ...schema import FileError
 from ...texts import plain, t
 from .. import evaluation, lookup, nsdb_part, pipeline, promises, readers
-from ..confirmation.review import Questions
+from ..confirmation.rounds import Questions
 from ..errors import one_line
 from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent

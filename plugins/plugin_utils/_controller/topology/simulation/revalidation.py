@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether an installed flow does with its first packet what the topology says (docs/internals/second-look.md).
+"""Whether an installed flow does with its first packet what the topology says (docs/internals/confirmation.md).
 
 An agent also decides by state that nobody else sees: tracked connections, NAT bindings, its ARP cache and chance. So a flow disagrees
 only if no such state can explain it.

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge, opened
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation import review
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation import rounds
 from nova_edits import INACTIVE, NO_CARRIER, NO_DOMAIN, ON_GW1, READER, UNBOUND, in_nova, no_tap, record_with, replaced, silent, written
 from simulator import generate
 
@@ -126,7 +126,7 @@ def test_the_symptoms_of_a_certain_failure_need_no_look(tmp_path):
 
 
 def test_what_exceeds_the_bound_is_unknown(tmp_path, monkeypatch):
-    monkeypatch.setattr(review, "MOST_HOSTS", 1)
+    monkeypatch.setattr(rounds, "MOST_HOSTS", 1)
     record = record_with(tmp_path, [ON_GW1])
     assert questions_for(record).hosts == []
     Record.create(record.path / "looks/1", {})

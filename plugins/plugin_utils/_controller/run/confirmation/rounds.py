@@ -35,9 +35,9 @@ from .. import promises
 from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
 from ..rules import Rules
-from .hindsight import Hindsight
+from .concurrent_changes import Hindsight
 from .resampling import Resampling
-from .suspicions import (
+from .unconfirmed import (
     Suspicion,
     compares_readings,
     find_suspected,

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Results that one stage hands to the next, or to a later run on the same record: findings/<name>.json. PRIVATE to the collection.
 
-Each is valid only with the stamp of its inputs (run/stamps.py), which differs for a copied or foreign record.
+Each is valid only with the stamp of its inputs (run/cache_keys.py), which differs for a copied or foreign record.
 """
 
 from __future__ import annotations
