@@ -16,11 +16,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability, RoundTrip
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability, RoundTrip
 from recorded_cloud import Listings
 
 VARIANTS = {"neutron": "healthy", "eucalyptus": "../../../cases/field-3/eucalyptus"}
@@ -139,7 +139,7 @@ class MutatedCloud:
         working = {}
         for question in map(Question._make, product(sources, destinations, _SERVICES)):
             possible = _round_trips(self._healthy, question)
-            if question.source != question.destination and reachability.verdict_of(possible) is Reachability.REACHES:
+            if question.source != question.destination and traceroute.verdict_of(possible) is Reachability.REACHES:
                 outcomes = [outcome for round_trip in possible for outcome in round_trip.outcomes]
                 working[question] = {met for one in outcomes for met in (*one.chains, *(step.device for step in one.steps))}
         return working
@@ -163,7 +163,7 @@ def _shifted(address: str, by: int) -> str:
 
 
 def _round_trips(topology: Topology, question: Question) -> Sequence[RoundTrip]:
-    return reachability.round_trips(topology, question, reachability.Undecided(topology))
+    return traceroute.round_trips(topology, question, traceroute.Undecided(topology))
 
 
 def _is_lost(topology: Topology, question: Question) -> bool:

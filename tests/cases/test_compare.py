@@ -14,7 +14,7 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import PROTOCOL_NUMBERS
 from compare_cases import CASES, cloud, has_address, has_service
 from real_records import real_records
@@ -23,7 +23,7 @@ from recorded_cloud import Listings, rules, uuid
 DB_INGRESS = f"OS_SG_{uuid('sg:db')}_INGRESS"
 
 
-def has_witness(change: access.Change, witness: str) -> bool:
+def has_witness(change: diff.Change, witness: str) -> bool:
     source, destination, protocol, client_port, port, *flags = witness.split()
     name, _at, address = destination.rpartition("@")
     service = Service(PROTOCOL_NUMBERS[protocol], int(port), int(client_port), fragment="first" if "fragment" in flags else None)
@@ -38,7 +38,7 @@ def has_witness(change: access.Change, witness: str) -> bool:
 @pytest.mark.parametrize("name", CASES)
 def test_the_witness_lies_in_a_change_that_names_an_object(name):
     case = CASES[name]
-    found = access.changes(cloud(case["before"]), cloud(case["before"], case["after"]))
+    found = diff.changes(cloud(case["before"]), cloud(case["before"], case["after"]))
     assert found.contradicted == []
     if case["expect"] == "no change":
         assert found.changes == []
@@ -48,13 +48,13 @@ def test_the_witness_lies_in_a_change_that_names_an_object(name):
     assert case.get("never_named") not in {end.name for change in found.changes for end in change.sources}
 
 
-def reasons(found: access.Changes) -> set[str]:
+def reasons(found: diff.Changes) -> set[str]:
     assert found.contradicted == []
     return {change.cause.edit.text for change in found.changes}
 
 
-def real_changes(directory: Path, *names: str) -> access.Changes:
-    return access.changes(*(topology_of(Record.open(real_records()[f"cloud-{name}"].unpack(directory / name))) for name in names))
+def real_changes(directory: Path, *names: str) -> diff.Changes:
+    return diff.changes(*(topology_of(Record.open(real_records()[f"cloud-{name}"].unpack(directory / name))) for name in names))
 
 
 def test_four_real_changes_through_neutron_each_get_their_reason(tmp_path):
@@ -95,8 +95,8 @@ def with_rules(*added: dict[str, Any]) -> Listings:
     return bodies
 
 
-def changes(before: Listings, after: Listings) -> access.Changes:
-    return access.changes(recorded_cloud.topology_of(before), recorded_cloud.topology_of(after))
+def changes(before: Listings, after: Listings) -> diff.Changes:
+    return diff.changes(recorded_cloud.topology_of(before), recorded_cloud.topology_of(after))
 
 
 def test_rules_for_neighbouring_ports_each_get_their_change():

@@ -12,7 +12,7 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import ReadTopology, Round
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
 from nova_edits import READER, record_with, replaced
@@ -106,14 +106,14 @@ def test_verifying_in_the_background_gives_the_same_causes(is_killed, code, in_p
 
     expected = causes("foreground", 2)
     assert "topology.translation" in [check for check, _title, _impact in expected]
-    verify, planner_pid = Mock(wraps=promises.verify), os.getpid()
+    verify, planner_pid = Mock(wraps=intent_verification.verify), os.getpid()
 
     def verify_or_die(topology):
         if is_killed and os.getpid() != planner_pid:
             os.kill(os.getpid(), signal.SIGKILL)
         return verify(topology)
 
-    monkeypatch.setattr(promises, "verify", verify_or_die)
-    monkeypatch.setattr(promises, "LARGE_CLOUD_PORTS", 0)
+    monkeypatch.setattr(intent_verification, "verify", verify_or_die)
+    monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)
     assert causes("background", code) == expected
     assert verify.called == is_killed, "the planner verifies only in place of a process that has died"

@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from recorded_cloud import uuid
 
 from .in_process import InProcess
@@ -183,7 +183,7 @@ def test_a_printed_command_traces_its_question(in_process: InProcess, monkeypatc
     monkeypatch.setattr(Display(), "verbosity", 1)
     topology = recorded_cloud.topology()
     record = record_of("healthy", in_process.path)
-    web1, web2 = (reachability.vm(topology, uuid(f"port:{name}")) for name in ("web1", "web2"))
+    web1, web2 = (traceroute.vm(topology, uuid(f"port:{name}")) for name in ("web1", "web2"))
     for source, destination, service in (
         (web2, replace(web1, dialled="10.0.1.11"), Service(6, 80, client_port=7)),  # another tenant has this address too
         (web2, address("10.0.1.11"), Service(1, icmp=(3, 4))),
@@ -192,10 +192,10 @@ def test_a_printed_command_traces_its_question(in_process: InProcess, monkeypatc
         (outside("10.0.2.11"), replace(web1, dialled="203.0.113.21"), Service(132, 9)),
         (web1, outside(), Service(17, fragment="later")),
     ):
-        asked = reachability.Question(source, destination, service)
-        _program, playbook, *options = shlex.split(reachability.trace_command(asked))
+        asked = traceroute.Question(source, destination, service)
+        _program, playbook, *options = shlex.split(traceroute.trace_command(asked))
         ended = in_process.read_record(playbook.rpartition(".")[2], record | parse_kv(" ".join(options[1::2])))
-        narration = reachability.narrate(topology, reachability.ask(topology, asked).round_trip)
+        narration = traceroute.narrate(topology, traceroute.ask(topology, asked).round_trip)
         shown = screen(ended).partition("trace.html")[0].replace(" simulated", "")
         for line in narration.request + narration.reply:
             assert f"{line.text} {line.headers}" in shown, ended.output

@@ -16,7 +16,7 @@ import real_neutron
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.api_repairs import Request
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
@@ -44,9 +44,9 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
         topology = recorded_cloud.topology_of(listings.midonet)
         *ends, port = asked
         traffic = Traffic(Service(_TCP, port))
-        answer = reachability.ask(topology, build_question(topology, *(resolve_endpoint(topology, end) for end in ends), traffic))
+        answer = traceroute.ask(topology, build_question(topology, *(resolve_endpoint(topology, end) for end in ends), traffic))
         decision = answer.round_trip.decision if answer.round_trip else None
-        return [] if answer.verdict is reachability.Reachability.REACHES else [(answer.summary, decision.fix if decision else "")]
+        return [] if answer.verdict is traceroute.Reachability.REACHES else [(answer.summary, decision.fix if decision else "")]
     findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))
     return [(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]
 

@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
@@ -46,11 +46,11 @@ def cloud(case: str = "healthy") -> Cloud:
     return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
 
 
-def ask(topology: Topology, source: str, destination: str, service: str) -> reachability.Answer:
+def ask(topology: Topology, source: str, destination: str, service: str) -> traceroute.Answer:
     """A question as a user writes it."""
     traffic = Traffic(parse_service(service))
     ends = (resolve_endpoint(topology, name) for name in (source, destination))
-    return reachability.ask(topology, build_question(topology, *ends, traffic))
+    return traceroute.ask(topology, build_question(topology, *ends, traffic))
 
 
 class NeutronStandIn:

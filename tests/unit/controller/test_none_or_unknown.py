@@ -15,8 +15,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.report import summarize_collection
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access.outages import outages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix.outages import outages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import port_state
 from real_records import real_records
 from run_states import state_of
@@ -25,7 +25,7 @@ from run_states import state_of
 @pytest.mark.parametrize("name", ["contained-healthy", "2015.06-healthy"])
 def test_an_outage_hides_nothing_from_the_matrix(name, tmp_path):
     topology = topology_of(Record.open(real_records()[name].unpack(tmp_path)))
-    healthy = access.matrix(topology)
+    healthy = build_matrix(topology)
     assert healthy["destinations"][0]["from_outside"]
     assert healthy["assumed_up"] == healthy["left_out"] == []
 
@@ -35,7 +35,7 @@ def test_an_outage_hides_nothing_from_the_matrix(name, tmp_path):
         port.active = False
     for router in topology.routers.values():
         router.routes.fill(route for route in router.routes.known if not route.learned)
-    matrix = access.matrix(topology)
+    matrix = build_matrix(topology)
     assert {**matrix, "assumed_up": []} == healthy
     assert [phrase.split(" (")[0] for phrase in matrix["assumed_up"]] == ["uplinks", "agents", "inactive ports"]
     for text in (matrix_csv(matrix), matrix_html(topology, matrix, "", {})):
@@ -57,7 +57,7 @@ def test_the_matrix_says_what_it_leaves_out(tmp_path):
         port.host_id = None
     topology.uplinks.clear()
     topology.chains.is_whole = False
-    no_uplink, unread, unbound = access.matrix(topology)["left_out"]
+    no_uplink, unread, unbound = build_matrix(topology)["left_out"]
     assert "uplink" in no_uplink and "chains" in unread and "not bound" in unbound
 
 

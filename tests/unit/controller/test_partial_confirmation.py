@@ -10,7 +10,7 @@ import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.rounds import Questions, Review
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_review, consider_looks
@@ -26,7 +26,7 @@ UNBOUND = {"bound": False}
 
 @pytest.fixture(autouse=True)
 def every_cloud_is_large(monkeypatch):
-    monkeypatch.setattr(promises, "LARGE_CLOUD_PORTS", 0)
+    monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)
 
 
 def cloud(suspect: dict, neighbour: dict | None = None, agent: dict | None = None) -> simulate.World:

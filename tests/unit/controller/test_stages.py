@@ -11,7 +11,7 @@ import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import copied
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline, promises
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline, intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early import EarlyCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, loading
 from nova_edits import record_with
@@ -26,7 +26,7 @@ VERIFYING = "verifying"
 def screen_with_verifications(monkeypatch) -> list[str]:
     lines: list[str] = []
     problems = intent.problems
-    monkeypatch.setattr(promises, "LARGE_CLOUD_PORTS", 0)
+    monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)
     monkeypatch.setattr(intent, "problems", lambda topology: lines.append(VERIFYING) or problems(topology))
     return lines
 

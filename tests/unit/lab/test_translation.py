@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability
 from formats import rest
 from lab.fleet import load
 from recorded_cloud import listings, rules, topology_of, uuid
@@ -89,7 +89,7 @@ def test_the_simulation_agrees_with_what_the_lab_enforces(
     lab = load("default", generation).topology()
     lab["vm_ports"][1].update(change)
     topology = simulated(lab)
-    sender, receiver = (reachability.vm(topology, vm["port"]) for vm in lab["vm_ports"][:2])
+    sender, receiver = (traceroute.vm(topology, vm["port"]) for vm in lab["vm_ports"][:2])
     questions = [
         Question(sender, receiver, Service(6, 22)),
         Question(sender, receiver),
@@ -98,4 +98,4 @@ def test_the_simulation_agrees_with_what_the_lab_enforces(
         Question(sender, DHCP),
     ]
     expected = [Reachability.REACHES if passes else Reachability.BLOCKED for passes in (ssh, ping, from_outside, True, True)]
-    assert [reachability.ask(topology, question).verdict for question in questions] == expected
+    assert [traceroute.ask(topology, question).verdict for question in questions] == expected

@@ -20,12 +20,13 @@ from ..run.errors import UserError, internal_error_result
 from ..run.garbage import without_garbage_collection
 from ..texts import t
 from ..texts.plain import plain
-from ..topology import access, reachability
-from ..topology.access.outages import outages
+from ..topology import traceroute
+from ..topology.matrix import Matrix, build_matrix
+from ..topology.matrix.outages import outages
 from ..topology.audit.cloud import Cloud
 from ..topology.explain import names
 from ..topology.model import Directory, Topology
-from ..topology.reachability import Decider, Question, Reachability
+from ..topology.traceroute import Decider, Question, Reachability
 from ..topology.symbolic import NotComputed
 from ..trace.endpoints.pairs import choose_pair
 from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_server
@@ -98,7 +99,7 @@ def _about(caveats: Iterable[str]) -> dict[str, str]:
     return {"state": "partial" if reason else "known", "reason": reason}
 
 
-def _caveats_of_matrix(matrix: access.Matrix) -> Iterator[str]:
+def _caveats_of_matrix(matrix: Matrix) -> Iterator[str]:
     if matrix["assumed_up"]:
         yield t("matrix.assumed_up", outages=", ".join(matrix["assumed_up"]))
     yield from matrix["left_out"]
@@ -141,10 +142,10 @@ def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: S
 
 
 @without_garbage_collection()
-def _whole_matrix(topology: Topology, dest: str | None, date: str, given: Mapping[str, Any]) -> access.Matrix:
+def _whole_matrix(topology: Topology, dest: str | None, date: str, given: Mapping[str, Any]) -> Matrix:
     """Compute who can reach whom, and write it to the directory `dest` if one is given. Raises UserError if either fails."""
     try:
-        matrix = access.matrix(topology)
+        matrix = build_matrix(topology)
     except NotComputed as error:
         raise UserError(str(error)) from None
     if dest is None:
@@ -199,8 +200,8 @@ def _answered(topology: Topology, decider: Decider, asked: _Asked) -> dict[str, 
 
 
 def _answer(topology: Topology, decider: Decider, asked: Question) -> dict[str, Any]:
-    answer = reachability.ask(topology, asked, decider=decider)
-    narration = reachability.narrate(topology, answer.round_trip)
+    answer = traceroute.ask(topology, asked, decider=decider)
+    narration = traceroute.narrate(topology, answer.round_trip)
     decision = answer.round_trip.decision if answer.verdict is not Reachability.UNKNOWN else None
     port = names.port(topology, asked.source.port or "")
     return {
@@ -217,5 +218,5 @@ def _answer(topology: Topology, decider: Decider, asked: Question) -> dict[str, 
     }
 
 
-def _step(line: reachability.Line) -> dict[str, str]:
+def _step(line: traceroute.Line) -> dict[str, str]:
     return {"device": str(line.device), "text": line.text, "headers": line.headers}

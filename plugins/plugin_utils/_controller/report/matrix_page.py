@@ -14,7 +14,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.commands import trace_options
 from ..texts import count, t
 from ..texts.plain import natural, plain
-from ..topology.access import Matrix
+from ..topology.matrix import Matrix
 from ..topology.model import Topology
 from .drawing import Drawing, Drawings, Mark, Node
 from .html import render

@@ -17,7 +17,7 @@ from ..checks import load_limits
 from ..record.commands import load_commands
 from ..record.record import Record
 from ..schema import FileError, did_you_mean
-from ..topology.access.past import OutOfReach, Past
+from ..topology.diff.past import OutOfReach, Past
 from ..topology.model.history import Since
 from . import layers, readers
 from .errors import UserError

@@ -19,10 +19,10 @@ from ..model import Finding, Subject, Waiver
 from ..record.record import Record
 from ..texts import t
 from ..texts.plain import natural
-from ..topology import access
-from ..topology.access import Cause, Edit, NamedEndpoint
-from ..topology.access.change import Block
-from ..topology.access.past import Past
+from ..topology import diff
+from ..topology.diff import Cause, Edit, NamedEndpoint
+from ..topology.diff.change import Block
+from ..topology.diff.past import Past
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.symbolic import NotComputed
@@ -66,7 +66,7 @@ def _changes(earlier: Topology, later: Topology, context: _Context) -> Connectio
     cuts = {"connections.cut_before": _what_is_left_out(earlier), "connections.cut_after": _what_is_left_out(later)}
     gaps = [t(key, reason=reason) for key, reason in cuts.items() if reason]
     try:
-        found = access.changes(earlier, later)
+        found = diff.changes(earlier, later)
     except NotComputed as error:
         return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
     if found.contradicted:
@@ -122,11 +122,11 @@ def _unbound(past: Past, context: _Context) -> Iterator[ConnectionChange]:
 
 def _all_lost(vms: list[NamedEndpoint], edit: Edit, context: _Context, topology: Topology) -> ConnectionChange:
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
-    entry = _describe_change(access.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
+    entry = _describe_change(diff.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
     return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=edit.text)}
 
 
-def _describe_change(change: access.Change, context: _Context, topology: Topology) -> ConnectionChange:
+def _describe_change(change: diff.Change, context: _Context, topology: Topology) -> ConnectionChange:
     sources, destinations = _sorted(change.sources), _sorted(change.destinations)
     edit = change.cause.edit
     may_count = change.kind in WAIVABLE
@@ -151,7 +151,7 @@ def _describe_change(change: access.Change, context: _Context, topology: Topolog
     )
 
 
-def _statements(change: access.Change) -> Iterator[str]:
+def _statements(change: diff.Change) -> Iterator[str]:
     """Each holds for all that it names, unless it says "some"."""
     for block in change.blocks[:_MOST_BLOCKS] or [Block(change.sources, change.destinations, change.services)]:
         sources, destinations = (_listed(end.label for end in _sorted(ends)) for ends in (block.sources, block.destinations))
@@ -160,7 +160,7 @@ def _statements(change: access.Change) -> Iterator[str]:
         yield t("connections.others")
 
 
-def _text_key(change: access.Change) -> str:
+def _text_key(change: diff.Change) -> str:
     """The entry of connections in en.yml that describes the change."""
     if change.kind == "unknown":
         return "unknown"
@@ -185,7 +185,7 @@ def _listed(things: Iterable[object]) -> str:
     return t("connections.and_more", some=", ".join(texts[:_MOST_NAMED]), n=max(more, 0))
 
 
-def _waiver(check: str, change: access.Change, rules: Rules, topology: Topology) -> Waiver | None:
+def _waiver(check: str, change: diff.Change, rules: Rules, topology: Topology) -> Waiver | None:
     """A waiver for the change, or None unless every combination of its VMs and services is waived."""
     valid = [rule for rule in rules.waivers if not rule.expired(rules.today)]
     covering = None
@@ -197,7 +197,7 @@ def _waiver(check: str, change: access.Change, rules: Rules, topology: Topology)
     return covering.waiver if covering else None
 
 
-def _subjects(change: access.Change, topology: Topology) -> Iterator[list[str]]:
+def _subjects(change: diff.Change, topology: Topology) -> Iterator[list[str]]:
     """For each VM and service, the spellings that a waiver may use ("db1 tcp/5432"). The VM is the destination, or else the source."""
     for destination in change.destinations:
         vms = [destination] if destination.id else change.sources

@@ -15,7 +15,7 @@ from ..record.record import Record
 from .confirmation.rounds import Questions, Review
 from .early import EarlyCauses
 from .facts import LoadedFacts
-from .promises import Verification, is_large_run
+from .intent_verification import Verification, is_large_run
 from .results import begin_review, consider_looks, keep_results
 from .rules import Rules, roles_of
 

@@ -28,7 +28,7 @@ from ..texts import t
 from ..topology.model import Topology
 from ..topology.model.history import as_datetime
 from .host_facts import facts_of_hosts, topology_of
-from .promises import verified
+from .intent_verification import verified
 from .rules import Rules
 
 T = TypeVar("T")

@@ -37,7 +37,7 @@ from ..model import Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
 from ..report.html import comparison_html
-from ..topology.access.past import Past
+from ..topology.diff.past import Past
 from ..topology.model.history import as_datetime
 from .connections import connection_changes
 from .diagnosis_input import gather_input

@@ -20,7 +20,7 @@ from .jobs import Round
 from .layers import GROUPS
 from .options import Options
 from .outcome import Outcome
-from .promises import Verification
+from .intent_verification import Verification
 
 Hosts = dict[str, PlannedHost]  # by inventory name
 ParamsByHost = Mapping[str, Mapping[str, Any]]

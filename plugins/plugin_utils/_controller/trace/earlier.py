@@ -9,11 +9,11 @@ from contextlib import suppress
 
 from ..network.service import Service
 from ..texts import t
-from ..topology.access.edits import Edit, Versions, find_edit
-from ..topology.access.past import Past
+from ..topology.diff.edits import Edit, Versions, find_edit
+from ..topology.diff.past import Past
 from ..topology.explain import names
 from ..topology.model import group_by
-from ..topology.reachability import Answer, Decider, Reachability, ask
+from ..topology.traceroute import Answer, Decider, Reachability, ask
 from .endpoints.resolve import EndpointNotFound, ResolvedEndpoint, resolve_endpoint
 from .expected import Traffic, build_question
 from .needs import simulate_needs

@@ -12,10 +12,10 @@ from ..network.endpoint import DHCP, METADATA, Endpoint, address, outside
 from ..network.ip import is_ipv4
 from ..network.packet import ICMP, TCP, UDP
 from ..network.service import Service
-from ..topology import reachability
+from ..topology import traceroute
 from ..topology.explain.drops import Decision
 from ..topology.model import Topology
-from ..topology.reachability import Answer, Decider, Narration, Question, Reachability
+from ..topology.traceroute import Answer, Decider, Narration, Question, Reachability
 from .endpoints.pairs import routers_of
 from .endpoints.resolve import ResolvedEndpoint, has_further_address
 
@@ -102,8 +102,8 @@ class PathSimulator:
     def simulate(self, traffic: Traffic) -> Expectation:
         if traffic not in self._known:
             question = build_question(self.topology, self.source, self.destination, traffic)
-            answer = reachability.ask(self.topology, question, decider=self._decider)
-            self._known[traffic] = Expectation(traffic, answer, reachability.narrate(self.topology, answer.round_trip))
+            answer = traceroute.ask(self.topology, question, decider=self._decider)
+            self._known[traffic] = Expectation(traffic, answer, traceroute.narrate(self.topology, answer.round_trip))
         return self._known[traffic]
 
 
@@ -145,14 +145,14 @@ def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, any_outside: st
     port = topology.ports.get(endpoint["port"])
     should_lead_to_vm = port is not None and not port.peer_id
     if should_lead_to_vm:
-        return reachability.vm(topology, endpoint["port"], named, endpoint["mac"])
+        return traceroute.vm(topology, endpoint["port"], named, endpoint["mac"])
     return address(named or next(iter(own), endpoint["asked"]))
 
 
 def _to_vm(topology: Topology, endpoint: ResolvedEndpoint, named: str | None) -> Endpoint:
     """The simulation's endpoint for a VM. named: its address that was seen or asked for. A "role" means that the address is shared."""
     fixed = named if named in endpoint["addresses"] else next(filter(is_ipv4, endpoint["addresses"]), None)
-    vm = reachability.vm(topology, endpoint["port"], named, endpoint["mac"], fixed)
+    vm = traceroute.vm(topology, endpoint["port"], named, endpoint["mac"], fixed)
     if endpoint["role"]:
         vm = replace(vm, label=f"{vm.label} ({fixed})", address=fixed, mac=endpoint["mac"])
     # Without Neutron, a port is known only by its tap.

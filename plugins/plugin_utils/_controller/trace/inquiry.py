@@ -12,7 +12,7 @@ from ..network.ip import is_ipv4_address
 from ..network.service import Service
 from ..topology import audit, intent
 from ..topology.model import Directory, Topology
-from ..topology.reachability import Answer, Decider, Reachability, RoundTrip, ask
+from ..topology.traceroute import Answer, Decider, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
 from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_server
 from .expected import Traffic, build_question

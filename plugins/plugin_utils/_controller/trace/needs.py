@@ -13,8 +13,8 @@ from ..network.packet import ICMP, TCP, UDP
 from ..network.service import ANY, PING, Service
 from ..topology.explain import security_groups
 from ..topology.model import GroupRule, NotSimulated, Topology, is_neutrons_own
-from ..topology.reachability import Answer, Decider, Question, ask
-from ..topology.reachability.next_hop import next_hop
+from ..topology.traceroute import Answer, Decider, Question, ask
+from ..topology.traceroute.next_hop import next_hop
 from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
 from .expected import Traffic, build_question
 

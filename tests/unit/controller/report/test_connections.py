@@ -18,7 +18,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
 from oxidd.util import DDMemoryError
 from recorded_cloud import uuid
@@ -99,7 +100,7 @@ def test_out_of_memory_the_comparison_is_incomplete(tmp_path, monkeypatch):
 
 
 def test_a_difference_that_the_simulator_denies_is_a_gap_and_no_change(tmp_path, monkeypatch):
-    monkeypatch.setattr(access.witness, "round_trips", lambda *_arguments: ())
+    monkeypatch.setattr(diff.witness, "round_trips", lambda *_arguments: ())
     comparison = compared(tmp_path, {}, NO_POSTGRES)
     assert comparison["connections"]["changes"] == []
     assert comparison["verdict"]["exceeded"] and "disagree about tcp/5432" in comparison["verdict"]["gaps"][0]
@@ -122,11 +123,11 @@ def test_the_vms_of_a_failed_host_have_lost_their_connections(tmp_path):
     assert connections["changes"][0]["text"].startswith("all connections of app2, db1, tool1, web2 are lost: the agent on")
 
 
-def described(**names: str) -> access.Matrix:
+def described(**names: str) -> Matrix:
     bodies = recorded_cloud.listings()
     for port in bodies["/neutron/ports"]:
         port["name"] = names.get(port["name"], port["name"])
-    return access.matrix(recorded_cloud.topology_of(bodies))
+    return build_matrix(recorded_cloud.topology_of(bodies))
 
 
 def test_the_csv_file_begins_with_what_is_open_to_the_outside():

@@ -16,8 +16,9 @@ import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access import listing
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import builder
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Owner, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
@@ -51,7 +52,7 @@ def started_browser() -> Iterator[Browser]:
 
 def open_page(browser: Browser, topology: Topology, folder: Path) -> None:
     page = folder / "matrix.html"
-    page.write_text(matrix_html(topology, access.matrix(topology), "2026-11-22T03:14:15Z", LOGIN), "utf-8")
+    page.write_text(matrix_html(topology, build_matrix(topology), "2026-11-22T03:14:15Z", LOGIN), "utf-8")
     browser.get(page.as_uri())
     browser.one("#view[aria-busy=false]")
 
@@ -129,7 +130,7 @@ def holds(text: str, address: str) -> bool:
 
 @pytest.mark.parametrize(("name", "has_transits"), [("healthy", False), ("changed-2", True)])
 def test_the_page_has_each_real_connection_and_no_other(name, has_transits, browser, tmp_path, monkeypatch):
-    monkeypatch.setattr(listing, "_is_crowded", lambda _senders, _receivers: has_transits)
+    monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: has_transits)
     topology = whole_cloud(name, tmp_path)
     rows = [row for row in rows_of(browser, topology, tmp_path) if row["result"] == "answered"]
     names = {port.id: port.name for port in topology.neutron.ports.values()}
@@ -155,7 +156,7 @@ def verdict_of(topology: Topology, command: str) -> str:
     options = dict(re.findall(r"-e midonet_(\w+)=(\S+)", command))
     ends = [resolve_endpoint(topology, options[end]) for end in ("from", "to")]
     question = build_question(topology, *ends, Traffic(parse_service(options["service"])))
-    return reachability.verdict_of(reachability.round_trips(topology, question, reachability.Undecided(topology))).value
+    return traceroute.verdict_of(traceroute.round_trips(topology, question, traceroute.Undecided(topology))).value
 
 
 def contradicted(topology: Topology, rows: list[dict[str, str]]) -> list[Any]:
@@ -166,7 +167,7 @@ def contradicted(topology: Topology, rows: list[dict[str, str]]) -> list[Any]:
 
 @pytest.mark.parametrize("name", ["5.6.0", "Eucalyptus", "2015.06"])
 def test_trace_confirms_each_command(name, browser, tmp_path, monkeypatch):
-    monkeypatch.setattr(listing, "_is_crowded", lambda _senders, _receivers: True)
+    monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: True)
     topology = CLOUDS[name]()
     rows = rows_of(browser, topology, tmp_path)
     assert rows

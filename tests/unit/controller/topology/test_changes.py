@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
@@ -43,10 +43,10 @@ def edit(tree: dict, path: str, old: str, new: str) -> None:
         history["base64"] = base64.b64encode(base64.b64decode(history["base64"]) + nsdb.provenance(nsdb.BY_API)).decode()
 
 
-def ping(tree: dict, source: str, destination: str) -> reachability.Answer:
+def ping(tree: dict, source: str, destination: str) -> traceroute.Answer:
     topology = recorded_nsdb.topology_of(tree)
     ends = (resolve_endpoint(topology, name) for name in (source, destination))
-    return reachability.ask(topology, build_question(topology, *ends, Traffic(PING)))
+    return traceroute.ask(topology, build_question(topology, *ends, Traffic(PING)))
 
 
 def diagnose(output: Output, path, *others: Output) -> dict:
@@ -74,7 +74,7 @@ def test_2015_06_tells_no_writer():
 
 
 def test_nsdb_has_the_targets_that_the_api_of_2015_06_hides():
-    assert ping(old_tree("2015.06"), "external", "203.0.113.21").verdict is reachability.Reachability.REACHES
+    assert ping(old_tree("2015.06"), "external", "203.0.113.21").verdict is traceroute.Reachability.REACHES
 
 
 def test_a_chain_that_lost_a_rule_is_named_with_its_last_change(tmp_path):

@@ -13,7 +13,7 @@ import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change, Topology
@@ -156,15 +156,15 @@ def test_compare_passes_tenants_real_work_if_it_accepts_neutrons_changes(accepts
 def test_neutron_accounts_for_a_leftover_and_its_clean_up(address, by_neutron):
     sides = recorded_cloud.topology(), topology_of(with_extra(address))
     for earlier, later in (sides, reversed(sides)):
-        assert {change.cause.edit.by_neutron for change in access.changes(earlier, later).changes} == {by_neutron}
+        assert {change.cause.edit.by_neutron for change in diff.changes(earlier, later).changes} == {by_neutron}
 
 
 def with_web1_replaced() -> Listings:
     return json.loads(json.dumps(recorded_cloud.listings()).replace(uuid("port:web1"), "00000000-0000-4000-8000-000000000001"))
 
 
-def losses(later: Listings) -> list[access.Change]:
-    changes = access.changes(recorded_cloud.topology(), topology_of(later))
+def losses(later: Listings) -> list[diff.Change]:
+    changes = diff.changes(recorded_cloud.topology(), topology_of(later))
     assert changes.contradicted == []
     return [change for change in changes.changes if change.kind == "lost"]
 

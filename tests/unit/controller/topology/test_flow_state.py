@@ -15,13 +15,13 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import sides_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, PortGroup, Rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, ask
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, ask
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_server
@@ -30,7 +30,7 @@ from simulator import generate
 from simulator.printers import nsdb, rest
 from simulator.topology import api
 
-from .reachability.support import HTTP
+from .traceroute.support import HTTP
 
 GROUP = "68283e59-e9ca-4888-b265-4dfeceee61d9"
 GW1, GW2 = "6a437695-c596-4871-9d28-3ea59a942e37", "bddcd50f-ce22-402d-aef9-e363399072a3"
@@ -166,7 +166,7 @@ def test_a_deliberate_filter_of_replies_does_not_take_the_blame(cloud):
 
 
 def test_compare_names_the_group(record, cloud):
-    found = access.changes(host_facts.topology_of(record("healthy")), cloud)
+    found = diff.changes(host_facts.topology_of(record("healthy")), cloud)
     assert not found.contradicted
     assert {source.name for change in found.changes for source in change.sources} == EVERY_VM
     assert {(change.kind, change.on_some_paths, change.cause.edit.text.partition(";")[0]) for change in found.changes} == {

@@ -5,21 +5,21 @@
 from __future__ import annotations
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 
 from .simulation.support import DB, MAC, WEB, Cloud
 
 
-def narrate(destination: str) -> reachability.Narration:
+def narrate(destination: str) -> traceroute.Narration:
     """A ping from web, on compute1, to the outside or to db, on compute2."""
     cloud = Cloud()
     cloud.ports["web"]["host_id"] = "id-1"
     cloud.ports["db"]["host_id"] = "id-2"
     cloud.other_lists["hosts"] = [{"id": "id-1", "name": "compute1"}, {"id": "id-2", "name": "compute2"}, {"id": "gw1", "name": "gateway1"}]
     topology = cloud.topology()
-    web = reachability.vm(topology, "web", mac=MAC["web"], fixed=WEB)
-    goal = outside() if destination == "outside" else reachability.vm(topology, "db", mac=MAC["db"], fixed=DB)
-    return reachability.narrate(topology, reachability.ask(topology, reachability.Question(web, goal)).round_trip)
+    web = traceroute.vm(topology, "web", mac=MAC["web"], fixed=WEB)
+    goal = outside() if destination == "outside" else traceroute.vm(topology, "db", mac=MAC["db"], fixed=DB)
+    return traceroute.narrate(topology, traceroute.ask(topology, traceroute.Question(web, goal)).round_trip)
 
 
 def test_a_delivery_names_the_receivers_host():

@@ -17,8 +17,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access.past import OutOfReach, Past
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.past import OutOfReach, Past
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Since, Transaction, Write
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import earlier
@@ -86,7 +86,7 @@ def test_a_host_that_died_and_came_back_is_no_change(past, record):
 
 def test_a_cloud_that_loses_its_only_uplink_can_be_compared(past):
     without_uplink = cloud(re.sub(r'"host_id":"[^"]+","interface_name":"eth1",', "", READING))
-    found = access.changes(past.now, without_uplink)
+    found = diff.changes(past.now, without_uplink)
     assert not without_uplink.uplinks and not found.contradicted
     assert "uplink eth1" in found.changes[0].cause.edit.text
 

@@ -14,10 +14,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
     outside,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability.next_hop import next_hop
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.next_hop import next_hop
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
 from recorded_cloud import rules, uuid
 
@@ -28,11 +28,11 @@ SPECIAL = {"outside": outside(), "dhcp": DHCP, "metadata": METADATA}
 def end(topology: Topology, name: str) -> Endpoint:
     if name[0].isdigit():
         return address(name)
-    return SPECIAL.get(name) or reachability.vm(topology, uuid(f"port:{name}"))
+    return SPECIAL.get(name) or traceroute.vm(topology, uuid(f"port:{name}"))
 
 
 def ask(topology: Topology, source: str, destination: str, service: Service = PING, world: World | None = None):
-    return reachability.ask(topology, Question(end(topology, source), end(topology, destination), service), world)
+    return traceroute.ask(topology, Question(end(topology, source), end(topology, destination), service), world)
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ def test_the_deciding_object(variant, source, destination, service, subject, is_
     assert str(decision.subject).startswith(subject)
     assert decision.is_fault is is_fault
     assert fix in decision.fix
-    narration = reachability.narrate(topology, answer.round_trip)
+    narration = traceroute.narrate(topology, answer.round_trip)
     assert [line.text for line in (*narration.request, *narration.reply) if line.stops] == [decision.text]
 
 
@@ -121,7 +121,7 @@ def test_a_deleted_chain_is_noticed_without_the_rules_of_the_ports_that_use_it()
 
 def test_steps_show_each_rewrite():
     topology = recorded_cloud.topology()
-    narration = reachability.narrate(topology, ask(topology, "app1", "web1", HTTP).round_trip)
+    narration = traceroute.narrate(topology, ask(topology, "app1", "web1", HTTP).round_trip)
     assert [(str(line.device), line.headers) for line in narration.request if line.headers] == [
         ("network beta-net", "tcp 10.0.1.11:49152 > 203.0.113.21:80"),
         ("router r-beta", "tcp 203.0.113.31:49152 > 203.0.113.21:80"),

@@ -8,11 +8,11 @@ import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability
 
 FOLDER = recorded_cloud.RECORDED.with_name("neutron-faults-5.6.0")
 BACK = ["batch1", "store1"]
@@ -28,10 +28,10 @@ def vm_names(topology: Topology, problem: audit.Problem) -> list[str]:
     return sorted(names.port(topology, vm).name for vm in problem.vms)
 
 
-def ask(topology: Topology, source: str, destination: str, port: int) -> reachability.Answer:
-    ends = {listed.name: reachability.vm(topology, listed.id) for listed in topology.neutron.ports.values()}
+def ask(topology: Topology, source: str, destination: str, port: int) -> traceroute.Answer:
+    ends = {listed.name: traceroute.vm(topology, listed.id) for listed in topology.neutron.ports.values()}
     ends["outside"] = outside()
-    return reachability.ask(topology, Question(ends[source], ends[destination], Service(6, port)))
+    return traceroute.ask(topology, Question(ends[source], ends[destination], Service(6, port)))
 
 
 def test_the_healthy_cloud_has_no_problem():

@@ -9,8 +9,8 @@ import json
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
 from recorded_nsdb import recording
@@ -29,10 +29,10 @@ def problems(listings: recorded_cloud.Listings) -> list[str]:
     return sorted(problem.text for problem in audit.problems(recorded_cloud.topology_of(listings)) if problem.vms)
 
 
-def ping(version: str, source: str, destination: str) -> reachability.Answer:
+def ping(version: str, source: str, destination: str) -> traceroute.Answer:
     topology = recorded_cloud.topology_of(recording(f"{version}-agents")["api"])
     ends = (resolve_endpoint(topology, name) for name in (source, destination))
-    return reachability.ask(topology, build_question(topology, *ends, Traffic(PING)))
+    return traceroute.ask(topology, build_question(topology, *ends, Traffic(PING)))
 
 
 @pytest.mark.parametrize("version", VERSIONS)

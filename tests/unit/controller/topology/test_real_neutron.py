@@ -14,9 +14,9 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Reachability
 
 
 @cache
@@ -24,7 +24,7 @@ def healthy() -> Topology:
     return recorded_cloud.topology_of(real_neutron.cloud().midonet)
 
 
-def ask(source: str, destination: str, service: str) -> reachability.Answer:
+def ask(source: str, destination: str, service: str) -> traceroute.Answer:
     return real_neutron.ask(healthy(), source, destination, service)
 
 

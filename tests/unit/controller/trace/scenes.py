@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.drops import Decision
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import Named
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import (
     Answer,
     Narration,
     Question,

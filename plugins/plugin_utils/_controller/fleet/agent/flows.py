@@ -17,7 +17,7 @@ from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, Handshake
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet
 from ...texts import t
-from ...topology.access.past import Past
+from ...topology.diff.past import Past
 from ...topology.explain import drops, names
 from ...topology.explain.events import Event
 from ...topology.model import NotSimulated, Topology, group_by

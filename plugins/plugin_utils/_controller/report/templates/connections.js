@@ -223,7 +223,7 @@ function merged(connections) {
   return [...byEnds.values()];
 }
 
-// As trace_command() of topology/reachability writes it. ownAddresses: the fixed and floating ones of the receiver.
+// As trace_command() of topology/traceroute writes it. ownAddresses: the fixed and floating ones of the receiver.
 // runOptions: the inventory and login, or the record, quoted for the shell.
 function traceCommand({ from, to }, service, ownAddresses, runOptions) {
   const spelled = (end, place) => `${exampleAddress(end.spans())}@${end.id === OUTSIDE ? "external" : place}`.replace(/[^\w.:@-]/g, "_");

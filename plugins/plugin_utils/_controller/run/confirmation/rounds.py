@@ -31,7 +31,7 @@ from ...record.findings import CheckResults, LatestState
 from ...record.record import LOOK_NUMBERS, Record
 from ...texts import t
 from ...topology.model import Topology, group_by
-from .. import promises
+from .. import intent_verification
 from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
 from ..rules import Rules
@@ -290,7 +290,7 @@ class Review:
         if self.is_preliminary and not is_snapshot(topology):  # each finding of the intents may need all passes
             return False
         has_parts = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
-        return has_parts and promises.is_large_run(record, topology) and all(suspicion.fits_part for suspicion in self.open.values())
+        return has_parts and intent_verification.is_large_run(record, topology) and all(suspicion.fits_part for suspicion in self.open.values())
 
     def _part(self, record: Record, ports: Collection[str], hosts: set[str]) -> list[str]:
         """Return the UUIDs of these ports and hosts, or none if everything must be read."""
@@ -315,7 +315,7 @@ class Review:
     def checks_to_repeat(self, rules: Rules, topology: Topology) -> list[Check]:
         """Return all checks of the run. Those that simulate a large cloud are repeated only if its topology is in question."""
         doubts_topology = any(suspicion.kind in ("object", "fleet") for suspicion in self.open.values())
-        if topology.searched_hosts or (len(topology.ports) >= promises.LARGE_CLOUD_PORTS and not doubts_topology):
+        if topology.searched_hosts or (len(topology.ports) >= intent_verification.LARGE_CLOUD_PORTS and not doubts_topology):
             rules = rules.without_slow_checks()
         evaluated = {check for results in self.results.values() for check in results.asserts}
         return [check for check in rules.checks if check.id in evaluated]

@@ -11,7 +11,7 @@ from ...record.record import Record
 from ...report.comparison_screen import comparison_screen
 from ...texts import t
 from ...texts.plain import moment
-from ...topology.access.past import Past
+from ...topology.diff.past import Past
 from ...topology.model.history import LAST_HOUR
 from .. import common, errors, lookup, pipeline, readers
 from ..record_dir import short_path

@@ -14,7 +14,7 @@ from ...record.numbers import number_secrets
 from ...record.record import LOOKS, Record
 from ...schema import FileError
 from ...texts import plain, t
-from .. import evaluation, lookup, nsdb_part, pipeline, promises, readers
+from .. import evaluation, lookup, nsdb_part, pipeline, intent_verification, readers
 from ..confirmation.rounds import Questions
 from ..errors import one_line
 from ..host_facts import topology_of
@@ -30,11 +30,11 @@ _LEAST_APART_S = 3
 def start_verifying_intents(run: RunState) -> None:
     """Verify the intents of a large cloud in a second process, while the run goes on."""
     record = run.record
-    if record.run.plan or not promises.is_large_run(record, topology_of(record)):
+    if record.run.plan or not intent_verification.is_large_run(record, topology_of(record)):
         return
     checks = Rules.of(record).checks_of(*roles_of(record))
-    if any(check.definition.not_in_trace for check in checks) and not promises.is_verified(record):
-        run.verification = promises.Verification(record)
+    if any(check.definition.not_in_trace for check in checks) and not intent_verification.is_verified(record):
+        run.verification = intent_verification.Verification(record)
 
 
 def check_and_confirm(run: RunState) -> Iterator[Step]:

@@ -30,7 +30,7 @@ from ...report.server_page import server_page
 from ...texts import t
 from ...texts.plain import hosts as list_hosts
 from ...texts.plain import plain
-from ...topology.access.past import Past
+from ...topology.diff.past import Past
 from ...topology.model import Topology
 from ...trace import diagnose, earlier
 from ...trace.conclude.causes import match_causes, unless_in_flux

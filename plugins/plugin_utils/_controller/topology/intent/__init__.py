@@ -21,7 +21,7 @@ from ..audit import Problem
 from ..audit.cloud import Cloud
 from ..guests import Guests
 from ..model import Topology
-from ..reachability import Decider
+from ..traceroute import Decider
 from ..symbolic import Engine, NotComputed, header_space
 from . import dead_ends
 from .deleted_ports import DeletedPorts

@@ -21,7 +21,7 @@ from ..explain.remedies import remedy
 from ..guests import Guests
 from ..links import floating_ips, nearest_uplinks, sharing_ports
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
-from ..reachability import Decider
+from ..traceroute import Decider
 from ..simulation import Disposition, DropReason, Ending, Outcome, StepKind, balancer, simulate
 
 # By service type: what it is for, and what happens without it.

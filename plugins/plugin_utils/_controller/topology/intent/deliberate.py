@@ -16,7 +16,7 @@ from ..links import shared_filters
 from ..model import Rule, Topology
 from ..symbolic import Connections, Disposition, Reach, Space
 from .grants import Direction, Grants
-from .promises import Promise
+from .neutron_intents import Promise
 
 _EPHEMERAL_PORTS = range(32768, 65536)
 

@@ -10,12 +10,12 @@ from ..explain import drops, wrong_nat
 from ..explain.drops import Decision
 from ..links import device_of, has_static_uplinks, is_default_route, subnet_of
 from ..model import Port, Route, Topology
-from ..reachability import Question, RoundTrip
-from ..reachability.next_hop import next_hop
+from ..traceroute import Question, RoundTrip
+from ..traceroute.next_hop import next_hop
 from ..simulation import DropReason, StepKind
 from .dead_ends import is_at_member
 from .grants import Grants
-from .promises import Promise
+from .neutron_intents import Promise
 
 _ROUTE_DROPS = (DropReason.NO_ROUTE, DropReason.BLACKHOLE_ROUTE, DropReason.REJECT_ROUTE)
 

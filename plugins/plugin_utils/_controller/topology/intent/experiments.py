@@ -19,7 +19,7 @@ from ..explain.drops import Decision
 from ..explain.remedies import delete_rule, midonet_cli, remedy, rules_query
 from ..links import nat_rules, translated_prefixes
 from ..model import Condition, Route, Rule, Topology
-from ..reachability import Reachability, Undecided, round_trips, verdict_of
+from ..traceroute import Reachability, Undecided, round_trips, verdict_of
 from ..simulation import Step, World
 from ..simulation.conditions import set_fields
 from .exemptions import Loss

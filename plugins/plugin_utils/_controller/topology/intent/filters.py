@@ -22,13 +22,13 @@ from ..explain.remedies import delete_rule
 from ..guests import Guest, Guests
 from ..model import GroupRule, NotSimulated, Port, Rule
 from ..progress import tracked
-from ..reachability import Question, trace_command
+from ..traceroute import Question, trace_command
 from ..simulation import Disposition, Ending, deciding_rule, dhcp
 from ..symbolic import Connections, Engine
 from ..symbolic.wording import Wording
 from .deliberate import essentials
 from .grants import Direction, Grants
-from .promises import within_any
+from .neutron_intents import within_any
 from .violations import Disagreement, Violation, not_simulated
 
 _MOST_SERVICES = 4

@@ -19,7 +19,7 @@ from ..links import nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..progress import tracked
-from ..reachability import Decider, Question, Reachability, round_trips, trace_command, worst
+from ..traceroute import Decider, Question, Reachability, round_trips, trace_command, worst
 from ..simulation import World
 from ..simulation.values import Prefix
 from ..symbolic import Connections, Disposition, Engine, Reach
@@ -28,8 +28,8 @@ from .deliberate import DeliberateFilters
 from .exemptions import Loss
 from .experiments import Experiments
 from .grants import Grants
-from .implied import ImpliedPromises
-from .promises import NeutronPromises, Promise, within_any
+from .implied_intents import ImpliedPromises
+from .neutron_intents import NeutronPromises, Promise, within_any
 from .violations import Disagreement, Violation, not_computed, not_simulated
 
 # With Neutron, these reasons are about hosts that MidoNet does not manage, as on a physical network. No reading settles them.

@@ -13,7 +13,7 @@ from ...network.ip import MalformedAddress
 from ..audit import Kind, Problem
 from ..explain.names import Named
 from ..model import NotSimulated, group_by
-from ..reachability import Question, trace_command
+from ..traceroute import Question, trace_command
 
 _SIMULATION = Named("simulation", "simulation", "of the topology")
 # Somebody may have meant to disable an object, so the promises that this breaks do not make it worse.

@@ -12,7 +12,7 @@ from ...network.ip import parse_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, REMOTE_MAC
 from ..guests import Guest
 from ..model import Port, Topology
-from ..reachability.next_hop import ON_LINK, routes_of
+from ..traceroute.next_hop import ON_LINK, routes_of
 from ..simulation.values import Prefix
 from .expressions import having
 from .flow import Flow, State, merge

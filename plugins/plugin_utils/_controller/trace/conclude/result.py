@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Literal, TypedDict
 
-from ...topology.reachability import Line
+from ...topology.traceroute import Line
 from ..expected import Expectation
 from ..localize.loss_reason import LossReason
 from ..observe.observation import Direction, Observation, Observations

@@ -15,7 +15,7 @@ from ...network.packet import TCP
 from ...network.service import Service
 from ...texts import t
 from ...topology.model import Topology
-from ...topology.reachability import Undecided
+from ...topology.traceroute import Undecided
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from ..needs import simulate_needs
 from .attachment import Attachment

@@ -17,7 +17,7 @@ from ...topology.explain.remedies import remedy
 from ...topology.guest_state import Party
 from ...topology.links import external_network, subnet_of
 from ...topology.model import NeutronSubnet, Topology
-from ...topology.reachability import Answer, Reachability
+from ...topology.traceroute import Answer, Reachability
 from ..endpoints.resolve import ResolvedEndpoint
 from ..needs import Needs, group_rules
 from .faults import Faults

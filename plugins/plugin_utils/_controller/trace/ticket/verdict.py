@@ -14,7 +14,7 @@ from ...network.service import Service
 from ...texts import t
 from ...topology.guest_state import GuestState, Party
 from ...topology.model import Topology, group_by
-from ...topology.reachability import Decider
+from ...topology.traceroute import Decider
 from ..endpoints.resolve import ResolvedEndpoint
 from ..needs import simulate_needs
 from ..observe.probes import GuestProbe

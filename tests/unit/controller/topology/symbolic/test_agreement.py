@@ -24,10 +24,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, intent
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.guests import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import (
     Question,
     Reachability,
     Undecided,
@@ -44,7 +44,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.matcher import Matcher
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.round_trip import RequestLeg
 
-from ..reachability.support import NeutronCloud
+from ..traceroute.support import NeutronCloud
 from .random_clouds import FAR_ADDRESSES, Saboteur, random_service
 
 SEEDS = int(os.environ.get("RANDOM_CLOUDS", "9"))  # for each of CLOUDS
@@ -158,7 +158,7 @@ def test_the_simulator_confirms_each_example_of_compare_and_of_the_promises(name
 
 def contradictions(original, changed):
     of_promises = [problem.text for problem in intent.problems(changed) if "internal error" in problem.text]
-    return of_promises + access.changes(original, changed).contradicted
+    return of_promises + diff.changes(original, changed).contradicted
 
 
 def test_random_rules_have_every_condition():

@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Disposition, Engine, header_space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.leg import Leg
 
-from ..reachability.support import NeutronCloud, nat
+from ..traceroute.support import NeutronCloud, nat
 from ..simulation.support import BACK_GATEWAY
 
 

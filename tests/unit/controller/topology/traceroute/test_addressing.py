@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, vm
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability.next_hop import next_hop
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability.question import destination_address
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, vm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.next_hop import next_hop
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.question import destination_address
 
 from ..simulation.support import DB, FRONT_GATEWAY, MAC, WEB, WEB2
 from .support import FLOATING, OUTSIDE, NeutronCloud

@@ -14,7 +14,7 @@ from ..explain.events import Event, Narrator, may_matter
 from ..guests import Guest, Guests
 from ..model import Topology, group_by
 from ..model.history import Since, Transaction
-from ..reachability import Question, Reachability, Undecided, round_trips
+from ..traceroute import Question, Reachability, Undecided, round_trips
 from .edits import Edit
 
 # Each version is built anew, in about a second for 100,000 nodes.

@@ -9,7 +9,7 @@ from functools import cache, cached_property
 from ...network.ip import is_ipv4, is_within
 from ..guests import Guest, Guests
 from ..model import Topology
-from ..reachability import Undecided
+from ..traceroute import Undecided
 from ..symbolic import Connections, Disposition, Engine, Reach, Space
 from ..symbolic.sets import AddressVariable
 
@@ -17,7 +17,7 @@ from ..symbolic.sets import AddressVariable
 _PRIVATE = ("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16")
 
 
-class Snapshot:
+class SymbolicCloud:
     """A topology with its guests and its engine."""
 
     def __init__(self, topology: Topology, space: Space) -> None:

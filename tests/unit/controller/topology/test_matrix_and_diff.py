@@ -19,10 +19,11 @@ import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import access, reachability
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.access import listing
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, traceroute
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import builder
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question, Undecided
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Undecided
 from compare_cases import has_address, has_service
 from recorded_cloud import Listings, rules, uuid
 from simulator import generate, tenants, topology
@@ -35,19 +36,19 @@ Walk = tuple[str, str, str, Service]  # the sender's port or address, the receiv
 
 def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Walk, str]:
     """The verdict of each walk. floating: by port, the floating IPs to try."""
-    vms = [reachability.vm(listed, port) for port, wanted in listed.neutron.ports.items() if wanted.kind == "compute:nova"]
+    vms = [traceroute.vm(listed, port) for port, wanted in listed.neutron.ports.items() if wanted.kind == "compute:nova"]
     vms = [vm for vm in vms if listed.ports[vm.port].active]
     hosts = list(map(outside, HOSTS_OUTSIDE))
-    receivers = [reachability.vm(listed, vm.port, address) for vm in vms for address in (vm.address, *floating.get(vm.port, ()))]
+    receivers = [traceroute.vm(listed, vm.port, address) for vm in vms for address in (vm.address, *floating.get(vm.port, ()))]
     pairs = [
         (source, destination) for source, destination in product([*vms, *hosts], [*receivers, *hosts]) if source.port != destination.port
     ]
     decider = Undecided(listed)
     verdicts = {}
     for (source, destination), service in product(pairs, SERVICES):
-        possible = reachability.round_trips(listed, Question(source, destination, service), decider)
+        possible = traceroute.round_trips(listed, Question(source, destination, service), decider)
         walk = source.port or source.address, destination.port or "", destination.dialled or destination.address, service
-        verdicts[walk] = reachability.verdict_of(possible).value
+        verdicts[walk] = traceroute.verdict_of(possible).value
     return verdicts
 
 
@@ -62,7 +63,7 @@ def holds(entry: Any, address: str, service: Service) -> bool:
     return has_address(entry["addresses"], entry["excepted"], address) and has_service(entry["services"], service)
 
 
-def results_in(matrix: access.Matrix, walk: Walk) -> Iterator[str]:
+def results_in(matrix: Matrix, walk: Walk) -> Iterator[str]:
     """As the documentation says that the matrix is read."""
     sender, receiver, address, service = walk
     name = next((vm["name"] for vm in matrix["vms"] if vm["port"] == sender), None)
@@ -78,7 +79,7 @@ def results_in(matrix: access.Matrix, walk: Walk) -> Iterator[str]:
                     yield taken["result"] if sent["result"] == "answered" else sent["result"]
 
 
-def verdict_in(matrix: access.Matrix, walk: Walk) -> str:
+def verdict_in(matrix: Matrix, walk: Walk) -> str:
     results = set(results_in(matrix, walk))
     return next((verdict for result, verdict in (("answered", "reaches"), ("on_some_paths", "depends")) if result in results), "blocked")
 
@@ -186,7 +187,7 @@ def unchanged_verdicts(floating: tuple[tuple[str, frozenset[str]], ...]) -> dict
     return every_pair(unchanged(), {port: set(addresses) for port, addresses in floating})
 
 
-def covers(change: access.Change, walk: Walk) -> bool:
+def covers(change: diff.Change, walk: Walk) -> bool:
     sender, receiver, address, service = walk
     is_source = any(
         end.id == sender if end.id else sender in HOSTS_OUTSIDE and has_address(*end.addresses, sender) for end in change.sources
@@ -209,11 +210,11 @@ def expected_kind(before: str, after: str) -> list[str]:
 def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
     """A change that alters no connection proves little, so changes are added until one does."""
     chance, bodies = random.Random(seed), with_twins(recorded_cloud.listings())
-    found = access.Changes([], [], [], [], {}, 0, 0)
+    found = diff.Changes([], [], [], [], {}, 0, 0)
     while not found.changes:
         CHANGES[seed % len(CHANGES) if chance.random() < 0.7 else chance.randrange(len(CHANGES) - 1)](bodies, chance)
         changed = recorded_cloud.topology_of(bodies)
-        found = access.changes(unchanged(), changed)
+        found = diff.changes(unchanged(), changed)
     floating = floating_ips(unchanged(), changed)
     before = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating.items())))
     after = every_pair(changed, floating)
@@ -228,8 +229,8 @@ def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
 
 @pytest.mark.parametrize("has_transits", [False, True])
 def test_the_matrix_is_what_a_walk_of_every_pair_finds(has_transits, monkeypatch):
-    monkeypatch.setattr(listing, "_is_crowded", lambda _senders, _receivers: has_transits)
-    matrix = access.matrix(unchanged())
+    monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: has_transits)
+    matrix = build_matrix(unchanged())
     verdicts = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating_ips(unchanged()).items())))
     assert {walk: verdict for walk, verdict in verdicts.items() if verdict != verdict_in(matrix, walk)} == {}
     assert bool(matrix["transits"]) is has_transits
@@ -237,15 +238,15 @@ def test_the_matrix_is_what_a_walk_of_every_pair_finds(has_transits, monkeypatch
 
 def test_the_matrix_has_the_connections_that_the_real_agent_made():
     listed = recorded_cloud.topology_of(real_neutron.cloud().midonet)
-    matrix = access.matrix(listed)
+    matrix = build_matrix(listed)
     ports = {port.name: port.id for port in listed.neutron.ports.values()}
     between_vms = [asked for asked in real_neutron.CONNECTIONS if asked["from"] in ports and asked["to"] in ports]
     assert len(between_vms) > 10
     for asked in between_vms:
         protocol, _slash, port = asked["service"].partition("/")
         service = Service({"icmp": 1, "tcp": 6, "udp": 17}[protocol], int(port) if port else None)
-        question = Question(reachability.vm(listed, ports[asked["from"]]), reachability.vm(listed, ports[asked["to"]]), service)
-        address = reachability.question.destination_address(listed, question)
+        question = Question(traceroute.vm(listed, ports[asked["from"]]), traceroute.vm(listed, ports[asked["to"]]), service)
+        address = traceroute.question.destination_address(listed, question)
         assert verdict_in(matrix, (ports[asked["from"]], ports[asked["to"]], address, service)) == asked["real"], asked
 
 
@@ -258,40 +259,40 @@ def test_twice_as_many_like_tenants_make_the_matrix_twice_as_large(monkeypatch):
     monkeypatch.setattr(tenants, "_MOST_VMS", 1)
     monkeypatch.setattr(tenants._Cloud, "_happens", lambda _cloud, share: share >= tenants._WITH_FLOATING_IP)
     monkeypatch.setattr(tenants._Cloud, "_draw", lambda _cloud, weights: max(weights, key=weights.get))
-    monkeypatch.setattr(listing, "_MOST_PAIRS_PER_ENDPOINT", 2)
-    small, large = (len(json.dumps(access.matrix(public_cloud(3 + 4 * count)))) for count in (8, 16))
+    monkeypatch.setattr(builder, "_MOST_PAIRS_PER_ENDPOINT", 2)
+    small, large = (len(json.dumps(build_matrix(public_cloud(3 + 4 * count)))) for count in (8, 16))
     assert large < 2.1 * small
 
 
-def from_outside(matrix: access.Matrix, address: str, result: str = "answered") -> dict[str, list[str]]:
+def from_outside(matrix: Matrix, address: str, result: str = "answered") -> dict[str, list[str]]:
     """By receiver, what everybody reaches at an address."""
     entries = ((end["name"], entry) for end in matrix["destinations"] if end["addresses"] == [address] for entry in end["from_outside"])
     return {name: entry["services"] for name, entry in entries if (entry["result"], entry["addresses"]) == (result, ["all"])}
 
 
 def test_the_floating_ip_of_a_failover_address_is_open_once_a_vm_has_announced_it():
-    dead, alive = (access.matrix(edge_cloud.topology(announced)) for announced in (False, True))
+    dead, alive = (build_matrix(edge_cloud.topology(announced)) for announced in (False, True))
     for address in ("203.0.113.75", "203.0.113.76", "203.0.113.77"):
         assert from_outside(alive, address) and not from_outside(dead, address), address
 
 
 def test_a_forwarded_port_and_a_vms_own_floating_ip_are_destinations():
     case = compare_cases.CASES["port-forwarding-on-the-gateway"]
-    matrix = access.matrix(compare_cases.cloud(case["before"], case["after"]))
+    matrix = build_matrix(compare_cases.cloud(case["before"], case["after"]))
     assert from_outside(matrix, "198.18.0.10") == {"a-db1": ["tcp/2222"], "router a": ["icmp"]}
     web = next(vm["port"] for vm in matrix["vms"] if vm["name"] == "a-web1")
     assert verdict_in(matrix, (web, web, "198.18.0.11", Service(6, 443))) == "reaches"
 
 
 def test_a_vip_is_answered_on_all_paths_by_each_of_its_members():
-    matrix = access.matrix(recorded_cloud.topology())
+    matrix = build_matrix(recorded_cloud.topology())
     walks = [(uuid("port:tool1"), uuid(f"port:{member}"), "10.0.1.50", Service(6, 80)) for member in ("web1", "web2")]
     assert [verdict_in(matrix, walk) for walk in walks] == ["reaches", "reaches"]
 
 
 def test_what_arrives_without_a_reply_is_listed_as_that():
     case = compare_cases.CASES["untracked-reply-to-one-network"]
-    matrix = access.matrix(compare_cases.cloud(case["before"], case["after"]))
+    matrix = build_matrix(compare_cases.cloud(case["before"], case["after"]))
     assert from_outside(matrix, "198.18.0.11", "without_reply") == {"a-web1": ["protocol 47"]}
 
 
@@ -300,6 +301,6 @@ def test_a_new_subnet_hides_a_part_of_the_outside_only_if_it_is_public(prefix, i
     def with_subnet(subnet: str) -> Topology:
         return recorded_cloud.topology_of(json.loads(json.dumps(recorded_cloud.listings()).replace("10.0.2.", f"{subnet}.")))
 
-    found = access.changes(with_subnet("10.0.2"), with_subnet(prefix))
+    found = diff.changes(with_subnet("10.0.2"), with_subnet(prefix))
     walk = uuid("port:web1"), "", f"{prefix}.200", Service(6, 80)
     assert any(change.kind == "lost" and covers(change, walk) for change in found.changes) == is_loss

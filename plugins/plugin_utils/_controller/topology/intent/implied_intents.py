@@ -16,12 +16,12 @@ from ..explain import names
 from ..guests import Guest, Guests
 from ..links import distances_from, floating_ips, nat_rules, neighbours, translated_prefixes
 from ..model import Port, Router, Rule, Topology, group_by
-from ..reachability.next_hop import next_hop
+from ..traceroute.next_hop import next_hop
 from ..simulation import balancer, dhcp, nat
 from ..simulation.conditions import port_range, set_fields
 from ..symbolic import Connections
 from .grants import Grants
-from .promises import NeutronPromises, Promise
+from .neutron_intents import NeutronPromises, Promise
 
 _FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_ports", "protocol", "destination_ports"}
 

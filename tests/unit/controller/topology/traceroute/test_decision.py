@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import vm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import vm
 
 from ..simulation.support import DB, MAC, WEB, rule
 from .support import FLOATING, OUTSIDE, UUID, NeutronCloud, nat

@@ -11,12 +11,12 @@ from typing import NamedTuple
 
 from ...network.endpoint import Endpoint, address, outside
 from ..guests import Guest
-from ..reachability import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
+from ..traceroute import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
 from ..simulation import World
 from ..symbolic import OUTSIDE, Connections, Example, Space
 from .edits import Edit, Found, Stage, Versions, find_edit, presence_edits
 from .edits.neutron import floating_ip_updates
-from .snapshot import Snapshot
+from ..matrix.symbolic_cloud import SymbolicCloud
 
 
 class Sender(NamedTuple):
@@ -61,7 +61,7 @@ def _source(guest: Guest | None, example: Example) -> Endpoint:
     return guest.endpoint() if guest else outside(example.client)
 
 
-def explain_unknown(before: Snapshot, after: Snapshot, sender: Guest | None, example: Example, reason: str) -> Cause:
+def explain_unknown(before: SymbolicCloud, after: SymbolicCloud, sender: Guest | None, example: Example, reason: str) -> Cause:
     """The reason for which a connection is no longer computed, with any edit on its path."""
     question = Question(_source(sender, example), address(example.server), example.service)
     old, new = (worst(round_trips(side.topology, question, side.undecided, _world(example))) for side in (before, after))
@@ -78,7 +78,7 @@ def _world(example: Example) -> World:
 class Examiner:
     """Walks connections that pass in one snapshot, and fail in the other on some path or on all."""
 
-    def __init__(self, passing: Snapshot, failing: Snapshot, passing_is_later: bool) -> None:
+    def __init__(self, passing: SymbolicCloud, failing: SymbolicCloud, passing_is_later: bool) -> None:
         self.passing = passing
         self.failing = failing
         self.versions = Versions(passing.topology, failing.topology, passing_is_later)
@@ -134,23 +134,23 @@ class Examiner:
         return Edit("", f"until now, {text}" if self.versions.own_is_later else text)
 
 
-def _question(snapshot: Snapshot, guest: Guest | None, witness: Witness) -> Question:
-    return Question(_source(guest, witness.example), _destination(snapshot, witness), witness.example.service)
+def _question(cloud: SymbolicCloud, guest: Guest | None, witness: Witness) -> Question:
+    return Question(_source(guest, witness.example), _destination(cloud, witness), witness.example.service)
 
 
-def _destination(snapshot: Snapshot, witness: Witness) -> Endpoint:
+def _destination(cloud: SymbolicCloud, witness: Witness) -> Endpoint:
     dialled = witness.example.server
     if witness.receiver == OUTSIDE:
         return outside(dialled)
-    guests = snapshot.guests.by_port.get(witness.receiver)
+    guests = cloud.guests.by_port.get(witness.receiver)
     if guests:
         return next((guest for guest in guests if guest.address == dialled), guests[0]).endpoint(dialled)
-    return address(dialled) if witness.receiver in snapshot.topology.routers else vm(snapshot.topology, witness.receiver, dialled)
+    return address(dialled) if witness.receiver in cloud.topology.routers else vm(cloud.topology, witness.receiver, dialled)
 
 
-def _walk(snapshot: Snapshot, guest: Guest | None, witness: Witness) -> list[RoundTrip]:
+def _walk(cloud: SymbolicCloud, guest: Guest | None, witness: Witness) -> list[RoundTrip]:
     """The round trips that could be simulated."""
-    trips = round_trips(snapshot.topology, _question(snapshot, guest, witness), snapshot.undecided, _world(witness.example))
+    trips = round_trips(cloud.topology, _question(cloud, guest, witness), cloud.undecided, _world(witness.example))
     return [trip for trip in trips if trip.verdict is not Reachability.UNKNOWN]
 
 

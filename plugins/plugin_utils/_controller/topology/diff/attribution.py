@@ -49,7 +49,7 @@ class Attribution:
 
     def __init__(self, examiner: Examiner) -> None:
         self._examiner = examiner
-        self._snapshot = examiner.passing
+        self._cloud = examiner.passing
         self._topology = examiner.passing.topology
         self._space = examiner.passing.space
         self._for_any_sender: list[_Scope] = []
@@ -82,7 +82,7 @@ class Attribution:
         if sender.passing is None:  # the outside
             receivers = self._receivers_behind(found, witness, ()) or space.everything
             return _Scope(cause, receivers & headers_in_scope(space, found, witness.connection, [space.client, space.server]), False)
-        home = self._snapshot.home_of(sender.passing.port_id)
+        home = self._cloud.home_of(sender.passing.port_id)
         behind = self._receivers_behind(found, witness, home)
         receivers = behind or self._receivers_as_far_as(witness, home)
         is_for_any_sender = bool(behind) and not _looks_at_sender(found)
@@ -102,14 +102,14 @@ class Attribution:
             return receiver
         port = self._topology.ports.get(stage.port or "")
         devices = {stage.device, port.peer.device_id} if port and port.peer else {stage.device}
-        home = self._snapshot.home_of(witness.receiver)
+        home = self._cloud.home_of(witness.receiver)
         return self._space.nothing if devices.isdisjoint(home) else receiver | self._receivers_on(home[:1])
 
     def _receivers_as_far_as(self, witness: Witness, home: tuple[str, ...]) -> Connections:
         """The receivers at the witness's distance: outside, on the sender's network, behind its routers, or further."""
         outside = self._space.receiver.equal_to(OUTSIDE)
         neighbours = self._receivers_on(home[:1])
-        networks = tuple(device for router in home[1:] for device in self._snapshot.linked_to(router))
+        networks = tuple(device for router in home[1:] for device in self._cloud.linked_to(router))
         nearby = self._receivers_on((*home, *(device for device in networks if device not in self._topology.neutron.external_networks)))
         rings = (outside, neighbours, nearby - neighbours, ~(outside | nearby))
         return next(ring for ring in rings if ring & witness.connection)

@@ -21,10 +21,10 @@ from ..progress import tracked
 from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space
 from ..symbolic.reach import Branch, FanOut
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
-from .description import CrowdedFanOut, Destination, FromVms, Home, Matrix, Result, ToFanOut, Traffic, Unknown, Vm
+from .schema import CrowdedFanOut, Destination, FromVms, Home, Matrix, Result, ToFanOut, Traffic, Unknown, Vm
 from .outages import as_if_up, outages
 from .receivers import THE_OUTSIDE, each_address, receiver_kind, receiver_name
-from .snapshot import Snapshot
+from .symbolic_cloud import SymbolicCloud
 
 _MOST_PAIRS_PER_ENDPOINT = 16  # a fan-out with more is crowded
 
@@ -36,11 +36,11 @@ class _VmBranch(NamedTuple):
     branch: Branch
 
 
-def matrix(topology: Topology) -> Matrix:
+def build_matrix(topology: Topology) -> Matrix:
     """List the IPv4 connections of the VMs and of the outside, as if links, agents and BGP sessions were up. Raises NotComputed."""
     assumed_up = outages(topology)
     with as_if_up(topology) as configured, header_space(configured) as space:
-        return _Listing(Snapshot(configured, space)).matrix(assumed_up)
+        return _MatrixBuilder(SymbolicCloud(configured, space)).matrix(assumed_up)
 
 
 def _left_out(topology: Topology) -> list[str]:
@@ -55,13 +55,13 @@ def _left_out(topology: Topology) -> list[str]:
     return phrases if topology.uplinks else [t("matrix.no_uplink"), *phrases]
 
 
-class _Listing:
-    def __init__(self, snapshot: Snapshot) -> None:
-        self._snapshot = snapshot
-        self._topology = snapshot.topology
-        self._space = snapshot.space
+class _MatrixBuilder:
+    def __init__(self, cloud: SymbolicCloud) -> None:
+        self._cloud = cloud
+        self._topology = cloud.topology
+        self._space = cloud.space
         self._wording = Wording(self._space)
-        self._guests = _by_unique_name(snapshot.guests.running)
+        self._guests = _by_unique_name(cloud.guests.running)
         self._destinations: dict[tuple[str, Addresses], Destination] = {}
         self._unknown: dict[tuple[str, Connections], list[str]] = defaultdict(list)
 
@@ -77,17 +77,17 @@ class _Listing:
             vms=[self._vm(name, guest) for name, guest in guests.items()],
             destinations=sorted(self._destinations.values(), key=_open_ones_first),
             transits=fan_outs,
-            not_outside=sorted(set(self._snapshot.engine.never_outside)),
-            private_networks={router: sorted(networks) for router, networks in self._snapshot.private_networks.items()},
+            not_outside=sorted(set(self._cloud.engine.never_outside)),
+            private_networks={router: sorted(networks) for router, networks in self._cloud.private_networks.items()},
             not_simulated=[self._not_simulated(*unknown, sources) for unknown, sources in self._unknown.items()],
-            unaddressed=sorted(names.port(self._topology, port).name for port in self._snapshot.guests.unaddressed),
+            unaddressed=sorted(names.port(self._topology, port).name for port in self._cloud.guests.unaddressed),
             left_out=_left_out(self._topology),
             assumed_up=assumed_up,
         )
 
     def _reach_noting_unknown(self, name: str, sender: Guest | None) -> Reach:
-        reach = self._snapshot.reach(sender)
-        for unknown in self._snapshot.unknown(reach).items():
+        reach = self._cloud.reach(sender)
+        for unknown in self._cloud.unknown(reach).items():
             self._unknown[unknown].append(name)
         return reach
 
@@ -130,7 +130,7 @@ class _Listing:
             found.append((receiver, "without_reply", unanswered & (space.valid - space.one_way)))
         found += self._results_by_receiver(Disposition.ARRIVED, arrived)
         for receiver, result, connections in tracked(found, "listing what the outside reaches"):
-            for destination, traffic in self._by_client(receiver, result, connections, self._snapshot.outside_for(receiver, space.client)):
+            for destination, traffic in self._by_client(receiver, result, connections, self._cloud.outside_for(receiver, space.client)):
                 destination["from_outside"].append(traffic)
 
     # From VMs
@@ -140,7 +140,7 @@ class _Listing:
         senders: dict[tuple[str, Result, Connections, Connections | None], list[str]] = defaultdict(list)
         for vm, own_branches in tracked(branches.items(), "listing the connections of VMs"):
             reach = Reach(self._space, (self._only_to_outside(branch) if branch.fan_out in crowded else branch for branch in own_branches))
-            outside = self._snapshot.outside_for(self._guests[vm].port_id, self._space.server)
+            outside = self._cloud.outside_for(self._guests[vm].port_id, self._space.server)
             for disposition in (Disposition.ANSWERED, Disposition.ARRIVED):
                 for receiver, result, connections in self._results_by_receiver(disposition, reach.by_location(disposition)):
                     senders[receiver, result, connections, outside if receiver == OUTSIDE else None].append(vm)
@@ -244,11 +244,11 @@ class _Listing:
             server_name=owner.server_name,
             project=owner.project,
             project_name=owner.project_name,
-            routers=[device for device in self._snapshot.home_of(receiver) if device in self._snapshot.private_networks],
+            routers=[device for device in self._cloud.home_of(receiver) if device in self._cloud.private_networks],
         )
 
     def _not_simulated(self, reason: str, connections: Connections, sources: list[str]) -> Unknown:
-        blocks = self._wording.blocks(connections, all_clients=self._snapshot.engine.outside_addresses)
+        blocks = self._wording.blocks(connections, all_clients=self._cloud.engine.outside_addresses)
         return Unknown(sources=sources, connections=list(map(str, blocks)), reason=reason)
 
 

@@ -18,7 +18,7 @@ from ..symbolic.sets import AddressVariable
 from .attribution import CONTRADICTED, Attribution
 from .change import Change, Describer, Kind, NamedEndpoint
 from .ipv6 import filter_changes
-from .snapshot import Snapshot
+from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import Examiner, Sender, explain_unknown
 
 
@@ -48,7 +48,7 @@ def changes(earlier: Topology, later: Topology) -> Changes:
     VMs that came or went are no change, unless the outside reaches a new one or a floating IP loses a service. Raises NotComputed.
     """
     with header_space(earlier, later) as space:
-        before, after = Snapshot(earlier, space), Snapshot(later, space)
+        before, after = SymbolicCloud(earlier, space), SymbolicCloud(later, space)
         comparison = _Comparison(before, after)
         found = sorted([*comparison.changes(), *filter_changes(before, after)], key=_order)
     went = _by_failed_host(later, _only_in(before, after))
@@ -66,7 +66,7 @@ def changes(earlier: Topology, later: Topology) -> Changes:
 class _Differences:
     """What passes in one snapshot, and on fewer paths in the other: all that is lost, or all that is gained."""
 
-    def __init__(self, kind: Kind, passing: Snapshot, failing: Snapshot, describer: Describer) -> None:
+    def __init__(self, kind: Kind, passing: SymbolicCloud, failing: SymbolicCloud, describer: Describer) -> None:
         self._kind = kind
         self._space = passing.space
         self._examiner = Examiner(passing, failing, passing_is_later=kind == "gained")
@@ -109,7 +109,7 @@ class _Differences:
 
 
 class _Comparison:
-    def __init__(self, before: Snapshot, after: Snapshot) -> None:
+    def __init__(self, before: SymbolicCloud, after: SymbolicCloud) -> None:
         self._before = before
         self._after = after
         self._space = before.space
@@ -182,7 +182,7 @@ class _Comparison:
             yield self._describer.unknown(cause, list(by_sender), self._space.union(by_sender.values()))
 
 
-def _common_guests(before: Snapshot, after: Snapshot) -> Iterator[tuple[Guest, Guest]]:
+def _common_guests(before: SymbolicCloud, after: SymbolicCloud) -> Iterator[tuple[Guest, Guest]]:
     """The old and new guest for each VM that runs in both versions. An address that is gone is paired with the port's first."""
     for old in before.guests.running:
         successors = after.guests.by_port.get(old.port_id)
@@ -195,7 +195,7 @@ def _moved_floating_ips(earlier: Topology, later: Topology) -> frozenset[str]:
     return frozenset(address for address in old.keys() & new.keys() if old[address].port_id != new[address].port_id)
 
 
-def _only_in(own: Snapshot, other: Snapshot) -> list[Guest]:
+def _only_in(own: SymbolicCloud, other: SymbolicCloud) -> list[Guest]:
     """The guests that run only in `own`. A port that could not be decoded in `other` may well be running there."""
     elsewhere = other.guests.by_port.keys() | other.topology.ports.malformed
     return [guest for guest in own.guests.running if guest.port_id not in elsewhere]

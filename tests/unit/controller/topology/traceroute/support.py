@@ -9,10 +9,10 @@ from unittest import mock
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, reachability
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import Named
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.reachability import Question
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question
 
 from ..simulation.support import DB, FRONT_GATEWAY, MAC, WEB, WEB2, Cloud, rule
 
@@ -62,9 +62,9 @@ class NeutronCloud(Cloud):
     def ask(self, source, destination, service=HTTP, world=None):
         """A string stands for the VM on that port."""
         topology = self.topology()
-        ends = [reachability.vm(topology, end) if isinstance(end, str) else end for end in (source, destination)]
+        ends = [traceroute.vm(topology, end) if isinstance(end, str) else end for end in (source, destination)]
         with mock.patch.object(audit, "problems", return_value=self.problems):
-            return reachability.ask(topology, Question(*ends, service), world)
+            return traceroute.ask(topology, Question(*ends, service), world)
 
     def verdict(self, *question, **options):
         return self.ask(*question, **options).verdict.value

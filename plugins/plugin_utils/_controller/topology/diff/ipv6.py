@@ -22,8 +22,8 @@ from ..symbolic.wording import Addresses, Wording
 from .attribution import CONTRADICTED, headers_in_scope
 from .change import Change, Kind, NamedEndpoint
 from .edits import Edit, Found, Versions, find_edit
-from .receivers import each_address
-from .snapshot import Snapshot
+from ..matrix.receivers import each_address
+from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import Cause
 
 _GLOBAL_UNICAST = Prefix("2000::/3")
@@ -49,13 +49,13 @@ class _Difference(NamedTuple):
     connections: Connections
 
 
-def filter_changes(before: Snapshot, after: Snapshot) -> list[Change]:
+def filter_changes(before: SymbolicCloud, after: SymbolicCloud) -> list[Change]:
     """The changes in the filters of ports, for the IPv6 addresses that VMs have in both versions."""
     return _FilterComparison(before, after).changes()
 
 
 class _FilterComparison:
-    def __init__(self, before: Snapshot, after: Snapshot) -> None:
+    def __init__(self, before: SymbolicCloud, after: SymbolicCloud) -> None:
         self._before = before
         self._after = after
         self._space = space = before.space
@@ -91,9 +91,9 @@ class _FilterComparison:
         yield from self._explain("lost", versions, one, (was_passing - is_passing) & known)
         yield from self._explain("gained", versions.swapped(), one, (is_passing - was_passing) & known)
 
-    def _run(self, snapshot: Snapshot, one: _Filter) -> tuple[Connections, dict[str, Connections]]:
+    def _run(self, cloud: SymbolicCloud, one: _Filter) -> tuple[Connections, dict[str, Connections]]:
         """What passes, and what is unknown by reason."""
-        result = snapshot.engine.port_filter(snapshot.topology.ports[one.port_id], one.is_inbound, one.address, one.mac)
+        result = cloud.engine.port_filter(cloud.topology.ports[one.port_id], one.is_inbound, one.address, one.mac)
         return self._space.union(flow.connections for flow in result.passed), result.unknown
 
     def _explain(self, kind: Kind, versions: Versions, one: _Filter, rest: Connections) -> Iterator[_Difference]:
@@ -150,13 +150,13 @@ def _examine(versions: Versions, one: _Filter, packet: Packet) -> Found:
     return find_edit(versions, [passing], [failing]) or Found(unexplained)
 
 
-def _filters(snapshot: Snapshot) -> Iterator[_Filter]:
-    for port in snapshot.topology.neutron.ports.values():
-        if port.mac and port.id in snapshot.guests.by_port:
+def _filters(cloud: SymbolicCloud) -> Iterator[_Filter]:
+    for port in cloud.topology.neutron.ports.values():
+        if port.mac and port.id in cloud.guests.by_port:
             for address in filter(ip.is_ipv6, port.addresses or ()):
                 yield _Filter(port.id, port.mac, address, is_inbound=True)
                 yield _Filter(port.id, port.mac, address, is_inbound=False)
 
 
-def _addresses(snapshot: Snapshot) -> set[str]:
-    return {address for port in snapshot.topology.neutron.ports.values() for address in filter(ip.is_ipv6, port.addresses or ())}
+def _addresses(cloud: SymbolicCloud) -> set[str]:
+    return {address for port in cloud.topology.neutron.ports.values() for address in filter(ip.is_ipv6, port.addresses or ())}

@@ -17,8 +17,8 @@ from ..simulation.values import Prefix
 from ..symbolic import OUTSIDE, Connections
 from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
 from .attribution import Part
-from .receivers import THE_OUTSIDE, each_address, receiver_name
-from .snapshot import Snapshot
+from ..matrix.receivers import THE_OUTSIDE, each_address, receiver_name
+from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import Cause
 
 Kind = Literal["lost", "opened", "gained", "unknown"]
@@ -79,14 +79,14 @@ class Change(NamedTuple):
 class Describer:
     """Turns parts of differences into changes. snapshot: the version in which they pass."""
 
-    def __init__(self, snapshot: Snapshot, other: Snapshot) -> None:
-        self._snapshot = snapshot
-        self._space = snapshot.space
-        self._wording = Wording(snapshot.space)
+    def __init__(self, cloud: SymbolicCloud, other: SymbolicCloud) -> None:
+        self._cloud = cloud
+        self._space = cloud.space
+        self._wording = Wording(cloud.space)
         # Each tenant's own networks are missing from its outside. To list them as exceptions would only confuse.
-        private = snapshot.routed_inside | other.routed_inside
+        private = cloud.routed_inside | other.routed_inside
         self._outside_clients, self._outside_servers = (
-            (snapshot.outside(variable) & other.outside(variable)) - variable.within(private)
+            (cloud.outside(variable) & other.outside(variable)) - variable.within(private)
             for variable in (self._space.client, self._space.server)
         )
         self._not_to_private_outside = self._outside_servers | ~self._space.receiver.equal_to(OUTSIDE)
@@ -196,8 +196,8 @@ class Describer:
         if receiver == OUTSIDE:
             yield NamedEndpoint.of_addresses(self._wording.addresses(self._space.server, ranges, self._outside_servers), services)
             return
-        name = receiver_name(self._snapshot.topology, receiver)
-        fixed = tuple(guest.address for guest in self._snapshot.guests.by_port.get(receiver, ()))
+        name = receiver_name(self._cloud.topology, receiver)
+        fixed = tuple(guest.address for guest in self._cloud.guests.by_port.get(receiver, ()))
         for addresses in each_address(self._wording, self._space.server, ranges):
             is_implied = addresses.prefixes == fixed or name.endswith(f" {addresses}")
             label = name if is_implied else f"{name} at {names.listing(addresses.prefixes)}"
