@@ -66,7 +66,7 @@ commands:
     groups: [compute, gateway]
     effect: changes
     needs: [probe_packets]
-    command: run_python "$(include ask_guest.py)" "$probe_packets"
+    command: run_python "$(include probe_vm.py)" "$probe_packets"
     timeout: 10
     redact: table
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.servers import ServerState
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import ServerState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOKS, Record
 from real_records import real_records

@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.numbers import number_secrets
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, server_names
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, vm_names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules
@@ -60,7 +60,7 @@ def test_a_run_parses_each_host_once_after_round_2(tmp_path: Path) -> None:
     expected = uncached_facts(record)
     with (
         mock.patch.object(facts, "build_subsystem", wraps=facts.build_subsystem) as build,
-        mock.patch.object(server_names, "servers_on") as read_names,
+        mock.patch.object(vm_names, "servers_on") as read_names,
     ):
         pipeline.render(record, pipeline.diagnose(record))
         assert [facts_of(record, host, skip={"links"}) for host in record.hosts()] == expected

@@ -29,13 +29,13 @@ from ....module_utils._host.collector.script import TooLong
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
 from ..fleet.agent.processing import WATCH_LIMIT_S
-from ..inventory.servers import Server
+from ..inventory.nova_vms import Server
 from ..record.commands import select
 from ..record.playbooks import Playbook, playbook_named
 from ..record.record import ANSWERED, LOOKS, HostFile, Record, RecordError
 from ..run import common, jobs, pipeline, readers
 from ..run.errors import UserError, one_line
-from ..run.server_names import LIBVIRT_COMMAND, servers_on
+from ..run.vm_names import LIBVIRT_COMMAND, servers_on
 from ..texts import t
 from ..texts.plain import plain
 from . import display

@@ -17,7 +17,7 @@ from ..run import common, nsdb_part, readers
 from ..run import options as public
 from ..run.host_facts import topology_of
 from ..run.nsdb_files import Accepts, preceded_by
-from ..run.server_names import directory_of_lookup
+from ..run.vm_names import directory_of_lookup
 from ..texts import t
 from ..texts.plain import plain
 from ..trace.inquiry import Inquiry, needs_whole

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from .login import ask_openstack
-from .servers import Server, ServerState
+from .nova_vms import Server, ServerState
 
 
 class ComputeHosts(NamedTuple):

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from msgspec import Struct, field
 
-from ..inventory.servers import Server, ServerState
+from ..inventory.nova_vms import Server, ServerState
 from ..model import Function, Threshold
 from .playbooks import Playbook, playbook_named
 from .untrusted import COERCED

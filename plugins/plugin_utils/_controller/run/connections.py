@@ -14,7 +14,7 @@ from ..diagnosis.comparison import not_compared, without_topology
 from ..diagnosis.entries import change_entry
 from ..diagnosis.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..fleet.topology.problems import coverage_of
-from ..inventory.servers import ServerState
+from ..inventory.nova_vms import ServerState
 from ..model import Finding, Subject, Waiver
 from ..record.record import Record
 from ..texts import t

@@ -25,7 +25,7 @@ from ..topology.model import group_by
 from .differences import with_differences
 from .facts import HostOverview
 from .rules import Rules, collection_checks, unneeded_commands
-from .server_names import with_late_names
+from .vm_names import with_late_names
 
 # In the error log, each entry begins with this, the time and a one-line summary.
 _ERROR_HEADER = "==== "

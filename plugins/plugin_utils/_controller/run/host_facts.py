@@ -19,7 +19,7 @@ from ..record.record import Record, RecordError, evidence_file_of
 from ..topology import loading
 from ..topology.model import Topology
 from .garbage import without_garbage_collection
-from .server_names import directory_of
+from .vm_names import directory_of
 
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
 _SNAPSHOT_COMMAND = "topology.nsdb"  # its file has the output of the other sources too

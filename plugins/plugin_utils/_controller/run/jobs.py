@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
-from ..inventory.servers import Server
+from ..inventory.nova_vms import Server
 from .readers import Source
 
 

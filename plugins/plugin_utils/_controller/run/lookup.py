@@ -14,7 +14,7 @@ from ..diagnosis.types import Diagnosis
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
-from ..inventory.servers import Server
+from ..inventory.nova_vms import Server
 from ..network.endpoint import free_name
 from ..record.manifest import NovaHosts
 from ..record.record import Record
@@ -24,7 +24,7 @@ from ..trace.endpoints.resolve import host_key
 from . import common
 from .errors import one_line
 from .rules import Rules
-from .server_names import directory_of, late_names, owner_of
+from .vm_names import directory_of, late_names, owner_of
 
 Note = Callable[[str], None]
 

@@ -14,14 +14,14 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.links import Link
 from ...model import UUID
 from ...three_valued import all_of, certain
-from ...topology.guest_state import GuestState
+from ...topology.vm_state import GuestState
 from ..bgp.daemons import as_numbers_by_router
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
-from .guests import Guests, shows_all_guests
+from .vms import Guests, shows_all_guests
 from .transits import Transits
 
 Purpose = Literal["vm", "container", "uplink"]

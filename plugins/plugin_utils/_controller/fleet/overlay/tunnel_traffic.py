@@ -22,7 +22,7 @@ from .....module_utils._host.overlay.tunnels import Growth, Peer
 from ...three_valued import any_of
 from ...topology.model import group_by
 from ..agent.conversations import Conversation, addresses_of
-from ..agent.guests import shows_all_guests, stopped_taps
+from ..agent.vms import shows_all_guests, stopped_taps
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath
 from ..entry import NO_SECOND_ROUND, Built, Entry, about

@@ -10,7 +10,7 @@ from typing import Annotated, Literal
 
 from .....module_utils._host.underlay.security import Denial, Security
 from ...three_valued import certain
-from ..agent.guests import condition_behind
+from ..agent.vms import condition_behind
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

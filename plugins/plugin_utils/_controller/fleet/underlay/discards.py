@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.underlay.links import Growth, Link
-from ..agent.guests import condition_behind
+from ..agent.vms import condition_behind
 from ..agent.processing import has_stopped
 from ..agent.transits import Transits
 from ..builders import fleet_fact

@@ -16,9 +16,9 @@ from .....module_utils._host.collector.command import is_word
 from ...diagnosis.commands import with_login
 from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import exceeded
-from ...fleet.agent.guests import Guests
+from ...fleet.agent.vms import Guests
 from ...fleet.underlay.packet_filter import host_rule, link_rule
-from ...inventory.servers import Server
+from ...inventory.nova_vms import Server
 from ...model import UUID
 from ...network.service import Service
 from ...record.manifest import Lookup, SoughtName
@@ -26,7 +26,7 @@ from ...record.record import ANSWERED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
 from ...report.page import Page
 from ...report.path_screen import path_screen, server_screen
-from ...report.server_page import server_page
+from ...report.vm_page import server_page
 from ...texts import t
 from ...texts.plain import hosts as list_hosts
 from ...texts.plain import plain
@@ -56,7 +56,7 @@ from ...trace.observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
 from ...trace.observe.tool_results import ToolResults, read_tool_results
 from ...trace.ticket.faults import NEUTRON_SYNC_CHECK
 from ...trace.ticket.verdict import PortEvidence, answer_ticket
-from .. import common, lookup, pipeline, readers, server_names
+from .. import common, lookup, pipeline, readers, vm_names
 from ..diagnosis_input import command_line
 from ..errors import UserError
 from ..facts import LoadedFacts
@@ -82,10 +82,10 @@ def resolve_names(run: RunState) -> Iterator[Step]:
     if found.unknown and run.invocation.has_live_host:
         vms, found.gaps = lookup.ask_for_vms(found.unknown, run.invocation.cloud, run.note)
         in_inventory = {host_key(host): host for host in record.hosts()}
-        server_names.resolve_names(found, [{**vm, "host": in_inventory.get(host_key(vm["host"]))} for vm in vms])
+        vm_names.resolve_names(found, [{**vm, "host": in_inventory.get(host_key(vm["host"]))} for vm in vms])
     if found.unknown:
         vms, silent = yield from _search_libvirt(record, found.unknown)
-        server_names.resolve_names(found, vms)
+        vm_names.resolve_names(found, vms)
         if silent:
             found.gaps.append(t("lookup.unlisted", n=len(silent)))
             run.note(t("lookup.silent", hosts=list_hosts(silent)))

@@ -13,7 +13,7 @@ from ...model import Function
 from ...network.ip import contains
 from ..explain.drops import Decision
 from ..explain.names import Named
-from ..guests import has_running_vm
+from ..running_vms import has_running_vm
 from ..links import subnet_of
 from ..model import NeutronPort, Port, Topology, group_by
 

@@ -11,7 +11,7 @@ from typing import Literal, NamedTuple
 
 from ...network.ip import PRIVATE_NETWORKS
 from ..explain import names
-from ..guests import Guest
+from ..running_vms import Guest
 from ..model import group_by
 from ..simulation.values import Prefix
 from ..symbolic import OUTSIDE, Connections

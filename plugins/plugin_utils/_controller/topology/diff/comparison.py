@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import NamedTuple, get_args
 
 from ..explain import names
-from ..guests import Guest
+from ..running_vms import Guest
 from ..model import Topology
 from ..progress import tracked
 from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space

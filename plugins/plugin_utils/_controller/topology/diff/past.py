@@ -11,7 +11,7 @@ from functools import cached_property, lru_cache
 
 from ...texts import t
 from ..explain.events import Event, Narrator, may_matter
-from ..guests import Guest, Guests
+from ..running_vms import Guest, Guests
 from ..model import Topology, group_by
 from ..model.history import Since, Transaction
 from ..traceroute import Question, Reachability, Undecided, round_trips

@@ -10,7 +10,7 @@ from itertools import product
 from typing import NamedTuple
 
 from ...network.endpoint import Endpoint, address, outside
-from ..guests import Guest
+from ..running_vms import Guest
 from ..traceroute import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
 from ..simulation import World
 from ..symbolic import OUTSIDE, Connections, Example, Space

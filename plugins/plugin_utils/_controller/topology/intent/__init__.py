@@ -19,7 +19,7 @@ from __future__ import annotations
 from .. import audit
 from ..audit import Problem
 from ..audit.cloud import Cloud
-from ..guests import Guests
+from ..running_vms import Guests
 from ..model import Topology
 from ..traceroute import Decider
 from ..symbolic import Engine, NotComputed, header_space

@@ -18,7 +18,7 @@ from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..explain import drops, names
 from ..explain.remedies import remedy
-from ..guests import Guests
+from ..running_vms import Guests
 from ..links import floating_ips, nearest_uplinks, sharing_ports
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
 from ..traceroute import Decider

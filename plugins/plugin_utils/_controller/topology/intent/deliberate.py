@@ -11,7 +11,7 @@ from functools import cached_property
 from ...network.packet import TCP, UDP
 from ...network.service import Service
 from ..audit import Kind
-from ..guests import Guests
+from ..running_vms import Guests
 from ..links import shared_filters
 from ..model import Rule, Topology
 from ..symbolic import Connections, Disposition, Reach, Space

@@ -19,7 +19,7 @@ from ..explain import drops, names, security_groups
 from ..explain.api_repairs import delete_address, repair, resend
 from ..explain.drops import Decision
 from ..explain.remedies import delete_rule
-from ..guests import Guest, Guests
+from ..running_vms import Guest, Guests
 from ..model import GroupRule, NotSimulated, Port, Rule
 from ..progress import tracked
 from ..traceroute import Question, trace_command

@@ -10,7 +10,7 @@ from typing import Literal, NamedTuple
 from ...network.ip import is_ipv4
 from ...network.packet import ICMP
 from ..explain import security_groups
-from ..guests import Guests
+from ..running_vms import Guests
 from ..model import GroupRule, Topology
 from ..simulation.values import Prefix
 from ..symbolic import Connections, Space

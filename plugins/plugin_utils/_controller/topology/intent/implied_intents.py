@@ -13,7 +13,7 @@ from ...network.packet import METADATA_ADDRESS, TCP, UDP
 from ...network.service import Service
 from ..audit import Kind
 from ..explain import names
-from ..guests import Guest, Guests
+from ..running_vms import Guest, Guests
 from ..links import distances_from, floating_ips, nat_rules, neighbours, translated_prefixes
 from ..model import Port, Router, Rule, Topology, group_by
 from ..traceroute.next_hop import next_hop

@@ -14,7 +14,7 @@ from ...network.endpoint import Endpoint
 from ...network.ip import PRIVATE_NETWORKS, contains, is_ipv4
 from ...network.packet import UDP
 from ..audit import Kind
-from ..guests import Guest, Guests
+from ..running_vms import Guest, Guests
 from ..links import is_default_route
 from ..model import FloatingAddress, NeutronObjects, NeutronPort, NeutronRoute, NeutronRouter, NeutronSubnet
 from ..simulation.values import Prefix

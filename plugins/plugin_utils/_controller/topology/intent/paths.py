@@ -14,7 +14,7 @@ from ...network.endpoint import Endpoint, outside
 from ...network.ip import PRIVATE_NETWORKS, MalformedAddress
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
-from ..guests import Guest, Guests
+from ..running_vms import Guest, Guests
 from ..links import nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from ...texts import t
 from ..explain import names
-from ..guests import Guest
+from ..running_vms import Guest
 from ..model import Topology
 from ..model.gaps import gaps
 from ..progress import tracked

@@ -7,7 +7,7 @@ from __future__ import annotations
 from functools import cache, cached_property
 
 from ...network.ip import is_ipv4, is_within
-from ..guests import Guest, Guests
+from ..running_vms import Guest, Guests
 from ..model import Topology
 from ..traceroute import Undecided
 from ..symbolic import Connections, Disposition, Engine, Reach, Space

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ...inventory.servers import ServerState
+from ...inventory.nova_vms import ServerState
 
 
 class Owner(NamedTuple):

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import IPV6, REMOTE_MAC
-from ..guests import Guest
+from ..running_vms import Guest
 from ..model import Bridge, Port, Router, Topology
 from ..simulation.ports import MOST_DEVICES
 from ..simulation.router import is_plugged

@@ -10,7 +10,7 @@ from functools import partial
 from ...network.endpoint import Endpoint
 from ...network.ip import parse_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, REMOTE_MAC
-from ..guests import Guest
+from ..running_vms import Guest
 from ..model import Port, Topology
 from ..traceroute.next_hop import ON_LINK, routes_of
 from ..simulation.values import Prefix

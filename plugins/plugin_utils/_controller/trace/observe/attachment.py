@@ -20,7 +20,7 @@ from ...network.endpoint import EXTERNAL
 from ...network.ip import is_in_network
 from ...record.commands import with_labels
 from ...texts import t
-from ...topology.guest_state import GuestPort, GuestState, guest_state, is_live, unasked_hosts
+from ...topology.vm_state import GuestPort, GuestState, guest_state, is_live, unasked_hosts
 from ...topology.model import Host, Port, Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase

@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.underlay.links import Link
 from ...fleet.agent.transits import PLUG_LIMIT_S, activity_of
-from ...inventory.servers import ServerState
+from ...inventory.nova_vms import ServerState
 from ...model import duration
 from ...texts import t
 from ...topology.explain import drops
 from ...topology.explain.remedies import remedy
-from ...topology.guest_state import GuestState, unasked_hosts
+from ...topology.vm_state import GuestState, unasked_hosts
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from .faults import Faults

@@ -13,7 +13,7 @@ from ...diagnosis.impact import affected_ports
 from ...diagnosis.types import Diagnosis, FindingEntry, NumberedCause, WarningGroup
 from ...model import AFFECTED_PORTS, Function
 from ...texts import t
-from ...topology.guest_state import Party
+from ...topology.vm_state import Party
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from .parties import is_extra_route, owner_of

@@ -14,7 +14,7 @@ from ...texts import t
 from ...topology.explain import drops, names, security_groups
 from ...topology.explain.drops import Decision
 from ...topology.explain.remedies import remedy
-from ...topology.guest_state import Party
+from ...topology.vm_state import Party
 from ...topology.links import external_network, subnet_of
 from ...topology.model import NeutronSubnet, Topology
 from ...topology.traceroute import Answer, Reachability

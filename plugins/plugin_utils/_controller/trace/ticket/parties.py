@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ...topology.explain.drops import Decision
 from ...topology.explain.names import Named
-from ...topology.guest_state import Party
+from ...topology.vm_state import Party
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import NamedTuple
 
-from ...topology.guest_state import Party
+from ...topology.vm_state import Party
 
 
 class Status(Enum):

@@ -12,7 +12,7 @@ from .....module_utils._host.facts import HostFacts
 from ...diagnosis.types import Diagnosis
 from ...network.service import Service
 from ...texts import t
-from ...topology.guest_state import GuestState, Party
+from ...topology.vm_state import GuestState, Party
 from ...topology.model import Topology, group_by
 from ...topology.traceroute import Decider
 from ..endpoints.resolve import ResolvedEndpoint

@@ -9,7 +9,7 @@ from typing import Any
 
 from ....module_utils._host.evidence import Outputs
 from ....module_utils._host.facts import SUBSYSTEMS, build_subsystem
-from ..inventory.servers import Server
+from ..inventory.nova_vms import Server
 from ..model import Vm
 from ..record.cache import Derived
 from ..record.manifest import Lookup

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     parse_guest_probes,
 )
 
-PROGRAM = Path(__file__).resolve().parents[3] / "roles/vm/files/ask_guest.py"
+PROGRAM = Path(__file__).resolve().parents[3] / "roles/vm/files/probe_vm.py"
 MAC = "fa:16:3e:11:22:33"
 GUEST, GATEWAY, OUTSIDE, NOBODY = "10.0.1.11", "10.0.1.1", "192.0.2.200", "10.0.1.254"
 SCRIPT = f"""

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Annotated
 
 from ...topology.explain import names
-from ...topology.guest_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live, unasked_hosts
+from ...topology.vm_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live, unasked_hosts
 from ...topology.model import Owner, Port
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
