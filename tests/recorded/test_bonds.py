@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from answers import Answered, fleet_views
+from collected_hosts import Answered, fleet_views
 from simulator import healthy
 
 BONDS = Path(__file__).parent / "kernel-6.1" / "bond"

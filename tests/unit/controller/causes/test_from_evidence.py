@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_edges
-from answers import Answered, fleet_views
+from collected_hosts import Answered, fleet_views
 from simulator import healthy, nsdb_edits
 
 ROOT = Path(__file__).resolve().parents[4]

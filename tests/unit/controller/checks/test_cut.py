@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from answers import Answered, fleet_views
+from collected_hosts import Answered, fleet_views
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent

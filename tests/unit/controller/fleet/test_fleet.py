@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
-from answers import Answered, fleet_facts, topology_of
+from collected_hosts import Answered, fleet_facts, topology_of
 from simulator import healthy
 
 SCHEMA = known_schemas()["fleet"]

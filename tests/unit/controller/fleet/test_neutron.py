@@ -11,7 +11,7 @@ import pytest
 import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from answers import Answered, fleet_facts
+from collected_hosts import Answered, fleet_facts
 
 RECORDED = Path(__file__).parents[3] / "recorded"
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from answers import fleet_facts
+from collected_hosts import fleet_facts
 from partial_facts import complete
 
 Facts = dict[str, Any]

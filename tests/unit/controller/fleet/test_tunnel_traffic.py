@@ -14,7 +14,7 @@ import pytest
 import read_datapath
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from answers import Answered, fleet_views
+from collected_hosts import Answered, fleet_views
 from simulator import healthy
 
 ROLES = Path(__file__).parents[4] / "roles"
