@@ -36,7 +36,7 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
         parameters = item.callspec.params if hasattr(item, "callspec") else {}
         is_further_case = item.get_closest_marker("sweep") and cases_seen[item.function] % _SWEEP_STEP != 0
         is_further_shell = parameters.get("shell", "dash") != "dash"
-        is_further_start = "shop" in item.fixturenames and not item.get_closest_marker("representative")
+        is_further_start = "ansible" in item.fixturenames and not item.get_closest_marker("representative")
         if is_further_case or is_further_shell or is_further_start:
             item.add_marker("slow")
         cases_seen[item.function] += 1
@@ -70,7 +70,7 @@ def _check_every_diagnosis():
 @pytest.fixture(autouse=True)
 def _check_diagnoses_of_playbooks(request: pytest.FixtureRequest):
     """Check the diagnoses that Ansible has written in other processes. Unpacked records may bring older or damaged ones."""
-    directory = request.getfixturevalue("shop").path if "shop" in request.fixturenames else None
+    directory = request.getfixturevalue("ansible").path if "ansible" in request.fixturenames else None
     yield
     for file in directory.rglob("diagnosis.json") if directory else ():
         if file.is_file() and b'"losses"' in file.read_bytes():

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from .in_process import InProcess
-from .shop import ForkServers, Shop
+from .runner import ForkServers, AnsibleRunner
 
 
 @pytest.fixture(scope="session")
@@ -19,8 +19,8 @@ def fork_servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ForkServe
 
 
 @pytest.fixture
-def shop(tmp_path: Path, fork_servers: ForkServers) -> Shop:
-    return Shop(tmp_path, fork_servers)
+def ansible(tmp_path: Path, fork_servers: ForkServers) -> AnsibleRunner:
+    return AnsibleRunner(tmp_path, fork_servers)
 
 
 @pytest.fixture

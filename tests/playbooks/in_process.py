@@ -35,24 +35,24 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import steps_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import Invocation, RunState
 
-from .shop import Ended, Shop
+from .runner import RunResult, AnsibleRunner
 
 _SMALL_INVENTORY = "[compute]\nc1\n[zookeeper]\nz1\n[empty]\n"
 
 
-class InProcess(Shop):
+class InProcess(AnsibleRunner):
     """A stand-in for ansible-playbook with our playbooks. Hosts are replayed, or are this machine, and run one after the other."""
 
     steps: list[Step]  # of the last run
 
-    def run(self, program: str, *arguments: str, **environment: str) -> Ended:
+    def run(self, program: str, *arguments: str, **environment: str) -> RunResult:
         """Run a playbook. The output is that of the callback quiet, without the lines for rounds and layers."""
         assert program == "ansible-playbook"
         with self._executor(arguments, environment) as executor:
             result = executor.run()
         return executor.ended(result, f"ERROR: {result['msg']}" if result.get("unreachable") else result["summary"])
 
-    def read_record(self, playbook: str, variables: Mapping[str, Any]) -> Ended:
+    def read_record(self, playbook: str, variables: Mapping[str, Any]) -> RunResult:
         """Run a playbook without an inventory. The output ends with the whole message of the verdict, as in AWX."""
         with self._executor([playbook, "-e", json.dumps(variables)], {"COLUMNS": "400"}) as executor:
             result = executor.run()
@@ -156,11 +156,11 @@ class _Executor:
             planned = self._call(plan, own)
         return self._call(verdict, own)
 
-    def ended(self, result: Mapping[str, Any], last_line: str) -> Ended:
+    def ended(self, result: Mapping[str, Any], last_line: str) -> RunResult:
         output = "\n".join([*self.printed, last_line])
         if result.get("unreachable"):
-            return Ended(4, output)
-        return Ended(2 if result["failed"] else 0, output)
+            return RunResult(4, output)
+        return RunResult(2 if result["failed"] else 0, output)
 
     def _variables_of(self, host: str) -> dict[str, Any]:
         return {**self._variables.get_vars(host=self._inventory.get_host(host)), **self._play_vars, **self.extra_vars}

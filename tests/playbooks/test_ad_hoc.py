@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.so
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 
-from .shop import ROOT, Ended, Shop, variants
+from .runner import ROOT, RunResult, AnsibleRunner, variants
 
 MODULES = sorted(info.QUERIES)
 PAGE = (ROOT / "docs/tasks/one-question.md").read_text()
@@ -27,17 +27,17 @@ GROUPS = {"compute1": "compute", "gw1": "gateway", "zk1": "zookeeper", "cas2": "
 SHOWN = {"ANSIBLE_STDOUT_CALLBACK": "default", "ANSIBLE_NOCOLOR": "1", "ANSIBLE_GATHERING": "explicit"}
 
 
-def demo(shop: Shop, program: str, *arguments: str, record: Path = HEALTHY, **environment: str) -> Ended:
+def demo(ansible: AnsibleRunner, program: str, *arguments: str, record: Path = HEALTHY, **environment: str) -> RunResult:
     given = [*arguments, "-i", str(DEMO), "-e", f"midonet_replay={record}"]
-    return shop.run(program, *given, **{**SHOWN, **environment})
+    return ansible.run(program, *given, **{**SHOWN, **environment})
 
 
-def play(shop: Shop, plays: list[dict], *arguments: str, **more) -> Ended:
-    (shop.path / "play.yml").write_text(yaml.safe_dump(plays, sort_keys=False))
-    return demo(shop, "ansible-playbook", "play.yml", *arguments, **more)
+def play(ansible: AnsibleRunner, plays: list[dict], *arguments: str, **more) -> RunResult:
+    (ansible.path / "play.yml").write_text(yaml.safe_dump(plays, sort_keys=False))
+    return demo(ansible, "ansible-playbook", "play.yml", *arguments, **more)
 
 
-def test_examples(shop: Shop) -> None:
+def test_examples(ansible: AnsibleRunner) -> None:
     """Run every module's examples on suitable hosts, and check that each play reaches its last task."""
     plays = []
     for name in MODULES:
@@ -45,26 +45,26 @@ def test_examples(shop: Shop) -> None:
         plays.append(
             {"name": name, "hosts": GROUPS[SAMPLE_HOSTS[name]], "gather_facts": False, "tasks": [*document(name, "EXAMPLES"), done]}
         )
-    ended = play(shop, plays)
+    ended = play(ansible, plays)
     assert ended.code == 0, ended.output[-3000:]
     assert re.findall(r"failed=[1-9]|unreachable=[1-9]|rescued=[1-9]|ignored=[1-9]", ended.output) == []
     for name in MODULES:
         assert f"done {name} False True" in ended.output
 
 
-def test_examples_of_facts(shop: Shop) -> None:
+def test_examples_of_facts(ansible: AnsibleRunner) -> None:
     """The last one lets Ansible run the module on the host, which is this one."""
     tasks = document("midonet_facts", "EXAMPLES")
     variables = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
     last = {"ansible.builtin.debug": {"msg": "done {{ ansible_facts.midonet | length }} {{ ansible_facts.system }}"}}
-    ended = play(shop, [{"hosts": "compute1", "gather_facts": False, "vars": variables, "tasks": [*tasks, last]}])
+    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "vars": variables, "tasks": [*tasks, last]}])
     assert ended.code == 0, ended.output[-3000:]
     assert re.search(r"done \d\d+ Linux", ended.output)
 
 
-def mm_dpctl(shop: Shop) -> Path:
+def mm_dpctl(ansible: AnsibleRunner) -> Path:
     """A program that prints a genuine dump."""
-    tool = shop.path / "bin" / "mm-dpctl"
+    tool = ansible.path / "bin" / "mm-dpctl"
     tool.parent.mkdir()
     show = DUMP.with_name("show-01.txt")
     tool.write_text(f"#!/bin/sh\ncase $* in\n*--show*) cat {show} ;;\n*--dump*) cat {DUMP} ;;\n*) exit 1 ;;\nesac\n")
@@ -73,15 +73,15 @@ def mm_dpctl(shop: Shop) -> Path:
 
 
 @pytest.mark.skipif(not module_is_loaded("openvswitch"), reason="flows_info starts mm-dpctl only if openvswitch is loaded")
-def test_examples_of_flows(shop: Shop) -> None:
+def test_examples_of_flows(ansible: AnsibleRunner) -> None:
     """An ordinary module: it runs on the host, which is this one, and starts an mm-dpctl that prints a genuine dump."""
-    tool = mm_dpctl(shop)
-    (shop.path / "flows.txt.gz").write_bytes(gzip.compress(DUMP.read_bytes()))
+    tool = mm_dpctl(ansible)
+    (ansible.path / "flows.txt.gz").write_bytes(gzip.compress(DUMP.read_bytes()))
     variables = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
     last = {"ansible.builtin.debug": {"msg": "done {{ result.dump.flows }} {{ path.dump.matched }} {{ kept.dump.flows }}"}}
     keywords = {"hosts": "compute1", "gather_facts": False, "environment": {"PATH": f"{tool.parent}:/usr/bin:/bin"}}
     tasks = [*document("flows_info", "EXAMPLES"), last]
-    ended = play(shop, [{**keywords, "vars": variables, "tasks": tasks}])
+    ended = play(ansible, [{**keywords, "vars": variables, "tasks": tasks}])
     assert ended.code == 0, ended.output[-3000:]
     assert re.search(r"done 200 [1-9]\d* 200", ended.output), ended.output[-3000:]
 
@@ -89,8 +89,8 @@ def test_examples_of_flows(shop: Shop) -> None:
 PLAYBOOKS = sorted(path.name for path in (ROOT / "docs" / "examples").glob("*.yml"))
 
 
-def shown(shop: Shop, playbook: str, *arguments: str, **more) -> Ended:
-    return demo(shop, "ansible-playbook", str(ROOT / "docs" / "examples" / playbook), *arguments, **more)
+def shown(ansible: AnsibleRunner, playbook: str, *arguments: str, **more) -> RunResult:
+    return demo(ansible, "ansible-playbook", str(ROOT / "docs" / "examples" / playbook), *arguments, **more)
 
 
 def test_every_playbook_of_the_page_is_tried() -> None:
@@ -98,9 +98,9 @@ def test_every_playbook_of_the_page_is_tried() -> None:
     assert all(f"(../examples/{name})" in PAGE for name in PLAYBOOKS)
 
 
-def copy(shop: Shop, host: str, file: str, old: str, new: str) -> Path:
+def copy(ansible: AnsibleRunner, host: str, file: str, old: str, new: str) -> Path:
     """The healthy record with one thing changed."""
-    record = shop.path / "record"
+    record = ansible.path / "record"
     shutil.copytree(HEALTHY, record)
     evidence = record / "hosts" / host / file
     text = evidence.read_text()
@@ -109,42 +109,42 @@ def copy(shop: Shop, host: str, file: str, old: str, new: str) -> Path:
     return record
 
 
-def test_small_mtu(shop: Shop) -> None:
-    healthy = shown(shop, "small_mtu.yml")
+def test_small_mtu(ansible: AnsibleRunner) -> None:
+    healthy = shown(ansible, "small_mtu.yml")
     assert healthy.code == 0, healthy.output
     assert '"msg"' not in healthy.output
-    wrong = copy(shop, "compute5", "underlay.evidence", "UP,LOWER_UP> mtu 1500", "UP,LOWER_UP> mtu 1400")
-    ended = shown(shop, "small_mtu.yml", record=wrong)
+    wrong = copy(ansible, "compute5", "underlay.evidence", "UP,LOWER_UP> mtu 1500", "UP,LOWER_UP> mtu 1400")
+    ended = shown(ansible, "small_mtu.yml", record=wrong)
     assert ended.code == 0, ended.output
     assert re.findall(r"ok: \[(\w+)\] => \{\s+\"msg\": \"([^\"]*)\"", ended.output) == [("compute5", "eth0, eth1")]
 
 
-def test_bgp_not_established(shop: Shop) -> None:
-    healthy = shown(shop, "bgp_not_established.yml")
+def test_bgp_not_established(ansible: AnsibleRunner) -> None:
+    healthy = shown(ansible, "bgp_not_established.yml")
     assert healthy.code == 0, healthy.output
     assert '"msg"' not in healthy.output
     # The last columns of the summary: time in this state, and the prefixes or the state.
-    record = copy(shop, "gw1", "bgp.evidence", "", "")
+    record = copy(ansible, "gw1", "bgp.evidence", "", "")
     evidence = record / "hosts" / "gw1" / "bgp.evidence"
     text, count = re.subn(r"(?m)^(203\.0\.113\.\d+ .* \d\d:\d\d:\d\d +)2( +\d+)( N/A)?$", r"\g<1>Active\g<2>\g<3>", evidence.read_text())
     assert count
     evidence.write_text(text)
-    ended = shown(shop, "bgp_not_established.yml", record=record)
+    ended = shown(ansible, "bgp_not_established.yml", record=record)
     assert ended.code == 0, ended.output
     assert re.search(r'"msg": "bgp-\w+: 203\.0\.113\.\d+ is active"', ended.output), ended.output
 
 
-def test_zookeeper_leader(shop: Shop) -> None:
-    assert shown(shop, "zookeeper_leader.yml").code == 0
+def test_zookeeper_leader(ansible: AnsibleRunner) -> None:
+    assert shown(ansible, "zookeeper_leader.yml").code == 0
     leader = next(host for host in ("zk1", "zk2", "zk3") if "Mode: leader" in (HEALTHY / "hosts" / host / "zookeeper.evidence").read_text())
-    ended = shown(shop, "zookeeper_leader.yml", "--limit", f"zookeeper,!{leader}")
+    ended = shown(ansible, "zookeeper_leader.yml", "--limit", f"zookeeper,!{leader}")
     assert ended.code == 2, ended.output
     assert "The servers are follower, follower" in ended.output
 
 
 @pytest.mark.representative
-def test_facts(shop: Shop) -> None:
-    ended = shown(shop, "facts.yml", "--limit", "compute1", "-e", "ansible_python_interpreter={{ansible_playbook_python}}")
+def test_facts(ansible: AnsibleRunner) -> None:
+    ended = shown(ansible, "facts.yml", "--limit", "compute1", "-e", "ansible_python_interpreter={{ansible_playbook_python}}")
     assert ended.code == 0, ended.output
     assert ended.output.count("ok: [compute1]") == 1 + ('"msg"' in ended.output)
 
@@ -154,7 +154,7 @@ COMMANDS = [
 ]
 
 
-def test_flows_of_a_host_without_python(shop: Shop) -> None:
+def test_flows_of_a_host_without_python(ansible: AnsibleRunner) -> None:
     """The host prints them, and they are read on this one."""
     ask, read = COMMANDS[1]
     assert ask[-2:] == [">", "flows.txt"]
@@ -164,25 +164,25 @@ def test_flows_of_a_host_without_python(shop: Shop) -> None:
         "-e",
         '{"ansible_connection": "local", "ansible_become": false, "ansible_python_interpreter": "/nowhere/python3"}',
     ]
-    found = {"PATH": f"{mm_dpctl(shop).parent}:/usr/bin:/bin"}
-    ended = shop.run(ask[0], *ask[1:-2], *host, **SHOWN, **found)
+    found = {"PATH": f"{mm_dpctl(ansible).parent}:/usr/bin:/bin"}
+    ended = ansible.run(ask[0], *ask[1:-2], *host, **SHOWN, **found)
     assert ended.code == 0, ended.output
-    (shop.path / "flows.txt").write_text(ended.output)
-    ended = shop.run(read[0], *read[1:], **SHOWN)
+    (ansible.path / "flows.txt").write_text(ended.output)
+    ended = ansible.run(read[0], *read[1:], **SHOWN)
     assert ended.code == 0, ended.output
     dump = json.loads(ended.output[ended.output.index("{") :])["dump"]
     shown = dump["matched"] - dump["matched_by_wildcard"]
     assert (dump["flows"], dump["complete"], shown, dump["unknown_lines"] < 3) == (200, True, 1, True)
-    ended = shop.run(ask[0], "compute1", "-m", "midonet.diagnostics.flows_info", *host, **SHOWN, **found)
+    ended = ansible.run(ask[0], "compute1", "-m", "midonet.diagnostics.flows_info", *host, **SHOWN, **found)
     assert ended.code == 2, ended.output
     assert "flows_info needs Python on the host, and /nowhere/python3 cannot be run there" in ended.output
 
 
-def test_commands_of_the_page(shop: Shop) -> None:
+def test_commands_of_the_page(ansible: AnsibleRunner) -> None:
     assert [len(block) for block in COMMANDS] == [4, 2]
     commands = COMMANDS[0]
     for program, *words in commands:
-        ended = demo(shop, program, *words)
+        ended = demo(ansible, program, *words)
         assert ended.code == 0, ended.output
         assert "SUCCESS" in ended.output
         assert "FAILED!" not in ended.output
@@ -201,8 +201,8 @@ def test_commands_of_the_page(shop: Shop) -> None:
         ]
     ),
 )
-def test_a_mistake_is_one_clear_line(shop: Shop, module: str, arguments: str, words: str) -> None:
-    ended = demo(shop, "ansible", "compute1", "-m", f"midonet.diagnostics.{module}", "-a", arguments)
+def test_a_mistake_is_one_clear_line(ansible: AnsibleRunner, module: str, arguments: str, words: str) -> None:
+    ended = demo(ansible, "ansible", "compute1", "-m", f"midonet.diagnostics.{module}", "-a", arguments)
     assert ended.code == 2, ended.output
     assert "compute1 | FAILED!" in ended.output
     (message,) = map(json.loads, re.findall(r'"msg": (".*")', ended.output))
@@ -210,16 +210,16 @@ def test_a_mistake_is_one_clear_line(shop: Shop, module: str, arguments: str, wo
     assert len(message) < 300
 
 
-def test_a_host_that_is_not_reached(shop: Shop) -> None:
+def test_a_host_that_is_not_reached(ansible: AnsibleRunner) -> None:
     given = ["-i", "nobody,", "-e", "ansible_host=127.0.0.1 ansible_port=1 ansible_ssh_common_args='-F /dev/null'"]
-    ended = shop.run("ansible", "nobody", "-m", "midonet.diagnostics.datapath_info", *given, **SHOWN)
+    ended = ansible.run("ansible", "nobody", "-m", "midonet.diagnostics.datapath_info", *given, **SHOWN)
     assert ended.code == 4, ended.output
     assert "nobody | UNREACHABLE!" in ended.output
     (message,) = re.findall(r'"msg": "(.*)"', ended.output)
     assert "refused" in message
 
 
-def test_all_modules_on_this_host_without_a_group_or_python(shop: Shop) -> None:
+def test_all_modules_on_this_host_without_a_group_or_python(ansible: AnsibleRunner) -> None:
     """This host is asked over the local connection. It has interfaces, and nothing of MidoNet."""
     tasks = []
     for name in MODULES:
@@ -234,14 +234,14 @@ def test_all_modules_on_this_host_without_a_group_or_python(shop: Shop) -> None:
         {"midonet.diagnostics.datapath_info": None, "register": "result"},
         {"ansible.builtin.assert": {"that": ["result.datapath is none", "'command not found' in result.about.datapath.reason"]}},
     ]
-    (shop.path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+    (ansible.path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
     given = ["-i", "somehost,", "-e", '{"ansible_connection": "local", "ansible_python_interpreter": "/nonexistent"}', "--check"]
-    ended = shop.run("ansible-playbook", "play.yml", *given, **SHOWN, PATH="/usr/sbin:/usr/bin:/sbin:/bin")
+    ended = ansible.run("ansible-playbook", "play.yml", *given, **SHOWN, PATH="/usr/sbin:/usr/bin:/sbin:/bin")
     assert ended.code == 0, ended.output[-3000:]
     assert re.findall(r"told (\w+) (?:known|partial|unknown|several) True", ended.output) == MODULES
 
 
-def test_defaults_of_one_module_are_not_those_of_another(shop: Shop) -> None:
+def test_defaults_of_one_module_are_not_those_of_another(ansible: AnsibleRunner) -> None:
     defaults = {
         "midonet.diagnostics.midonet_facts": {"gather_subset": ["clock"]},
         "midonet.diagnostics.datapath_info": {"nonsense": 1},
@@ -253,11 +253,11 @@ def test_defaults_of_one_module_are_not_those_of_another(shop: Shop) -> None:
         {"midonet.diagnostics.datapath_info": None, "register": "result", "ignore_errors": True},
         {"ansible.builtin.assert": {"that": "'nonsense' in result.msg"}},
     ]
-    ended = play(shop, [{"hosts": "compute1", "gather_facts": False, "module_defaults": defaults, "tasks": tasks}])
+    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "module_defaults": defaults, "tasks": tasks}])
     assert ended.code == 0, ended.output[-3000:]
     group = {"group/midonet.diagnostics.info": {"gather_subset": ["clock"]}}
-    ended = play(shop, [{"hosts": "compute1", "gather_facts": False, "module_defaults": group, "tasks": tasks[:2]}])
+    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "module_defaults": group, "tasks": tasks[:2]}])
     assert ended.code == 0, ended.output[-3000:]
     short = [{"datapath_info": None, "register": "result"}, {"ansible.builtin.assert": {"that": "result.datapath.exists"}}]
-    ended = play(shop, [{"hosts": "compute1", "gather_facts": False, "collections": ["midonet.diagnostics"], "tasks": short}])
+    ended = play(ansible, [{"hosts": "compute1", "gather_facts": False, "collections": ["midonet.diagnostics"], "tasks": short}])
     assert ended.code == 0, ended.output[-3000:]

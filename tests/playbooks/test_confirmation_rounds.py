@@ -8,33 +8,33 @@ import pytest
 from nova_edits import INACTIVE, NO_DOMAIN, READER, Edit, no_tap, record_with, silent
 
 from .in_process import InProcess
-from .shop import Shop
+from .runner import AnsibleRunner
 
 NOT_YET = [no_tap(), NO_DOMAIN]
 GUARD = [{"hosts": "all", "gather_facts": False, "roles": [{"role": "midonet.diagnostics.vm", "vm_fail_on": "fail"}]}]
 
 
-def replay(shop: Shop, *readings: list[Edit], name: str = "nova-healthy") -> None:
-    record = record_with(shop.path, *readings, name=name)
+def replay(ansible: AnsibleRunner, *readings: list[Edit], name: str = "nova-healthy") -> None:
+    record = record_with(ansible.path, *readings, name=name)
     groups = {"compute": ["compute1", "gw1"], "gateway": ["gw1"], "zookeeper": [READER], "api": [READER]}
     children = {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in groups.items()}
     variables = {"midonet_replay": str(record.path), "ansible_connection": "local"}
-    (shop.path / "fleet.yml").write_text(json.dumps({"all": {"children": children, "vars": variables}}))
+    (ansible.path / "fleet.yml").write_text(json.dumps({"all": {"children": children, "vars": variables}}))
 
 
-def test_a_run_with_tags_looks_until_the_port_is_settled(shop: Shop) -> None:
-    replay(shop, NOT_YET, [INACTIVE], [])
-    ended = shop.play("smoke", "--tags", "vm,agent")
+def test_a_run_with_tags_looks_until_the_port_is_settled(ansible: AnsibleRunner) -> None:
+    replay(ansible, NOT_YET, [INACTIVE], [])
+    ended = ansible.play("smoke", "--tags", "vm,agent")
     assert ended.code == 0, ended.output
-    assert sorted(look.name for look in shop.records()[0].glob("looks/*")) == ["1", "2"]
+    assert sorted(look.name for look in ansible.records()[0].glob("looks/*")) == ["1", "2"]
 
 
 @pytest.mark.newest_only
 @pytest.mark.parametrize(("look", "code"), [([], 0), ([silent("compute1")], 2)], ids=["gone", "unsettled"])
-def test_a_role_looks_again_too(look: list[Edit], code: int, shop: Shop) -> None:
-    replay(shop, NOT_YET, look)
-    (shop.path / "guard.yml").write_text(json.dumps(GUARD))
-    ended = shop.run("ansible-playbook", "-i", "fleet.yml", "guard.yml")
+def test_a_role_looks_again_too(look: list[Edit], code: int, ansible: AnsibleRunner) -> None:
+    replay(ansible, NOT_YET, look)
+    (ansible.path / "guard.yml").write_text(json.dumps(GUARD))
+    ended = ansible.run("ansible-playbook", "-i", "fleet.yml", "guard.yml")
     assert (ended.code, "not confirmed" in ended.output) == (code, bool(code)), ended.output
 
 

@@ -11,7 +11,7 @@ import pytest
 from real_records import real_records
 
 from .in_process import InProcess
-from .shop import Shop
+from .runner import AnsibleRunner
 
 FLEET = """
 all:
@@ -26,24 +26,24 @@ WAIVERS = [{"check": "underlay.time.synced", "reason": "no NTP", "until": "2999-
 TESTED = "seen working: traffic between hosts, new connections, DHCP, making changes"
 
 
-def replay(shop: Shop, name: str) -> Path:
+def replay(ansible: AnsibleRunner, name: str) -> Path:
     """Let the fleet answer from this record."""
-    record = real_records()[f"connectivity-{name}"].unpack(shop.path)
-    (shop.path / "waivers.yml").write_text(json.dumps(WAIVERS))
-    (shop.path / "fleet.yml").write_text(f"{FLEET}  vars: {{midonet_replay: {record}, midonet_waivers: waivers.yml}}")
+    record = real_records()[f"connectivity-{name}"].unpack(ansible.path)
+    (ansible.path / "waivers.yml").write_text(json.dumps(WAIVERS))
+    (ansible.path / "fleet.yml").write_text(f"{FLEET}  vars: {{midonet_replay: {record}, midonet_waivers: waivers.yml}}")
     return record
 
 
-def commands_run(shop: Shop) -> str:
-    return "".join(path.read_text() for path in shop.records()[-1].glob("hosts/*/connectivity.evidence"))
+def commands_run(ansible: AnsibleRunner) -> str:
+    return "".join(path.read_text() for path in ansible.records()[-1].glob("hosts/*/connectivity.evidence"))
 
 
 @pytest.mark.parametrize("arguments", [["connectivity"], ["smoke", "-e", "midonet_connectivity=true"]], ids=lambda words: words[0])
-def test_it_runs_when_asked(shop: Shop, arguments: list[str]) -> None:
-    replay(shop, "healthy")
-    ended = shop.play(*arguments)
+def test_it_runs_when_asked(ansible: AnsibleRunner, arguments: list[str]) -> None:
+    replay(ansible, "healthy")
+    ended = ansible.play(*arguments)
     assert ended.code == 0 and TESTED in ended.lines[-1], ended.output
-    assert "connectivity.remove" in commands_run(shop)
+    assert "connectivity.remove" in commands_run(ansible)
 
 
 @pytest.mark.newest_only
@@ -74,12 +74,12 @@ def test_a_worker_refuses_it_in_a_slice_but_not_for_a_limit(in_process: InProces
 
 
 @pytest.mark.representative
-def test_check_mode_only_says_what_it_would_create(shop: Shop) -> None:
-    replay(shop, "healthy")
-    ended = shop.play("connectivity", "--check")
+def test_check_mode_only_says_what_it_would_create(ansible: AnsibleRunner) -> None:
+    replay(ansible, "healthy")
+    ended = ansible.play("connectivity", "--check")
     assert "would create on compute1, compute2, gw1" in ended.output
     assert TESTED not in ended.output
-    assert not commands_run(shop)
+    assert not commands_run(ansible)
 
 
 @pytest.mark.slow
@@ -115,9 +115,9 @@ def test_only_another_test_confirms_the_fix(in_process: InProcess) -> None:
 
 
 @pytest.mark.parametrize(("serial", "said"), [(0, "routed TCP"), (2, "use it in a play without serial")])
-def test_the_role_in_an_operator_s_play(shop: Shop, serial: int, said: str) -> None:
-    replay(shop, "tcp-dropped")
+def test_the_role_in_an_operator_s_play(ansible: AnsibleRunner, serial: int, said: str) -> None:
+    replay(ansible, "tcp-dropped")
     play = {"hosts": "all", "gather_facts": False, "serial": serial, "roles": ["midonet.diagnostics.connectivity"]}
-    (shop.path / "own.yml").write_text(json.dumps([play]))
-    ended = shop.run("ansible-playbook", "own.yml", "-i", "fleet.yml", "-e", "connectivity_fail_on=fail")
+    (ansible.path / "own.yml").write_text(json.dumps([play]))
+    ended = ansible.run("ansible-playbook", "own.yml", "-i", "fleet.yml", "-e", "connectivity_fail_on=fail")
     assert ended.code != 0 and said in " ".join(ended.output.split()), ended.output

@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from .shop import COLLECTIONS, ROOT, variants
+from .runner import COLLECTIONS, ROOT, variants
 
 # One host and one layer: enough to pass everywhere.
 LITTLE = ("--limit", "c1", "--tags", "underlay")
@@ -31,9 +31,9 @@ def collections(tmp_path_factory):
 
 
 @pytest.fixture
-def edit(shop, collections):
+def edit(ansible, collections):
     """A function that changes a file below plugins/ in the copy, for one test."""
-    shop.collections = collections
+    ansible.collections = collections
     originals = {}
 
     def change(path, changed):
@@ -83,35 +83,35 @@ ENDS = [
 
 
 @pytest.mark.parametrize(("path", "after"), variants(GOES_ON))
-def test_the_report_is_still_written(shop, edit, path, after):
+def test_the_report_is_still_written(ansible, edit, path, after):
     edit(path, crashing(after))
-    ended = shop.play("smoke", *LITTLE)
+    ended = ansible.play("smoke", *LITTLE)
     assert ended.code == 4, ended.output
     assert "midonet.diagnostics hit an internal error" in ended.output
     assert "planted" in ended.output
     assert "Traceback" not in ended.output
-    (record,) = shop.records()
+    (record,) = ansible.records()
     assert json.loads((record / "diagnosis.json").read_text())["verdict"]["tool_failed"] is True
     if path.endswith("check.py"):
         assert "Traceback" in (record / "errors.log").read_text()
 
 
 @pytest.mark.parametrize(("path", "after"), variants(ENDS))
-def test_it_ends_with_one_line(shop, edit, path, after):
+def test_it_ends_with_one_line(ansible, edit, path, after):
     edit(path, crashing(after))
-    ended = shop.play("smoke", *LITTLE)
+    ended = ansible.play("smoke", *LITTLE)
     assert ended.code == 4, ended.output
     assert "midonet.diagnostics hit an internal error" in ended.output
     assert "planted" in ended.output
     assert "Traceback" not in ended.output
 
 
-def test_a_guard_does_not_pass_after_a_crash(shop, edit):
+def test_a_guard_does_not_pass_after_a_crash(ansible, edit):
     edit("plugin_utils/_controller/fleet/underlay/filesystems.py", crashing("def build_used_filesystems("))
     role = {"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}
-    (shop.path / "guard.yml").write_text(json.dumps([{"hosts": "zookeeper", "gather_facts": False, "roles": [role]}]))
+    (ansible.path / "guard.yml").write_text(json.dumps([{"hosts": "zookeeper", "gather_facts": False, "roles": [role]}]))
     healthy = f"midonet_replay={ROOT / 'inventories/demo-healthy'}"
-    ended = shop.run("ansible-playbook", "-i", str(ROOT / "inventories/demo"), "-e", healthy, "guard.yml")
+    ended = ansible.run("ansible-playbook", "-i", str(ROOT / "inventories/demo"), "-e", healthy, "guard.yml")
     assert ended.code == 2, ended.output
     assert re.search("hit an internal error.*planted", ended.output, re.DOTALL)
 
@@ -130,15 +130,15 @@ def test_the_steps_are_not_imported_by_what_reports_their_crash():
     "path",
     [*(f"action/{name}.py" for name in ("plan", "collect", "check", "verdict")), "plugin_utils/_controller/actions/base.py"],
 )
-def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(shop, edit, path):
+def test_not_even_an_action_that_cannot_be_imported_looks_like_a_finding(ansible, edit, path):
     edit(path, crashing())
-    assert shop.play("smoke", *LITTLE).code not in (0, 2)
+    assert ansible.play("smoke", *LITTLE).code not in (0, 2)
 
 
 @pytest.mark.parametrize("playbook", ["smoke", "gather"])
 @pytest.mark.newest_only
-def test_a_collector_that_runs_nowhere_is_not_blamed_on_hosts(shop, edit, playbook):
+def test_a_collector_that_runs_nowhere_is_not_blamed_on_hosts(ansible, edit, playbook):
     edit("module_utils/_host/collector/shell/core.sh", lambda text: text.replace("umask 077\n", "exit 3\n"))
-    ended = shop.play(playbook, *LITTLE)
+    ended = ansible.play(playbook, *LITTLE)
     assert ended.code == 4, ended.output
     assert "the collector does not run on the controller either" in ended.output

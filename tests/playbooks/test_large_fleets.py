@@ -4,35 +4,35 @@ from __future__ import annotations
 
 import pytest
 
-from .shop import ROOT
+from .runner import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 HEALTHY = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-healthy'}")
 
 
 @pytest.mark.representative
-def test_slices_share_one_plan(shop):
+def test_slices_share_one_plan(ansible):
     """The slice has an inventory without servers, as AWX may cut it. The other slice is missing."""
-    place = f"localhost:{shop.path}/handover"
+    place = f"localhost:{ansible.path}/handover"
 
     def job(playbook, *arguments):
         options = ("-e", f"midonet_handover={place} midonet_record_dir={playbook}")
-        return shop.run("ansible-playbook", f"midonet.diagnostics.{playbook}", *HEALTHY, *options, *arguments)
+        return ansible.run("ansible-playbook", f"midonet.diagnostics.{playbook}", *HEALTHY, *options, *arguments)
 
     assert job("split", *DEMO).code == 0
-    (shop.path / "cut.ini").write_text("[compute]\ncompute[1:5]\n[gateway]\ngw[1:2]\n")
+    (ansible.path / "cut.ini").write_text("[compute]\ncompute[1:5]\n[gateway]\ngw[1:2]\n")
     assert job("gather", "-i", "cut.ini").code == 0
-    (record,) = (shop.path / "gather").iterdir()
+    (record,) = (ansible.path / "gather").iterdir()
     assert "==== underlay.ping " in (record / "hosts/compute2/underlay.evidence").read_text()
     assert not (record / "plan/topology.json").exists()
 
-    (shop.path / "handover/slice-0.tar.gz").write_text("no archive")
+    (ansible.path / "handover/slice-0.tar.gz").write_text("no archive")
     # AWX passes the artifacts of an earlier job on as variables.
     ended = job("merge", *DEMO, "-e", "midonet_outcome=x midonet_functions=x")
     assert ended.code == 2 and ended.lines[-1].startswith("incomplete: no usable slice was handed over for compute6"), ended.output
     assert "before the merge" in " ".join(ended.output.split()), ended.output
     assert "not used: slice-0.tar.gz" in ended.output and "not in the inventory" not in ended.output
-    assert (shop.path / "handover/report.html").stat().st_mode & 0o777 == 0o600
+    assert (ansible.path / "handover/report.html").stat().st_mode & 0o777 == 0o600
 
 
 def test_a_slice_pings_the_hosts_of_other_slices(in_process):

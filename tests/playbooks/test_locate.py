@@ -16,11 +16,11 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import GuestProbe
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_guest_probes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.faults import Faults
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.network import Network
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.replies import reply_stage
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.stage import Stage, Status
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.ticket.verdict import (
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.faults import Faults
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.network import Network
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.replies import reply_stage
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.stage import Stage, Status
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.verdict import (
     PortEvidence,
     answer_ticket,
     decide,

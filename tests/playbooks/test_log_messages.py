@@ -25,7 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from simulator import generate, write
 
 from .in_process import InProcess
-from .shop import ROOT
+from .runner import ROOT
 
 pytestmark = pytest.mark.newest_only
 

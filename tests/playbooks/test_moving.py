@@ -17,7 +17,7 @@ from moving.cloud import Cloud
 from moving.moments import AFTER_READING, AFTER_ROUND_2, BEFORE_READING, BEFORE_ROUND_2, WHILE_LISTING, WHILE_READING, Moments
 from simulator import generate, tenants
 
-from .shop import Shop
+from .runner import AnsibleRunner
 
 pytestmark = [
     pytest.mark.newest_only,
@@ -28,10 +28,10 @@ pytestmark = [
 class Scene:
     """A small cloud, its faults, and the changes that are planned for one run."""
 
-    def __init__(self, shop: Shop) -> None:
+    def __init__(self, ansible: AnsibleRunner) -> None:
         world, _expected = generate.fleet(4, "v5", seed=1, laid=(), ports=50, nameless=True)
         self.cloud = Cloud(world)
-        self._shop = shop
+        self._ansible = ansible
         self._hosts = hosts.Hosts(self.cloud)
         self._moments = Moments()
         self._faults: dict[str, planted.Planted] = {}
@@ -55,15 +55,15 @@ class Scene:
         return next(names, f"{finding['check']}: {finding['message']}")
 
     def _troubleshoot(self) -> tuple[int, dict[str, Any]]:
-        hosts.write_inventory(self.cloud.fleet, self._shop.path / "fleet.yml")
+        hosts.write_inventory(self.cloud.fleet, self._ansible.path / "fleet.yml")
         with (
-            self.cloud.tree.served(self._shop.path / "zookeeper") as zookeeper_port,
+            self.cloud.tree.served(self._ansible.path / "zookeeper") as zookeeper_port,
             self._moments.in_front_of(zookeeper_port) as port,
             calls.received(self._answer) as environment,
         ):
-            ended = self._shop.play("troubleshoot", MIDO_ZOOKEEPER_HOSTS=f"127.0.0.1:{port}", **environment)
+            ended = self._ansible.play("troubleshoot", MIDO_ZOOKEEPER_HOSTS=f"127.0.0.1:{port}", **environment)
         print(ended.output)
-        return ended.code, json.loads((self._shop.records()[0] / "diagnosis.json").read_text("utf-8"))
+        return ended.code, json.loads((self._ansible.records()[0] / "diagnosis.json").read_text("utf-8"))
 
     def _answer(self, call: calls.Call) -> calls.Reply:
         with self.cloud.lock:
@@ -75,8 +75,8 @@ class Scene:
 
 
 @pytest.fixture
-def scene(shop: Shop) -> Scene:
-    return Scene(shop)
+def scene(ansible: AnsibleRunner) -> Scene:
+    return Scene(ansible)
 
 
 @pytest.mark.slow

@@ -21,7 +21,7 @@ from recorded_nsdb import served
 from simulator import generate, topology
 from simulator.printers import nsdb
 
-from .shop import Shop
+from .runner import AnsibleRunner
 
 pytestmark = pytest.mark.newest_only
 
@@ -30,18 +30,18 @@ pytestmark = pytest.mark.newest_only
 class Cloud:
     """vm: the server t0/web1, which is bound to compute01. t1/web1 on compute02 is stopped."""
 
-    shop: Shop
+    ansible: AnsibleRunner
     record: Record
     vm: ResolvedEndpoint
     zookeeper: str
 
     def run(self, *command: str, **environment: str) -> str:
-        ended = self.shop.run(*command, "-i", "hosts.ini", MIDO_ZOOKEEPER_HOSTS=self.zookeeper, **environment)
+        ended = self.ansible.run(*command, "-i", "hosts.ini", MIDO_ZOOKEEPER_HOSTS=self.zookeeper, **environment)
         return " ".join(ended.output.split())
 
     def locate(self, name: str, **environment: str) -> tuple[str, Record]:
         screen = self.run("ansible-playbook", "midonet.diagnostics.locate", "-v", "-e", f"midonet_vm={name}", **environment)
-        return screen, Record.open(self.shop.records()[-1])
+        return screen, Record.open(self.ansible.records()[-1])
 
 
 @pytest.fixture(scope="module")
@@ -69,8 +69,8 @@ def text_of(directory: Path) -> str:
 
 
 @pytest.mark.slow
-def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_server_is_kept(cloud, shop):
-    cloud.shop = shop
+def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_server_is_kept(cloud, ansible):
+    cloud.ansible = ansible
     shutil.copy(cloud.record.path / "hosts/compute01/vm.evidence", cloud.record.path / "hosts/compute02")
     screen, record = cloud.locate("t0/web1")
     assert f'server "web1" ({cloud.vm["server"]}) of project "t0"' in screen, screen
@@ -103,7 +103,7 @@ def test_a_server_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsew
 
 
 @pytest.mark.slow
-def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, shop):
+def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, ansible):
     vm = cloud.vm
     shutil.rmtree(cloud.record.path / "hosts/compute03")  # a note would name it, if it were asked
     with openstack({vm["project"]: "Zenobia"}, [{"id": vm["server"], "name": "Quokka-1", "tenant_id": vm["project"]}]) as stand_in:
@@ -111,7 +111,7 @@ def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, shop
         assert 'server "Quokka-1"' in screen and "guests of compute03" not in screen, screen
         questions = json.dumps({"questions": [{"from": "zenobia/quokka-1", "to": "dhcp"}]})
         module = ("-m", "midonet.diagnostics.reachability_info", "-a", questions)
-        screen = replace(cloud, shop=shop).run("ansible", "zk1", *module, **stand_in.environment)
+        screen = replace(cloud, ansible=ansible).run("ansible", "zk1", *module, **stand_in.environment)
         assert vm["port"] in screen, screen
         stand_in.failing["/v3/auth/tokens"] = 503
         screen, _record = cloud.locate("t0/web1", **stand_in.environment)
@@ -119,7 +119,7 @@ def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, shop
 
     kept = text_of(record.path.parent)
     assert PASSWORD not in kept and TOKEN not in kept
-    copy, aliases = merge.anonymised(record, cloud.shop.path / "anonymised")
+    copy, aliases = merge.anonymised(record, cloud.ansible.path / "anonymised")
     shared = text_of(copy.path).lower()
     assert [word for word in ("zenobia", "quokka", vm["server"], vm["project"]) if word in shared] == []
     assert resolve_endpoint(topology_of(copy), aliases.rewrite("zenobia/quokka-1"))["port"] == aliases.rewrite(vm["port"])

@@ -17,16 +17,16 @@ MODULE = ("ansible", "z1", "-m", "midonet.diagnostics.reachability_info", "-a", 
 
 
 @pytest.mark.parametrize("command", [TRACE, MODULE], ids=["trace", "module"])
-def test_the_whole_is_read_only_for_a_fault(shop, command):
-    inventory = shop.path / "hosts.ini"
+def test_the_whole_is_read_only_for_a_fault(ansible, command):
+    inventory = ansible.path / "hosts.ini"
     inventory.write_text("[zookeeper]\nz1 ansible_connection=local\n")
     lists_all_rules = (GET_CHILDREN, f"{MODELS}/Rule", False)
     with served(recording("5.6.0-agents")["tree"]) as server:
-        ended = shop.run(*command, "-i", str(inventory), MIDO_ZOOKEEPER_HOSTS=server.address)
+        ended = ansible.run(*command, "-i", str(inventory), MIDO_ZOOKEEPER_HOSTS=server.address)
         assert "DHCP" in ended.output and lists_all_rules not in server.requests, ended.output
         for path in [path for path in server.tree if path.startswith(f"{MODELS}/Chain/")]:
             server.delete(path)
-        ended = shop.run(*command, "-i", str(inventory), MIDO_ZOOKEEPER_HOSTS=server.address)
+        ended = ansible.run(*command, "-i", str(inventory), MIDO_ZOOKEEPER_HOSTS=server.address)
         assert "lost a chain" in " ".join(ended.output.split()) and lists_all_rules in server.requests, ended.output
     if command is TRACE:
-        assert [topology_of(Record.open(path)).is_part for path in shop.records()] == [True, False]
+        assert [topology_of(Record.open(path)).is_part for path in ansible.records()] == [True, False]

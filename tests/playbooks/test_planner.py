@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 
-from .shop import ROOT, Shop
+from .runner import ROOT, AnsibleRunner
 
 DEMO = ("-i", str(ROOT / "inventories/demo"), "--limit", "compute1,compute2")
 PATIENCE_S = 240  # only a failing test waits so long
@@ -46,33 +46,33 @@ waiting.time = SimpleNamespace(sleep=time.sleep, time=lambda: time.time() + (0 i
 
 
 @contextlib.contextmanager
-def started(shop: Shop, playbook: str, *patches: str, options: tuple[str, ...] = ()) -> Iterator[subprocess.Popen[bytes]]:
+def started(ansible: AnsibleRunner, playbook: str, *patches: str, options: tuple[str, ...] = ()) -> Iterator[subprocess.Popen[bytes]]:
     """Start a playbook with patches to our code. Assert at the end that all of its processes go."""
-    (shop.path / "patches.py").write_text("\n".join([CALLBACK, *patches]))
-    with shop.start("ansible-playbook", f"midonet.diagnostics.{playbook}", *DEMO, *options, ANSIBLE_CALLBACK_PLUGINS=".") as process:
+    (ansible.path / "patches.py").write_text("\n".join([CALLBACK, *patches]))
+    with ansible.start("ansible-playbook", f"midonet.diagnostics.{playbook}", *DEMO, *options, ANSIBLE_CALLBACK_PLUGINS=".") as process:
         try:
             yield process
             deadline = time.monotonic() + PATIENCE_S
-            while left := processes_of(shop):
+            while left := processes_of(ansible):
                 assert time.monotonic() < deadline, f"{left} have outlived the run"
                 time.sleep(0.1)
         finally:
-            for pid in processes_of(shop):
+            for pid in processes_of(ansible):
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
 
 
-def processes_of(shop: Shop) -> list[int]:
+def processes_of(ansible: AnsibleRunner) -> list[int]:
     """Return the living processes that have inherited this test's home directory."""
     pids = []
     for name in filter(str.isdigit, (path.name for path in Path("/proc").iterdir())):
         with contextlib.suppress(OSError):
-            if f"HOME={shop.path}".encode() in Path("/proc", name, "environ").read_bytes().split(b"\0"):
+            if f"HOME={ansible.path}".encode() in Path("/proc", name, "environ").read_bytes().split(b"\0"):
                 pids.append(int(name))
     return pids
 
 
-def hanging_planner(shop: Shop, process: subprocess.Popen[bytes]) -> int:
+def hanging_planner(ansible: AnsibleRunner, process: subprocess.Popen[bytes]) -> int:
     """Wait until the planner hangs, and return its PID. Its line must come through the pipe while the task is still running."""
     output = b""
     while not (said := re.search(rb"planner (\d+)\n", output)):
@@ -80,7 +80,7 @@ def hanging_planner(shop: Shop, process: subprocess.Popen[bytes]) -> int:
         output += process.stdout.read1()
     pid = int(said[1])
     children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-    assert len(children) == 1 and {pid, int(children[0])} <= set(processes_of(shop)), "the intents are being verified"
+    assert len(children) == 1 and {pid, int(children[0])} <= set(processes_of(ansible)), "the intents are being verified"
     return pid
 
 
@@ -88,76 +88,76 @@ def output_of(process: subprocess.Popen[bytes]) -> str:
     return process.communicate(timeout=PATIENCE_S)[0].decode()
 
 
-def test_no_process_outlives_a_run(shop):
-    with started(shop, "troubleshoot", VERIFIES_IN_BACKGROUND) as process:
+def test_no_process_outlives_a_run(ansible):
+    with started(ansible, "troubleshoot", VERIFIES_IN_BACKGROUND) as process:
         output = output_of(process)
         assert process.returncode == 2 and "eth1 has no carrier" in output, output
 
 
 @pytest.mark.representative
-def test_a_killed_planner_is_an_internal_error(shop):
-    with started(shop, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
-        os.kill(hanging_planner(shop, process), signal.SIGKILL)
+def test_a_killed_planner_is_an_internal_error(ansible):
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+        os.kill(hanging_planner(ansible, process), signal.SIGKILL)
         output = output_of(process)
         assert process.returncode == 4 and "the process that plans the run has ended" in output, output
 
 
-def test_no_process_outlives_ctrl_c(shop):
-    with started(shop, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
-        hanging_planner(shop, process)
-        (shop.path / "patches.py").unlink()  # the analysis that follows must not hang
+def test_no_process_outlives_ctrl_c(ansible):
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+        hanging_planner(ansible, process)
+        (ansible.path / "patches.py").unlink()  # the analysis that follows must not hang
         os.killpg(process.pid, signal.SIGINT)
         output = output_of(process)
         assert process.returncode == 2 and "eth1 has no carrier" in output.partition("interrupted")[2], output
-        assert "Traceback" not in output and (shop.records()[0] / "report.html").exists()
+        assert "Traceback" not in output and (ansible.records()[0] / "report.html").exists()
 
 
-def test_no_process_outlives_a_killed_ansible(shop):
-    with started(shop, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
-        hanging_planner(shop, process)
+def test_no_process_outlives_a_killed_ansible(ansible):
+    with started(ansible, "troubleshoot", NEVER_VERIFIES, HANGS) as process:
+        hanging_planner(ansible, process)
         process.kill()
         process.wait()
 
 
-def test_a_run_may_have_more_steps_than_there_are_plays(shop):
-    with started(shop, "smoke", WAITS_13_TIMES, options=("-vv", "--tags", "underlay", "-e", "midonet_wait=7200")) as process:
+def test_a_run_may_have_more_steps_than_there_are_plays(ansible):
+    with started(ansible, "smoke", WAITS_13_TIMES, options=("-vv", "--tags", "underlay", "-e", "midonet_wait=7200")) as process:
         output = output_of(process)
     assert process.returncode == 2 and "eth1 has no carrier" in output.partition("Diagnosis")[2], output
     assert [output.count(f"ok: {host}: Run the host's job") for host in ("compute1", "compute2")] == [13, 2], output
 
 
 @pytest.mark.parametrize("options", [(), ("--limit", "compute")], ids=["all", "as the first host of a limit"])
-def test_a_host_name_may_have_a_space(shop, options):
-    inventory = shop.path / "fleet.yml"
+def test_a_host_name_may_have_a_space(ansible, options):
+    inventory = ansible.path / "fleet.yml"
     inventory.write_text(json.dumps({"compute": {"hosts": {"rack 1": None}, "vars": {"ansible_connection": "local"}}}))
-    ended = shop.play("gather", *options)
+    ended = ansible.play("gather", *options)
     assert ended.code == 0, ended.output
-    assert sorted(Record.open(shop.records()[0]).host("rack 1").rounds) == [1, 2]
+    assert sorted(Record.open(ansible.records()[0]).host("rack 1").rounds) == [1, 2]
 
 
-def test_each_batch_of_a_role_has_a_run_of_its_own(shop):
+def test_each_batch_of_a_role_has_a_run_of_its_own(ansible):
     """The other members are reached by delegation. The cloud breaks after the first batch."""
     play = {
         "hosts": "zookeeper",
         "serial": 1,
         "gather_facts": False,
         "roles": [{"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}],
-        "tasks": [{"ansible.builtin.raw": f"ln -sfn {ROOT}/inventories/demo-record {shop.path}/cloud"}],
+        "tasks": [{"ansible.builtin.raw": f"ln -sfn {ROOT}/inventories/demo-record {ansible.path}/cloud"}],
     }
-    (shop.path / "cloud").symlink_to(ROOT / "inventories/demo-healthy")
-    (shop.path / "guard.yml").write_text(json.dumps([play]))
-    ended = shop.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"), "-e", f"midonet_replay={shop.path}/cloud")
+    (ansible.path / "cloud").symlink_to(ROOT / "inventories/demo-healthy")
+    (ansible.path / "guard.yml").write_text(json.dumps([play]))
+    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"), "-e", f"midonet_replay={ansible.path}/cloud")
     assert ended.code == 2 and "zookeeper.disk" in ended.output, ended.output
-    assert [len(list(record.glob("hosts/zk*"))) for record in shop.records()] == [3, 3]
+    assert [len(list(record.glob("hosts/zk*"))) for record in ansible.records()] == [3, 3]
 
 
 @pytest.mark.parametrize(
     ("condition", "strategy", "said"), [("inventory_hostname == 'zk2'", "linear", "not with `when`"), (True, "free", "strategy: linear")]
 )
-def test_a_role_that_cannot_run_once_for_its_hosts_does_not_pass(shop, condition, strategy, said):
+def test_a_role_that_cannot_run_once_for_its_hosts_does_not_pass(ansible, condition, strategy, said):
     """In particular, it does not take over the outcome of the role before."""
     guard = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "when": condition}
     play = {"hosts": "zookeeper", "gather_facts": False, "strategy": strategy, "roles": ["midonet.diagnostics.cassandra", guard]}
-    (shop.path / "guard.yml").write_text(json.dumps([play]))
-    ended = shop.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"))
+    (ansible.path / "guard.yml").write_text(json.dumps([play]))
+    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"))
     assert ended.code == 2 and said in ended.output, ended.output

@@ -11,7 +11,7 @@ import shutil
 import pytest
 from real_records import unpack_demo
 
-from .shop import ROOT, Ended, Shop
+from .runner import ROOT, RunResult, AnsibleRunner
 
 EXAMPLES = re.findall(r"(?m)^ansible.* \S*(?:inventories/real|records/demo).*", (ROOT / "README.md").read_text())
 # By playbook or module: the exit code, and words of the answer.
@@ -26,12 +26,12 @@ ANSWERS = {
 }
 
 
-def run(shop: Shop, command: str) -> Ended:
-    if not (shop.path / "records").exists():
-        unpack_demo(shop.path / "records/demo")
-        (shop.path / "inventories").mkdir()
-        shutil.copy(ROOT / "inventories/real.yml", shop.path / "inventories")
-    return shop.run(*shlex.split(command), ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"), COLUMNS="100")
+def run(ansible: AnsibleRunner, command: str) -> RunResult:
+    if not (ansible.path / "records").exists():
+        unpack_demo(ansible.path / "records/demo")
+        (ansible.path / "inventories").mkdir()
+        shutil.copy(ROOT / "inventories/real.yml", ansible.path / "inventories")
+    return ansible.run(*shlex.split(command), ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"), COLUMNS="100")
 
 
 def test_each_example_has_an_answer() -> None:
@@ -40,9 +40,9 @@ def test_each_example_has_an_answer() -> None:
 
 @pytest.mark.newest_only
 @pytest.mark.parametrize("name", ANSWERS)
-def test_example(shop: Shop, name: str) -> None:
+def test_example(ansible: AnsibleRunner, name: str) -> None:
     [example] = [example for example in EXAMPLES if f"diagnostics.{name}" in example]
-    ended = run(shop, example)
+    ended = run(ansible, example)
     code, words = ANSWERS[name]
     assert ended.code == code, ended.output
     assert words in " ".join(ended.output.split())
@@ -51,19 +51,19 @@ def test_example(shop: Shop, name: str) -> None:
     if name == "trace":
         assert len(ended.output.splitlines()) <= 24
     if name == "compare":
-        traced = run(shop, next(line for line in ended.lines if "diagnostics.trace" in line))
+        traced = run(ansible, next(line for line in ended.lines if "diagnostics.trace" in line))
         assert (traced.code, "cannot reach" in " ".join(traced.output.split())) == (2, True), traced.output
 
 
-def test_one_table_has_all_hosts_and_says_what_is_missing(shop: Shop) -> None:
-    ended = run(shop, "ansible all -i inventories/real.yml -m midonet.diagnostics.zookeeper_info")
+def test_one_table_has_all_hosts_and_says_what_is_missing(ansible: AnsibleRunner) -> None:
+    ended = run(ansible, "ansible all -i inventories/real.yml -m midonet.diagnostics.zookeeper_info")
     assert [line.split()[0] for line in ended.lines] == ["asked", "compute1", "controller", "gw1", "?", "-v"]
     assert "standalone" in ended.lines[2]
     assert ended.lines[4].startswith("? compute1, gw1: ")
 
 
-def test_data_and_other_modules_are_shown_as_without_our_callback(shop: Shop) -> None:
+def test_data_and_other_modules_are_shown_as_without_our_callback(ansible: AnsibleRunner) -> None:
     ask = "ansible api -i inventories/real.yml -m"
-    assert '"mode": "standalone"' in run(shop, f"{ask} midonet.diagnostics.zookeeper_info -v").output
-    assert '"standalone"' in run(shop, f"{ask} midonet.diagnostics.zookeeper_info -a query=zookeeper.mode").output
-    assert "rc=3 >>\nproof" in run(shop, f"{ask} raw -a 'echo proof; exit 3'").output
+    assert '"mode": "standalone"' in run(ansible, f"{ask} midonet.diagnostics.zookeeper_info -v").output
+    assert '"standalone"' in run(ansible, f"{ask} midonet.diagnostics.zookeeper_info -a query=zookeeper.mode").output
+    assert "rc=3 >>\nproof" in run(ansible, f"{ask} raw -a 'echo proof; exit 3'").output

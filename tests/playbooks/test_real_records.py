@@ -11,7 +11,7 @@ import pytest
 from real_records import RealRecord, real_records
 
 from .in_process import InProcess
-from .shop import ROOT, Ended, Shop
+from .runner import ROOT, RunResult, AnsibleRunner
 
 pytestmark = pytest.mark.newest_only
 
@@ -29,7 +29,7 @@ def case_of(name: str, real: RealRecord) -> object:
     return pytest.param(real, id=name, marks=pytest.mark.xfail(bool(real.known_wrong), reason=real.known_wrong, strict=True))
 
 
-def assert_truth(real: RealRecord, record: Path, ended: Ended) -> None:
+def assert_truth(real: RealRecord, record: Path, ended: RunResult) -> None:
     screen = " ".join(ended.output.split())
     assert ended.code == real.exit, ended.output
     assert [words for words in real.says if words not in screen] == [], ended.output
@@ -51,9 +51,9 @@ def test_a_real_record_gets_its_truth(real: RealRecord, in_process: InProcess) -
 
 
 @pytest.mark.parametrize("real", ONE_OF_EACH_KIND.values(), ids=lambda real: f"{real.playbook}-{real.exit}")
-def test_the_playbook_tells_it_too(real: RealRecord, shop: Shop) -> None:
-    record = real.unpack(shop.path)
-    assert_truth(real, record, shop.run("ansible-playbook", *real.arguments(record), COLUMNS="400"))
+def test_the_playbook_tells_it_too(real: RealRecord, ansible: AnsibleRunner) -> None:
+    record = real.unpack(ansible.path)
+    assert_truth(real, record, ansible.run("ansible-playbook", *real.arguments(record), COLUMNS="400"))
 
 
 def test_every_record_has_a_truth() -> None:
@@ -66,36 +66,36 @@ def json_in(output: str) -> dict:
     return json.loads(output[output.index("{") :])
 
 
-def replay_a_drift(shop: Shop) -> None:
-    record = RECORDS["cloud-changed-while-cluster-down"].unpack(shop.path)
+def replay_a_drift(ansible: AnsibleRunner) -> None:
+    record = RECORDS["cloud-changed-while-cluster-down"].unpack(ansible.path)
     inventory = (ROOT / "inventories/real.yml").read_text().replace("    cassandra: {hosts: {controller: {}}}\n", "")
-    (shop.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
+    (ansible.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
 
 
-def test_the_proof_of_a_drift_shows_both_sides_of_that_object(shop: Shop, in_process: InProcess) -> None:
-    replay_a_drift(shop)
+def test_the_proof_of_a_drift_shows_both_sides_of_that_object(ansible: AnsibleRunner, in_process: InProcess) -> None:
+    replay_a_drift(ansible)
     in_process.play("troubleshoot", "--become")
-    causes = json.loads((shop.records()[-1] / "diagnosis.json").read_text())["causes"]
+    causes = json.loads((ansible.records()[-1] / "diagnosis.json").read_text())["causes"]
     [proof] = next(cause["prove"] for cause in causes if "203.0.113.22" in cause["title"])
-    sides = json_in(shop.run(*shlex.split(proof)).output)
+    sides = json_in(ansible.run(*shlex.split(proof)).output)
     [in_neutron], [in_midonet] = sides["neutron"], sides["midonets_copy"]
     assert in_neutron["id"] == in_midonet["id"]
     assert in_neutron["port_id"] != in_midonet["port_id"]
 
 
-def test_the_proof_of_a_wrong_binding_has_only_the_state_of_the_port(shop: Shop) -> None:
-    replay_a_drift(shop)
+def test_the_proof_of_a_wrong_binding_has_only_the_state_of_the_port(ansible: AnsibleRunner) -> None:
+    replay_a_drift(ansible)
     ask = ("ansible", "controller", "-i", "fleet.yml", "-m", "midonet.diagnostics.topology_info", "-a")
-    bound = json_in(shop.run(*ask, "query=topology.ports[?interface]|[0]").output)["result"]
-    result = json_in(shop.run(*ask, f"port={bound['id']}").output)
+    bound = json_in(ansible.run(*ask, "query=topology.ports[?interface]|[0]").output)["result"]
+    result = json_in(ansible.run(*ask, f"port={bound['id']}").output)
     port = result.pop("port")
     assert result == {"changed": False}
     assert set(port) == {"admin_up", "active", "bound_to", "bindings"}
     assert port["bindings"] == [f"{bound['interface']} on {port['bound_to']}: port {bound['id']}"]
 
 
-def test_no_repair_is_made_from_a_record(shop: Shop) -> None:
-    replay_a_drift(shop)
-    ended = shop.play("repair", "-e", "midonet_repair=addresses", "-e", "midonet_object=all")
+def test_no_repair_is_made_from_a_record(ansible: AnsibleRunner) -> None:
+    replay_a_drift(ansible)
+    ended = ansible.play("repair", "-e", "midonet_repair=addresses", "-e", "midonet_object=all")
     assert ended.code == 4
     assert "needs the real hosts" in ended.output

@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from .shop import ROOT, Shop
+from .runner import ROOT, AnsibleRunner
 
 NO_GROUPS = "all: {children: {web: {hosts: {w1: }}}}"
 
@@ -48,31 +48,31 @@ def test_options(in_process, name, value, said):
         ("watch", "midonet_compute_group=nova", "the group nova is not in the inventory"),
     ],
 )
-def test_a_wrong_option_ends_the_playbook_with_one_line(shop, playbook, option, said):
-    ended = shop.play(playbook, "-e", option)
+def test_a_wrong_option_ends_the_playbook_with_one_line(ansible, playbook, option, said):
+    ended = ansible.play(playbook, "-e", option)
     assert (ended.code, len(ended.lines)) == (4, 1), ended.output
     assert ended.lines[0].startswith("ERROR: ")
     assert said in ended.lines[0]
-    assert not shop.records()
+    assert not ansible.records()
 
 
 @pytest.mark.parametrize(("inventory", "arguments"), [("all: {hosts: {}}", []), (NO_GROUPS, ["--limit", "w1"])])
-def test_inventories(shop, inventory, arguments):
-    (shop.path / "fleet.yml").write_text(inventory)
-    ended = shop.play("troubleshoot", *arguments)
+def test_inventories(ansible, inventory, arguments):
+    (ansible.path / "fleet.yml").write_text(inventory)
+    ended = ansible.play("troubleshoot", *arguments)
     assert ended.code == 4, ended.output
     assert "no host in any of the groups" in ended.output
 
 
-def test_a_limit_that_leaves_no_host_of_ours(shop):
-    (shop.path / "fleet.yml").write_text("all: {children: {web: {hosts: {w1: }}, compute: {hosts: {c1: }}}}")
-    ended = shop.play("troubleshoot", "--limit", "w1")
+def test_a_limit_that_leaves_no_host_of_ours(ansible):
+    (ansible.path / "fleet.yml").write_text("all: {children: {web: {hosts: {w1: }}, compute: {hosts: {c1: }}}}")
+    ended = ansible.play("troubleshoot", "--limit", "w1")
     assert ended.code == 4
     assert "--limit w1 matches no host in the groups" in ended.output
 
 
-def test_a_limit_that_matches_nothing(shop):
-    assert shop.play("troubleshoot", "--limit", "nosuch").code == 1
+def test_a_limit_that_matches_nothing(ansible):
+    assert ansible.play("troubleshoot", "--limit", "nosuch").code == 1
 
 
 @pytest.mark.parametrize(
@@ -125,8 +125,8 @@ def test_records(in_process, playbook, variables, said):
     assert said in in_process.refusal(playbook, variables)
 
 
-def test_a_missing_record_ends_the_playbook(shop):
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse")
+def test_a_missing_record_ends_the_playbook(ansible):
+    ended = ansible.run("ansible-playbook", "midonet.diagnostics.analyse")
     assert ended.code == 4, ended.output
     assert "no record specified" in ended.output
 
@@ -146,8 +146,8 @@ def test_records_to_compare(in_process, name, said):
 @pytest.mark.parametrize(
     ("option", "said"), [("midonet_before=nowhere", "nowhere does not exist"), ("ansible_connection=nosuch", "nosuch")]
 )
-def test_what_cannot_be_compared_is_no_finding(shop, option, said):
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.compare", "-e", option)
+def test_what_cannot_be_compared_is_no_finding(ansible, option, said):
+    ended = ansible.run("ansible-playbook", "midonet.diagnostics.compare", "-e", option)
     assert ended.code not in (0, 2), ended.output
     assert said in ended.output
 
@@ -168,19 +168,19 @@ def test_options_of_a_role_alone(in_process, name, value, said):
 
 @pytest.mark.slow
 def test_debug_is_refused(tmp_path):
-    shop = Shop(tmp_path)  # Ansible prints from its first import on
-    ended = shop.play("troubleshoot", ANSIBLE_DEBUG="1")
+    ansible = AnsibleRunner(tmp_path)  # Ansible prints from its first import on
+    ended = ansible.play("troubleshoot", ANSIBLE_DEBUG="1")
     assert ended.code == 4
     assert "ANSIBLE_DEBUG prints host output" in ended.output
-    assert not shop.records()
+    assert not ansible.records()
 
 
-def test_what_ansible_cannot_do_is_no_finding(shop):
+def test_what_ansible_cannot_do_is_no_finding(ansible):
     """The task that opens the record fails before our code begins, which Ansible ends with 2 by itself."""
-    ended = shop.play("troubleshoot", "-e", "ansible_connection=nosuch")
+    ended = ansible.play("troubleshoot", "-e", "ansible_connection=nosuch")
     assert ended.code not in (0, 2), ended.output
     assert "nosuch" in ended.output
-    assert not shop.records()
+    assert not ansible.records()
 
 
 @pytest.mark.parametrize(
@@ -191,30 +191,30 @@ def test_what_ansible_cannot_do_is_no_finding(shop):
         ("gather", "ansible_become_method=nosuch"),
     ],
 )
-def test_a_fleet_of_which_no_host_can_be_asked_is_no_finding(shop, playbook, option):
-    ended = shop.play(playbook, "--become", "-e", option)
+def test_a_fleet_of_which_no_host_can_be_asked_is_no_finding(ansible, playbook, option):
+    ended = ansible.play(playbook, "--become", "-e", option)
     assert ended.code not in (0, 2), ended.output
     assert "Ansible could not query any host: " in ended.output
 
 
 @pytest.mark.parametrize("more", [[], ["--tags", "overlay"]])
-def test_without_a_record_nothing_is_judged(shop, more):
-    ended = shop.play("smoke", "--skip-tags", "always", *more)
+def test_without_a_record_nothing_is_judged(ansible, more):
+    ended = ansible.play("smoke", "--skip-tags", "always", *more)
     assert ended.code not in (0, 2), ended.output
     assert "no record was opened" in ended.output
 
 
-def test_half_an_inventory_is_refused(shop):
-    (shop.path / "broken.yml").write_text("all: {children: {compute: {hosts: {c3: }}")
-    ended = shop.play("gather", "-i", "broken.yml", ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"))
+def test_half_an_inventory_is_refused(ansible):
+    (ansible.path / "broken.yml").write_text("all: {children: {compute: {hosts: {c3: }}")
+    ended = ansible.play("gather", "-i", "broken.yml", ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"))
     assert ended.code not in (0, 2), ended.output
     assert "broken.yml" in ended.output
-    assert not shop.records()
+    assert not ansible.records()
 
 
 @pytest.mark.parametrize("task", ["Show the results of its checks", "End the play", "Set the exit code"])
-def test_nothing_is_begun_in_the_middle(shop, task):
+def test_nothing_is_begun_in_the_middle(ansible, task):
     """Ansible gathers facts if it starts at the first task of a play, so the host needs a Python."""
-    ended = shop.play("troubleshoot", "--start-at-task", task, "--limit", "c1", "-e", f"ansible_python_interpreter={sys.executable}")
+    ended = ansible.play("troubleshoot", "--start-at-task", task, "--limit", "c1", "-e", f"ansible_python_interpreter={sys.executable}")
     assert ended.code not in (0, 2), ended.output
     assert "record" in ended.output

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import requirements
 
-from .shop import COLLECTIONS, ROOT
+from .runner import COLLECTIONS, ROOT
 
 LINES = re.findall(r"(?m)^[^#\n].*", (ROOT / "meta/requirements.txt").read_text())
 NAMES = tuple(line.partition(">=")[0] for line in LINES)

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .shop import ROOT, ForkServers, Shop
+from .runner import ROOT, ForkServers, AnsibleRunner
 
 pytestmark = pytest.mark.newest_only
 
@@ -26,14 +26,14 @@ OLDER = "/0/diagnosis.json"  # records/*/diagnosis.json also matches earlier run
 @pytest.fixture(scope="module")
 def record(tmp_path_factory: pytest.TempPathFactory, fork_servers: ForkServers) -> Path:
     """The demo's record, analysed with all the example rules."""
-    shop = Shop(tmp_path_factory.mktemp("results"), fork_servers)
-    shutil.copytree(ROOT / "inventories" / "demo-record", shop.path / "record")
+    ansible = AnsibleRunner(tmp_path_factory.mktemp("results"), fork_servers)
+    shutil.copytree(ROOT / "inventories" / "demo-record", ansible.path / "record")
     rules = EXAMPLES / "rules"
     given = [f"midonet_waivers={rules / 'waivers.yml'}", f"midonet_check_paths={rules / 'site-checks.yml'}", f"@{rules / 'thresholds.yml'}"]
     options = [word for one in ("midonet_record=record", *given) for word in ("-e", one)]
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.analyse", *options)
+    ended = ansible.run("ansible-playbook", "midonet.diagnostics.analyse", *options)
     assert ended.code == 2, ended.output
-    return shop.path / "record"
+    return ansible.path / "record"
 
 
 def test_own_rules(record: Path) -> None:

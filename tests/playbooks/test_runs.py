@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .shop import ROOT, Shop
+from .runner import ROOT, AnsibleRunner
 
 DERIVED = ("diagnosis.json", "findings", "report.html", "report.md", "affected.csv", "junit.xml", "screen.txt")
 
@@ -35,10 +35,10 @@ def faulty_run(tmp_path_factory):
 
     It has a Python of its own, so that sets have another order in the runs that read its record.
     """
-    shop = Shop(tmp_path_factory.mktemp("run"))
-    ended = shop.play("troubleshoot")
+    ansible = AnsibleRunner(tmp_path_factory.mktemp("run"))
+    ended = ansible.play("troubleshoot")
     assert ended.code == 2, ended.output
-    return shop.path / "records"
+    return ansible.path / "records"
 
 
 @pytest.fixture
@@ -58,15 +58,15 @@ def test_judging_again_gives_the_same(in_process, judged):
     assert (record / "diagnosis.json").read_bytes() == before
 
 
-def test_nobody_has_to_read_to_the_end(shop, judged):
+def test_nobody_has_to_read_to_the_end(ansible, judged):
     """`… | head -1`: the run goes on without its reader, and its exit code is the verdict."""
-    (record,) = shop.records()
+    (record,) = ansible.records()
     analyse = ("ansible-playbook", "midonet.diagnostics.analyse", "-vv", "-e", f"midonet_record={record}")
-    with shop.start(*analyse) as process:
+    with ansible.start(*analyse) as process:
         assert process.stdout.readline()
         process.stdout.close()
         assert process.wait(120) == 2
-    with Path("/dev/full").open("wb") as full, shop.start(*analyse, stdout=full) as process:
+    with Path("/dev/full").open("wb") as full, ansible.start(*analyse, stdout=full) as process:
         assert process.wait(120) == 2
 
 
@@ -101,21 +101,21 @@ def test_a_record_to_give_away(in_process, judged):
 
 
 @pytest.mark.representative
-def test_two_records(shop, judged):
+def test_two_records(ansible, judged):
     """The same fleet a second time is no news; what broke since is, and ends with 2."""
-    (record,) = shop.records()
+    (record,) = ansible.records()
     later = record.parent / "later"
     shutil.copytree(record, later)
     compare = ("ansible-playbook", "midonet.diagnostics.compare", "-e", f"midonet_before={record}", "-e", f"midonet_after={later}")
     compare += ("-e", "midonet_accept_incomplete=true")  # this fleet's records have no rules
-    ended = shop.run(*compare)
+    ended = ansible.run(*compare)
     assert ended.code == 0, ended.output
     told = json.loads((later / "comparison.json").read_text())
     assert told["causes"]["still"]
     assert not told["causes"]["new"]
     assert not (record / "comparison.json").exists()
     shutil.rmtree(record / "hosts" / "z1")
-    ended = shop.run(*compare)
+    ended = ansible.run(*compare)
     assert ended.code == 2, ended.output
     assert re.search(r"(?m)^\d+ new causes? since", ended.output)  # how many depends on the machine that plays the hosts
 
@@ -135,27 +135,27 @@ def test_the_printed_command_confirms_a_fix(in_process):
     assert "fixed: zk2: ZooKeeper's data disk /var/lib/zookeeper" in ended.output
 
 
-def test_slices_of_a_run(shop, judged):
+def test_slices_of_a_run(ansible, judged):
     """Two halves of a record, one of them as an archive, give the diagnosis of the whole."""
-    (record,) = shop.records()
-    halves = [shop.path / name for name in ("first", "second")]
+    (record,) = ansible.records()
+    halves = [ansible.path / name for name in ("first", "second")]
     manifest = json.loads((record / "manifest.json").read_text())
     for half, mine in zip(halves, (("c1", "c2"), ("g1", "z1", "a1")), strict=True):
         (half / "hosts").mkdir(parents=True)
         (half / "manifest.json").write_text(json.dumps({**manifest, "hosts": {host: manifest["hosts"][host] for host in mine}}))
         for host in mine:
             shutil.copytree(record / "hosts" / host, half / "hosts" / host)
-    shutil.make_archive(str(halves[1]), "gztar", shop.path, "second")
-    ended = shop.run("ansible-playbook", "midonet.diagnostics.merge", "-e", "midonet_records=first,second.tar.gz")
+    shutil.make_archive(str(halves[1]), "gztar", ansible.path, "second")
+    ended = ansible.run("ansible-playbook", "midonet.diagnostics.merge", "-e", "midonet_records=first,second.tar.gz")
     assert ended.code == 2, ended.output
-    merged = next(path for path in shop.records() if path != record)
+    merged = next(path for path in ansible.records() if path != record)
     whole, mine = (json.loads((path / "diagnosis.json").read_text().replace(path.name, "NAME")) for path in (record, merged))
     assert mine == {**whole, "causes": [{**cause, "since": whole["times"]["started"]} for cause in whole["causes"]]}
 
 
-def test_the_screen_comes_again_after_the_recap(shop, judged):
-    (record,) = shop.records()
-    ended = shop.run(
+def test_the_screen_comes_again_after_the_recap(ansible, judged):
+    (record,) = ansible.records()
+    ended = ansible.run(
         "ansible-playbook",
         "midonet.diagnostics.analyse",
         "-e",
@@ -166,28 +166,28 @@ def test_the_screen_comes_again_after_the_recap(shop, judged):
     assert "Diagnosis" in ended.output.partition("PLAY RECAP")[2]
 
 
-def test_a_limit_and_tags(shop):
+def test_a_limit_and_tags(ansible):
     """No host is marked as failed but one that the verdict is about."""
     replayed = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-record'}", "-i", str(ROOT / "inventories" / "demo"))
     limit = ("--limit", "compute1,compute2,compute3", "--tags", "underlay")
-    ended = shop.run(
+    ended = ansible.run(
         "ansible-playbook", "midonet.diagnostics.smoke", *replayed, *limit, ANSIBLE_STDOUT_CALLBACK="default", ANSIBLE_NOCOLOR="1"
     )
     assert ended.code == 2
     assert re.findall(r"^(\w+) .*(?:failed|unreachable)=1", ended.output, re.MULTILINE) == ["compute2"], ended.output
-    (record,) = shop.records()
+    (record,) = ansible.records()
     manifest = json.loads((record / "manifest.json").read_text())
     assert list(manifest["hosts"]) == ["compute1", "compute2", "compute3"]
     assert manifest["roles"] == ["underlay", "report"]
     assert manifest["finished"]
 
 
-def test_a_host_in_two_groups_is_asked_once(shop):
-    ended = shop.play("gather", "-vv", "--limit", "z1")
+def test_a_host_in_two_groups_is_asked_once(ansible):
+    ended = ansible.play("gather", "-vv", "--limit", "z1")
     assert ended.code == 0, ended.output
     asked = [line for line in ended.lines if line.startswith("ok: z1: Run the host's job")]
     assert len(asked) == 2, "once in each round"
-    (record,) = shop.records()
+    (record,) = ansible.records()
     assert not (record / "diagnosis.json").exists()
     assert json.loads((record / "manifest.json").read_text())["hosts"]["z1"]["groups"] == ["zookeeper", "cassandra"]
 
@@ -207,68 +207,68 @@ def test_a_recorded_fleet(in_process, judged):
         assert {path.name: path.read_text() for path in (record / "hosts" / name).glob("*.evidence")} == before
 
 
-def test_a_host_that_ansible_cannot_ask(shop):
-    fleet = yaml.safe_load((shop.path / "fleet.yml").read_text())
+def test_a_host_that_ansible_cannot_ask(ansible):
+    fleet = yaml.safe_load((ansible.path / "fleet.yml").read_text())
     fleet["all"]["children"]["compute"]["hosts"]["c2"] = {"ansible_host": "{{ nothing_of_this_name }}"}
-    (shop.path / "fleet.yml").write_text(yaml.safe_dump(fleet))
-    ended = shop.play("smoke", "--limit", "c1,c2", "--tags", "underlay")
+    (ansible.path / "fleet.yml").write_text(yaml.safe_dump(fleet))
+    ended = ansible.play("smoke", "--limit", "c1,c2", "--tags", "underlay")
     assert ended.code in (0, 2), ended.output
-    (record,) = shop.records()
+    (record,) = ansible.records()
     told = json.loads((record / "hosts" / "c2" / "host.json").read_text())
     assert told["state"] == "not_reached"
     assert "nothing_of_this_name" in told["reason"]
 
 
 @pytest.mark.representative
-def test_a_role_alone(shop):
-    (shop.path / "role.yml").write_text(ROLE)
+def test_a_role_alone(ansible):
+    (ansible.path / "role.yml").write_text(ROLE)
     hosts = {"zk2": {"midonet_replay": str(ROOT / "inventories" / "demo-record")}}
-    (shop.path / "web.yml").write_text(
+    (ansible.path / "web.yml").write_text(
         json.dumps({"all": {"children": {"web": {"hosts": hosts}}, "vars": {"ansible_connection": "local"}}})
     )
-    ended = shop.run("ansible-playbook", "-i", "web.yml", "role.yml")
+    ended = ansible.run("ansible-playbook", "-i", "web.yml", "role.yml")
     assert ended.code == 0, ended.output
-    findings = json.loads((shop.path / "findings.json").read_text())
+    findings = json.loads((ansible.path / "findings.json").read_text())
     assert {finding["host"] for finding in findings} == {"zk2", ""}
     assert any(finding["status"] == "fail" for finding in findings)
     assert re.search(r"^ 1  zk2: .*/var/lib/zookeeper.*\n(.*\n)*    fix Free space on", ended.output, re.MULTILINE), ended.output
-    ended = shop.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fail")
+    ended = ansible.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fail")
     assert ended.code == 2, ended.output
     assert "; fix: " in ended.output
 
 
-def test_a_role_prints_commands_with_the_login_of_its_play(shop):
+def test_a_role_prints_commands_with_the_login_of_its_play(ansible):
     play = {"hosts": "zk2", "gather_facts": False, "become": True, "remote_user": "ops", "roles": ["midonet.diagnostics.zookeeper"]}
-    (shop.path / "guard.yml").write_text(json.dumps([play]))
+    (ansible.path / "guard.yml").write_text(json.dumps([play]))
     variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "inventories" / "demo-record")}
-    (shop.path / "servers.yml").write_text(json.dumps({"zookeeper": {"hosts": {"zk2": None}, "vars": variables}}))
-    ended = shop.run("ansible-playbook", "-i", "servers.yml", "guard.yml")
+    (ansible.path / "servers.yml").write_text(json.dumps({"zookeeper": {"hosts": {"zk2": None}, "vars": variables}}))
+    ended = ansible.run("ansible-playbook", "-i", "servers.yml", "guard.yml")
     assert "ansible zk2 -i servers.yml --user ops --become -m" in ended.output, ended.output
 
 
 @pytest.mark.newest_only
-def test_a_guard_does_not_count_on_a_member_in_maintenance(shop):
+def test_a_guard_does_not_count_on_a_member_in_maintenance(ansible):
     play = {"hosts": "zookeeper", "gather_facts": False, "roles": ["midonet.diagnostics.zookeeper"]}
-    (shop.path / "guard.yml").write_text(json.dumps([play]))
+    (ansible.path / "guard.yml").write_text(json.dumps([play]))
     groups = {"zookeeper": {"hosts": dict.fromkeys(["zk1", "zk2", "zk3"])}, "repair": {"hosts": {"zk3": None}}}
     variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "inventories" / "demo-healthy")}
-    (shop.path / "servers.yml").write_text(json.dumps({"all": {"children": groups, "vars": variables}}))
-    ended = shop.run("ansible-playbook", "-i", "servers.yml", "guard.yml", "-e", "zookeeper_fail_on=fail midonet_maintenance=repair,zk9")
+    (ansible.path / "servers.yml").write_text(json.dumps({"all": {"children": groups, "vars": variables}}))
+    ended = ansible.run("ansible-playbook", "-i", "servers.yml", "guard.yml", "-e", "zookeeper_fail_on=fail midonet_maintenance=repair,zk9")
     assert ended.code == 2, ended.output
     assert set(re.findall(r"zk3 \(in the same group as (\w+)\) is out of service", ended.output)) == {"zk1", "zk2"}, ended.output
     assert "no host of the inventory matches zk9" in ended.output
 
 
-def test_a_wrong_option_of_a_role_alone(shop):
-    (shop.path / "role.yml").write_text(ROLE)
-    (shop.path / "web.yml").write_text("all: {children: {web: {hosts: {w1: }}}, vars: {ansible_connection: local}}")
-    ended = shop.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fial")
+def test_a_wrong_option_of_a_role_alone(ansible):
+    (ansible.path / "role.yml").write_text(ROLE)
+    (ansible.path / "web.yml").write_text("all: {children: {web: {hosts: {w1: }}}, vars: {ansible_connection: local}}")
+    ended = ansible.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fial")
     assert ended.code == 2, ended.output
     assert "zookeeper_fail_on=fial is not one of fail, warn, never" in ended.output
 
 
-def test_facts_among_those_of_ansible(shop):
-    (shop.path / "facts.yml").write_text(
+def test_facts_among_those_of_ansible(ansible):
+    (ansible.path / "facts.yml").write_text(
         "- hosts: c1\n"
         "  vars:\n"
         "    ansible_facts_modules: [midonet.diagnostics.midonet_facts]\n"
@@ -276,7 +276,7 @@ def test_facts_among_those_of_ansible(shop):
         "  tasks:\n"
         "    - ansible.builtin.assert: {that: \"'lo' in ansible_facts.midonet.links | map(attribute='name')\"}\n"
     )
-    ended = shop.run("ansible-playbook", "-i", "fleet.yml", "facts.yml")
+    ended = ansible.run("ansible-playbook", "-i", "fleet.yml", "facts.yml")
     assert ended.code == 0, ended.output
 
 

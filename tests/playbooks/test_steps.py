@@ -19,7 +19,7 @@ from nova_edits import READER, record_with, replaced
 from real_records import real_records
 
 from .in_process import InProcess
-from .shop import ROOT, Ended
+from .runner import ROOT, RunResult
 
 pytestmark = pytest.mark.newest_only
 
@@ -31,7 +31,7 @@ WRONG_NAT = replaced(READER, "topology.nsdb", r'"nw_(start|end)":"10.0.1.11"', r
 ERRORS = pytest.mark.parametrize("error", [RuntimeError("planted"), RecordError("planted")], ids=["crash", "full disk"])
 
 
-def replay(in_process: InProcess, source: Path, playbook: str, *options: str) -> Ended:
+def replay(in_process: InProcess, source: Path, playbook: str, *options: str) -> RunResult:
     """Run a playbook on the hosts of a record."""
     record = Record.open(source)
     groups = ("api", "zookeeper", "cassandra", "gateway", "compute")
@@ -40,7 +40,7 @@ def replay(in_process: InProcess, source: Path, playbook: str, *options: str) ->
     return in_process.play(playbook, "-e", " ".join([f"midonet_replay={source}", *options]))
 
 
-def trace(in_process: InProcess, *options: str) -> Ended:
+def trace(in_process: InProcess, *options: str) -> RunResult:
     source = real_records()["healthy-trace-bridged"].unpack(in_process.path)
     return replay(in_process, source, "trace", "midonet_from=10.0.0.11", "midonet_to=10.0.0.12", *options)
 

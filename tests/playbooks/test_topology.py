@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of
 from real_records import real_records
 
-from .shop import ROOT
+from .runner import ROOT
 
 NSDB = "topology.nsdb"
 ROUTER = "0df2aaaa-0000-4000-8000-000000000001"
@@ -73,16 +73,16 @@ def test_a_router_that_is_not_read_again_is_not_fixed(in_process, cloud):
     assert "not checked again" in ended.output and "fixed: " not in ended.output, ended.output
 
 
-def test_a_role_reads_nsdb_too(shop, cloud):
-    (shop.path / "role.yml").write_text(ROLE)
-    ended = shop.run("ansible-playbook", "role.yml", *cloud, "-e", "topology_fail_on=fail")
+def test_a_role_reads_nsdb_too(ansible, cloud):
+    (ansible.path / "role.yml").write_text(ROLE)
+    ended = ansible.run("ansible-playbook", "role.yml", *cloud, "-e", "topology_fail_on=fail")
     assert "only-in-nsdb" in ended.output, ended.output
 
 
 @pytest.mark.parametrize(("host", "source"), [("zk1", "nsdb"), ("api1", "api")])
-def test_a_module_asks_the_api_only_if_nsdb_fails(shop, cloud, host, source):
+def test_a_module_asks_the_api_only_if_nsdb_fails(ansible, cloud, host, source):
     module = ("-m", "midonet.diagnostics.topology_info", "-a", "query=topology.origin.source")
-    ended = shop.run("ansible", host, *cloud, *module)
+    ended = ansible.run("ansible", host, *cloud, *module)
     assert f'"result": "{source}"' in ended.output and "about" not in ended.output, ended.output
 
 
@@ -90,17 +90,17 @@ def test_a_module_asks_the_api_only_if_nsdb_fails(shop, cloud, host, source):
 @pytest.mark.parametrize(
     ("runner", "arguments", "code", "words"),
     [
-        ("shop", ["compare"], 2, "Only the virtual topology was compared"),
+        ("ansible", ["compare"], 2, "Only the virtual topology was compared"),
         ("in_process", ["compare", "-e", "midonet_since=2h"], 4, "The oldest possible time is 16:14:"),
         ("in_process", ["trace", "-e", "midonet_from=external midonet_to=203.0.113.22"], 4, "let icmp from the outside to web2 pass"),
     ],
 )
 @pytest.mark.slow
 def test_a_time_takes_the_place_of_the_earlier_record(request, runner, arguments, code, words):
-    shop = request.getfixturevalue(runner)
-    record = real_records()["past-five-faults"].unpack(shop.path)
+    ansible = request.getfixturevalue(runner)
+    record = real_records()["past-five-faults"].unpack(ansible.path)
     inventory = {group: {"hosts": dict.fromkeys(Record.open(record).hosts_in(group))} for group in ("api", "zookeeper", "compute")}
-    (shop.path / "fleet.yml").write_text(json.dumps(inventory))
+    (ansible.path / "fleet.yml").write_text(json.dumps(inventory))
     playbook, *more = arguments
-    ended = shop.play(playbook, "-e", f"midonet_replay={record} midonet_since=12m", *more)
+    ended = ansible.play(playbook, "-e", f"midonet_replay={record} midonet_since=12m", *more)
     assert ended.code == code and words in " ".join(ended.output.split()), ended.output

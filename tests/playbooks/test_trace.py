@@ -26,7 +26,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from recorded_cloud import uuid
 
 from .in_process import InProcess
-from .shop import Ended, Shop
+from .runner import RunResult, AnsibleRunner
 
 # The variant, the question, and the words that name the deciding object.
 FAULTS = [
@@ -50,7 +50,7 @@ def question(words: str) -> dict[str, str]:
     return dict(zip(("midonet_from", "midonet_to", "midonet_service"), words.split(), strict=False))
 
 
-def screen(ended: Ended) -> str:
+def screen(ended: RunResult) -> str:
     return " ".join(ended.output.split())
 
 
@@ -115,8 +115,8 @@ def test_locate(variant: str, vm: str, code: int, words: list[str], in_process: 
     ],
 )
 @pytest.mark.representative
-def test_the_playbooks_read_a_record(playbook: str, variables: dict[str, str], code: int, words: str, shop: Shop) -> None:
-    ended = shop.play(playbook, "-e", json.dumps(record_of("no-default-route", shop.path) | variables), COLUMNS="400")
+def test_the_playbooks_read_a_record(playbook: str, variables: dict[str, str], code: int, words: str, ansible: AnsibleRunner) -> None:
+    ended = ansible.play(playbook, "-e", json.dumps(record_of("no-default-route", ansible.path) | variables), COLUMNS="400")
     assert (ended.code, words in screen(ended)) == (code, True), ended.output
 
 
@@ -169,12 +169,12 @@ def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, s
 
 
 @pytest.mark.newest_only
-def test_without_neutron_and_the_first_api_host_the_tables_are_searched(shop: Shop) -> None:
+def test_without_neutron_and_the_first_api_host_the_tables_are_searched(ansible: AnsibleRunner) -> None:
     dead = "{ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_port: 1}"
-    (shop.path / "fleet.yml").write_text(f"all: {{children: {{api: {{hosts: {{a1: {dead}, a2: {{ansible_connection: local}} }} }} }} }}")
+    (ansible.path / "fleet.yml").write_text(f"all: {{children: {{api: {{hosts: {{a1: {dead}, a2: {{ansible_connection: local}} }} }} }} }}")
     bodies = {path: [] if path.startswith("/neutron/") else body for path, body in recorded_cloud.listings().items()}
-    with api(shop.path, bodies):
-        ended = shop.play("trace", "-e", json.dumps(question("10.0.1.30 10.0.2.11 tcp/22")), COLUMNS="400")
+    with api(ansible.path, bodies):
+        ended = ansible.play("trace", "-e", json.dumps(question("10.0.1.30 10.0.2.11 tcp/22")), COLUMNS="400")
     assert "The virtual topology stops this traffic" in screen(ended), ended.output
     assert "Callback dispatch" not in ended.output
 

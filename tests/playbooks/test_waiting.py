@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 
-from .shop import ROOT
+from .runner import ROOT
 
 DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 
@@ -60,13 +60,13 @@ def test_smoke_does_not_wait_for_a_host_that_refuses_it(in_process):
 
 
 @pytest.mark.representative
-def test_ctrl_c_ends_a_watch_with_what_was_seen(shop):
+def test_ctrl_c_ends_a_watch_with_what_was_seen(ansible):
     arguments = ("-i", "fleet.yml", "--limit", "z1", "-e", "midonet_skip_evidence=cassandra.*,agent.*")
-    with shop.start("ansible-playbook", "midonet.diagnostics.watch", *arguments) as process:
-        while not any("underlay.watch" in path.read_text() for path in shop.path.glob("records/*/hosts/z1/underlay.evidence")):
+    with ansible.start("ansible-playbook", "midonet.diagnostics.watch", *arguments) as process:
+        while not any("underlay.watch" in path.read_text() for path in ansible.path.glob("records/*/hosts/z1/underlay.evidence")):
             assert process.poll() is None, process.stdout.read()
             time.sleep(0.5)
         os.killpg(process.pid, signal.SIGINT)
         output = process.communicate(timeout=240)[0].decode()
     assert process.returncode == 2 and "Diagnosis" in output.partition("interrupted")[2], output
-    assert "zookeeper - " in (shop.records()[0] / "hosts/z1/underlay.evidence").read_text()
+    assert "zookeeper - " in (ansible.records()[0] / "hosts/z1/underlay.evidence").read_text()

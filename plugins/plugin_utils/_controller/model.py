@@ -37,7 +37,7 @@ OTHER_HOST = "other_host"
 LAST_ERROR = "log"
 OBSTACLE = "obstacle"
 
-# Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transits.py).
+# Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transitional_states.py).
 TRANSIT = "transit"
 
 # Among the values of an unconfirmed finding (run/confirmation): "gone", "overtaken" by a change, or "unsettled" if it may be a fault.

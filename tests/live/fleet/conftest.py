@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from .ground import Ground, missing
+from .ssh_fleet import SshFleet, missing
 from .population import CANARY, population
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -28,7 +28,7 @@ def ansibles() -> list[Path]:
 
 
 @dataclass(frozen=True)
-class Ended:
+class RunResult:
     """How a run ended."""
 
     code: int
@@ -36,13 +36,13 @@ class Ended:
     seconds: float
 
 
-class Shop:
+class AnsibleRunner:
     """A directory to work in: everything that a run writes on the controller is somewhere below it."""
 
-    def __init__(self, ground: Ground, path: Path) -> None:
-        self.ground, self.path = ground, path
+    def __init__(self, fleet: SshFleet, path: Path) -> None:
+        self.fleet, self.path = fleet, path
         path.mkdir(parents=True, exist_ok=True)
-        (path / "fleet.json").write_text(json.dumps(ground.inventory()))
+        (path / "fleet.json").write_text(json.dumps(fleet.inventory()))
 
     def environment(self, **more: str) -> dict[str, str]:
         return {
@@ -60,20 +60,20 @@ class Shop:
         """Start one of Ansible's programs where the hosts are reached from; in a process group of its own."""
         command = [str((ansible or ansibles()[0]) / program), "-i", "fleet.json", *arguments]
         return subprocess.Popen(
-            ["ip", "netns", "exec", self.ground.controller, *command],
+            ["ip", "netns", "exec", self.fleet.controller, *command],
             cwd=self.path, env=self.environment(**environment), start_new_session=True,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         )  # fmt: skip
 
-    def run(self, program: str, *arguments: str, ansible: Path | None = None, **environment: str) -> Ended:
+    def run(self, program: str, *arguments: str, ansible: Path | None = None, **environment: str) -> RunResult:
         began = time.monotonic()
         process = self.start(program, *arguments, ansible=ansible, **environment)
         output, _ = process.communicate(timeout=180)
         text = output.decode("utf-8", "replace")
         (self.path / f"output-{time.time()}.txt").write_text(text)
-        return Ended(process.returncode, text, time.monotonic() - began)
+        return RunResult(process.returncode, text, time.monotonic() - began)
 
-    def play(self, name: str, *arguments: str, **more: str) -> Ended:
+    def play(self, name: str, *arguments: str, **more: str) -> RunResult:
         return self.run("ansible-playbook", f"midonet.diagnostics.{name}", *arguments, **more)  # type: ignore[arg-type]
 
     def records(self) -> list[Path]:
@@ -92,17 +92,17 @@ class Shop:
 
 
 @pytest.fixture(scope="session")
-def ground() -> Iterator[Ground]:
+def fleet() -> Iterator[SshFleet]:
     if why := missing():
         pytest.skip(why)
-    ground = Ground(population(PYTHON))
+    fleet = SshFleet(population(PYTHON))
     try:
-        ground.up()
-        yield ground
+        fleet.up()
+        yield fleet
     finally:
-        ground.down()
+        fleet.down()
 
 
 @pytest.fixture
-def shop(ground: Ground, tmp_path: Path) -> Shop:
-    return Shop(ground, tmp_path)
+def ansible(fleet: SshFleet, tmp_path: Path) -> AnsibleRunner:
+    return AnsibleRunner(fleet, tmp_path)

@@ -8,14 +8,14 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 
-from .conftest import Shop, ansibles
-from .ground import NETWORK
+from .conftest import AnsibleRunner, ansibles
+from .ssh_fleet import NETWORK
 
 WRITES = {"ANSIBLE_CALLBACKS_ENABLED": "junit,tree", "ANSIBLE_LOG_PATH": "ansible.log"}
 
 
-def writing(shop: Shop) -> dict[str, str]:
-    return {**WRITES, "ANSIBLE_CALLBACK_TREE_DIR": str(shop.path / "tree"), "JUNIT_OUTPUT_DIR": str(shop.path / "junit")}
+def writing(ansible: AnsibleRunner) -> dict[str, str]:
+    return {**WRITES, "ANSIBLE_CALLBACK_TREE_DIR": str(ansible.path / "tree"), "JUNIT_OUTPUT_DIR": str(ansible.path / "junit")}
 
 
 # Of every kind of host one that has what the module asks for, and a host with nothing but busybox.
@@ -55,16 +55,16 @@ def queries(hosts: str) -> dict[str, object]:
 
 
 @pytest.mark.parametrize("ansible", ansibles(), ids=lambda path: path.parent.name)
-def test_every_query(shop: Shop, ansible: Path) -> None:
-    (shop.path / "play.yml").write_text(json.dumps([queries("compute1:bare:gateway1:api1:cassandra1:zookeeper1:chatty")]))
-    ended = shop.run("ansible-playbook", "play.yml", ansible=ansible, **writing(shop), ANSIBLE_STDOUT_CALLBACK="default")
+def test_every_query(ansible: AnsibleRunner, ansible: Path) -> None:
+    (ansible.path / "play.yml").write_text(json.dumps([queries("compute1:bare:gateway1:api1:cassandra1:zookeeper1:chatty")]))
+    ended = ansible.run("ansible-playbook", "play.yml", ansible=ansible, **writing(ansible), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     for name in info.QUERIES:
         assert f'"msg": "known: {name}"' in ended.output
-    assert shop.leaks() == []
+    assert ansible.leaks() == []
 
 
-def test_check_mode_with_and_without_python(shop: Shop) -> None:
+def test_check_mode_with_and_without_python(ansible: AnsibleRunner) -> None:
     """Every module in check mode, on a host with Python and on one that has nothing but busybox; flows_info says what to do there."""
     python, bare = "inventory_hostname == 'compute1'", "inventory_hostname == 'bare'"
     subset = {"gather_subset": ["!datapath", "!agent"]}
@@ -79,8 +79,8 @@ def test_check_mode_with_and_without_python(shop: Shop) -> None:
         {"ansible.builtin.debug": {"msg": "through on {{ inventory_hostname }}"}},
     ]
     plays = [queries("compute1:bare"), {"hosts": "compute1:bare", "gather_facts": False, "tasks": tasks}]
-    (shop.path / "play.yml").write_text(json.dumps(plays))
-    ended = shop.run("ansible-playbook", "play.yml", "--check", ANSIBLE_STDOUT_CALLBACK="default")
+    (ansible.path / "play.yml").write_text(json.dumps(plays))
+    ended = ansible.run("ansible-playbook", "play.yml", "--check", ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     assert '"msg": "through on compute1"' in ended.output
     assert '"msg": "through on bare"' in ended.output
@@ -96,20 +96,20 @@ def test_check_mode_with_and_without_python(shop: Shop) -> None:
         ("midonet_facts", "compute1:gateway1:api1:cassandra1:zookeeper1:chatty:bare", '"zookeeper"'),
     ],
 )
-def test_modules(shop: Shop, ansible: Path, module: str, hosts: str, words: str) -> None:
-    ended = shop.run("ansible", hosts, "-m", f"midonet.diagnostics.{module}", "-vvvv", ansible=ansible, **writing(shop))
+def test_modules(ansible: AnsibleRunner, ansible: Path, module: str, hosts: str, words: str) -> None:
+    ended = ansible.run("ansible", hosts, "-m", f"midonet.diagnostics.{module}", "-vvvv", ansible=ansible, **writing(ansible))
     assert ended.code == (4 if "swallowed" in hosts else 0), ended.output[-3000:]
     assert words in ended.output
-    assert shop.leaks() == []
+    assert ansible.leaks() == []
 
 
 @pytest.mark.parametrize("ansible", ansibles(), ids=lambda path: path.parent.name)
-def test_gather_facts(shop: Shop, ansible: Path) -> None:
+def test_gather_facts(ansible: AnsibleRunner, ansible: Path) -> None:
     """Here the module itself runs on the host, and Ansible prints all that it says.
 
     What a login shell says of its own accord is printed then too, whatever the module: that host is left out.
     """
-    (shop.path / "play.yml").write_text(
+    (ansible.path / "play.yml").write_text(
         json.dumps(
             [
                 {
@@ -131,7 +131,7 @@ def test_gather_facts(shop: Shop, ansible: Path) -> None:
             ]
         )
     )
-    ended = shop.run("ansible-playbook", "play.yml", "-vvvv", ansible=ansible, **writing(shop), ANSIBLE_STDOUT_CALLBACK="default")
+    ended = ansible.run("ansible-playbook", "play.yml", "-vvvv", ansible=ansible, **writing(ansible), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     assert '"midonet"' in ended.output
-    assert shop.leaks() == []
+    assert ansible.leaks() == []

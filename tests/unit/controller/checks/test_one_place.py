@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
 # trace and locate are no checks. They read the findings of particular checks, and know which can explain a loss at each place.
-OF_TRACES = ("trace/", "run/steps/vms.py", "trace/ticket/faults.py")
+OF_TRACES = ("trace/", "run/steps/vms.py", "trace/vm_status/faults.py")
 
 
 def test_python_names_only_the_checks_of_the_run_itself() -> None:

@@ -22,7 +22,7 @@ from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
 from .vms import Guests, shows_all_guests
-from .transits import Transits
+from .transitional_states import Transits
 
 Purpose = Literal["vm", "container", "uplink"]
 Purposes = Mapping[NsdbBinding, Purpose]

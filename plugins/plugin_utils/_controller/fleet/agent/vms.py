@@ -15,7 +15,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
-from .transits import PLUG_LIMIT_S, Transits, is_newly_bound, states_by_tap
+from .transitional_states import PLUG_LIMIT_S, Transits, is_newly_bound, states_by_tap
 
 
 class Guest(HostEntry, kw_only=True):

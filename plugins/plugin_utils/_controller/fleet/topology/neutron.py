@@ -20,7 +20,7 @@ from ...topology.explain.api_repairs import collecting_offers
 from ...topology.explain.remedies import remedy
 from ...topology.model import NeutronAnswer, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
 from ..agent.bindings import tap_name
-from ..agent.transits import Transits, has_just_migrated
+from ..agent.transitional_states import Transits, has_just_migrated
 from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet

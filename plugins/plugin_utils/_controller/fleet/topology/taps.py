@@ -12,7 +12,7 @@ from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
 from ...topology.model import NeutronPort, Port, group_by
 from ..agent.bindings import tap_name
-from ..agent.transits import Transits
+from ..agent.transitional_states import Transits
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

@@ -13,7 +13,7 @@ from typing import Annotated, Literal, NamedTuple
 from .....module_utils._host.underlay.links import Growth, Link
 from ..agent.vms import condition_behind
 from ..agent.processing import has_stopped
-from ..agent.transits import Transits
+from ..agent.transitional_states import Transits
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host

@@ -20,7 +20,7 @@ from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.agent.bindings import tap_name
 from ...fleet.agent.flows import Replay, build_replays
 from ...fleet.agent.processing import FLOW_LIFETIME_S
-from ...fleet.agent.transits import PLUG_LIMIT_S, is_newly_bound
+from ...fleet.agent.transitional_states import PLUG_LIMIT_S, is_newly_bound
 from ...fleet.index import index_hosts
 from ...fleet.overlay.tunnels import is_in_datapath
 from ...fleet.providers import redundancy_groups

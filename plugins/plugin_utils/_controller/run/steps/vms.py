@@ -54,8 +54,8 @@ from ...trace.observe.attachment import Attachment, find_attachments
 from ...trace.observe.probes import can_probe
 from ...trace.observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
 from ...trace.observe.tool_results import ToolResults, read_tool_results
-from ...trace.ticket.faults import NEUTRON_SYNC_CHECK
-from ...trace.ticket.verdict import PortEvidence, answer_ticket
+from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
+from ...trace.vm_status.verdict import PortEvidence, answer_ticket
 from .. import common, lookup, pipeline, readers, vm_names
 from ..diagnosis_input import command_line
 from ..errors import UserError

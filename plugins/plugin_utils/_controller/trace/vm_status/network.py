@@ -21,7 +21,7 @@ from ...topology.traceroute import Answer, Reachability
 from ..endpoints.resolve import ResolvedEndpoint
 from ..needs import Needs, group_rules
 from .faults import Faults
-from .parties import is_disabled, party_of
+from .owners import is_disabled, party_of
 from .stage import Stage, Status
 
 

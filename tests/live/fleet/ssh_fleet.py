@@ -78,7 +78,7 @@ class Host:
         return f"{NETWORK}.{self.number}"
 
 
-class Ground:
+class SshFleet:
     """The test hosts, and the network namespace from which they are reached."""
 
     def __init__(self, hosts: list[Host]) -> None:

@@ -34,7 +34,7 @@ all:
 
 
 @dataclass(frozen=True)
-class Ended:
+class RunResult:
     """How a run ended."""
 
     code: int
@@ -53,13 +53,13 @@ class ForkServers:
         self._home = home
         self._servers: dict[frozenset[tuple[str, str]], subprocess.Popen[str]] = {}
 
-    def run(self, argv: list[str], cwd: Path, environment: dict[str, str]) -> Ended:
+    def run(self, argv: list[str], cwd: Path, environment: dict[str, str]) -> RunResult:
         settings = {name: value for name, value in environment.items() if name.startswith(_READ_AT_IMPORT)}
         server = self._server_for({**settings, "HOME": str(self._home), "PATH": os.environ["PATH"]})
         with tempfile.NamedTemporaryFile(dir=self._home) as output:
             request = {"argv": argv, "cwd": str(cwd), "environment": environment, "output": output.name}
             print(json.dumps(request), file=server.stdin, flush=True)
-            return Ended(int(server.stdout.readline()), output.read().decode("utf-8", "replace"))
+            return RunResult(int(server.stdout.readline()), output.read().decode("utf-8", "replace"))
 
     def stop(self) -> None:
         for server in self._servers.values():
@@ -77,7 +77,7 @@ class ForkServers:
 
 
 @dataclass
-class Shop:
+class AnsibleRunner:
     """A directory to work in, with an inventory of this machine under five names. Without servers, every run starts a new Python."""
 
     path: Path
@@ -87,7 +87,7 @@ class Shop:
     def __post_init__(self) -> None:
         (self.path / "fleet.yml").write_text(FLEET)
 
-    def run(self, program: str, *arguments: str, **environment: str) -> Ended:
+    def run(self, program: str, *arguments: str, **environment: str) -> RunResult:
         """Run one of Ansible's programs; the environment of the caller does not count."""
         if self.servers:
             return self.servers.run([str(PROGRAMS / program), *arguments], self.path, self._environment(environment))
@@ -97,7 +97,7 @@ class Shop:
             except subprocess.TimeoutExpired:
                 os.killpg(process.pid, signal.SIGKILL)
                 raise
-        return Ended(process.returncode, output.decode("utf-8", "replace"))
+        return RunResult(process.returncode, output.decode("utf-8", "replace"))
 
     def start(self, program: str, *arguments: str, stdout: Any = subprocess.PIPE, **environment: str) -> subprocess.Popen[bytes]:
         """Begin to run it, in a new Python and a process group of its own."""
@@ -123,7 +123,7 @@ class Shop:
             **more,
         }
 
-    def play(self, name: str, *arguments: str, **environment: str) -> Ended:
+    def play(self, name: str, *arguments: str, **environment: str) -> RunResult:
         """Run one of our playbooks on the fleet."""
         return self.run("ansible-playbook", f"midonet.diagnostics.{name}", "-i", "fleet.yml", *arguments, **environment)
 

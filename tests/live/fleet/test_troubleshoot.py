@@ -17,8 +17,8 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of
 
-from .conftest import Ended, Shop, ansibles
-from .ground import Ground
+from .conftest import RunResult, AnsibleRunner, ansibles
+from .ssh_fleet import SshFleet
 
 # All hosts share the processors of this machine. On two cores, the healthy ones sometimes miss a deadline of 6 s.
 DEADLINE_S = 15
@@ -47,15 +47,15 @@ HEALTHY = ("compute1", "bare", "full", "chatty", "gateway1", "zookeeper1", "cass
 NOT_HERE = {"time_daemon", "kernel", "clock", "probes", "link_settings", "sockets"}
 
 
-class Walk:
+class TroubleshootRun:
     """One run over the whole fleet at the highest verbosity, with every callback that writes; and what it did to hosts."""
 
-    def __init__(self, ground: Ground, shop: Shop) -> None:
-        self.ground, self.shop = ground, shop
-        self.running = [name for name, host in ground.hosts.items() if host.runs]
-        self.files = {name: ground.files_of(name) for name in self.running}
-        self.processes = {name: ground.processes_of(name) for name in self.running}
-        self.ended = shop.play(
+    def __init__(self, fleet: SshFleet, ansible: AnsibleRunner) -> None:
+        self.fleet, self.ansible = fleet, ansible
+        self.running = [name for name, host in fleet.hosts.items() if host.runs]
+        self.files = {name: fleet.files_of(name) for name in self.running}
+        self.processes = {name: fleet.processes_of(name) for name in self.running}
+        self.ended = ansible.play(
             "troubleshoot",
             "-vvvv",
             *OPTIONS,
@@ -63,13 +63,13 @@ class Walk:
             "midonet_pseudonym_key=tweety7q-the-key",
             ANSIBLE_LOG_PATH="ansible.log",
             ANSIBLE_CALLBACKS_ENABLED="junit,tree,midonet.diagnostics.screen",
-            ANSIBLE_CALLBACK_TREE_DIR=str(shop.path / "tree"),
-            JUNIT_OUTPUT_DIR=str(shop.path / "junit"),
+            ANSIBLE_CALLBACK_TREE_DIR=str(ansible.path / "tree"),
+            JUNIT_OUTPUT_DIR=str(ansible.path / "junit"),
         )
 
     @property
     def record(self) -> Path:
-        (record,) = self.shop.records()[:1]
+        (record,) = self.ansible.records()[:1]
         return record
 
     @property
@@ -80,16 +80,16 @@ class Walk:
         return facts_of(Record.open(self.record), host)
 
     def written(self) -> dict[str, list[str]]:
-        """By host, the files that came, went or changed since the walk began."""
+        """By host, the files that came, went or changed since the run began."""
         changed = {}
         for name, before in self.files.items():
-            after = self.ground.files_of(name)
+            after = self.fleet.files_of(name)
             changed[name] = sorted(path for path in {*before, *after} if before.get(path) != after.get(path))
         return {name: paths for name, paths in changed.items() if paths}
 
     def left(self) -> dict[str, list[str]]:
-        """By host, the processes that were not there before the walk."""
-        found = {name: [f"{pid} {line}" for pid, line in self.ground.processes_of(name).items() if pid not in self.processes[name]]
+        """By host, the processes that were not there before the run."""
+        found = {name: [f"{pid} {line}" for pid, line in self.fleet.processes_of(name).items() if pid not in self.processes[name]]
                  for name in self.running}  # fmt: skip
         # A login shell that hangs never ran a word of ours, and no client of ssh can end it.
         found["mute"] = [line for line in found["mute"] if "/usr/local/bin/mute" not in line and "sleep 100005" not in line]
@@ -104,26 +104,26 @@ class Walk:
 
 
 @pytest.fixture(scope="module")
-def walk(ground: Ground, tmp_path_factory: pytest.TempPathFactory) -> Walk:
-    return Walk(ground, Shop(ground, tmp_path_factory.mktemp("walk")))
+def first_run(fleet: SshFleet, tmp_path_factory: pytest.TempPathFactory) -> TroubleshootRun:
+    return TroubleshootRun(fleet, AnsibleRunner(fleet, tmp_path_factory.mktemp("first_run")))
 
 
-def test_the_verdict_and_every_host(walk: Walk) -> None:
-    assert walk.ended.code == 2, walk.ended.output[-3000:]
-    coverage = walk.diagnosis["coverage"]["hosts"]
-    told = dict.fromkeys(walk.ground.hosts, ("complete", ""))
+def test_the_verdict_and_every_host(first_run: TroubleshootRun) -> None:
+    assert first_run.ended.code == 2, first_run.ended.output[-3000:]
+    coverage = first_run.diagnosis["coverage"]["hosts"]
+    told = dict.fromkeys(first_run.fleet.hosts, ("complete", ""))
     told.update({one["host"]: (one["state"], one["reason"]) for one in coverage["incomplete"]})
     assert set(told) == set(STATES)
     for host, (state, words) in STATES.items():
         assert (told[host][0], words in told[host][1]) == (state, True), (host, told[host])
-    assert walk.diagnosis["tool_errors"] == [] and walk.diagnosis["broken"] == []
-    assert not (walk.record / "errors.log").exists()
+    assert first_run.diagnosis["tool_errors"] == [] and first_run.diagnosis["broken"] == []
+    assert not (first_run.record / "errors.log").exists()
 
 
 @pytest.mark.parametrize("host", HEALTHY)
-def test_a_healthy_host_is_fully_judged(walk: Walk, host: str) -> None:
+def test_a_healthy_host_is_fully_judged(first_run: TroubleshootRun, host: str) -> None:
     """Whatever is broken elsewhere: all that the host was asked was understood."""
-    about = walk.facts(host)["about"]
+    about = first_run.facts(host)["about"]
     unknown = {name: one["reason"] for name, one in about.items() if one["state"] in ("unknown", "partial") and name not in NOT_HERE}
     if host in ("bare", "zookeeper1", "cassandra1"):  # where no agent is
         unknown = {name: reason for name, reason in unknown.items() if name not in ("datapath", "tunnels", "agent")}
@@ -141,35 +141,35 @@ def test_a_healthy_host_is_fully_judged(walk: Walk, host: str) -> None:
     assert unknown == {}
 
 
-def test_the_hung_host_tells_what_it_could(walk: Walk) -> None:
-    about = walk.facts("hung")["about"]
+def test_the_hung_host_tells_what_it_could(first_run: TroubleshootRun) -> None:
+    about = first_run.facts("hung")["about"]
     assert about["links"]["state"] == "unknown" and "time" in about["links"]["reason"]
     assert about["host"]["state"] == "known"
 
 
-def test_the_run_is_bounded(walk: Walk) -> None:
+def test_the_run_is_bounded(first_run: TroubleshootRun) -> None:
     """Allow two rounds and the analysis. In each round, the host with hung commands gets a second, longer call."""
     round_s = (DEADLINE_S + 5) + (3 * DEADLINE_S + 5)
-    assert walk.ended.seconds < 2 * round_s + 25
+    assert first_run.ended.seconds < 2 * round_s + 25
 
 
-def test_only_a_host_that_has_sent_something_gets_more_time(walk: Walk) -> None:
-    extended = set(re.findall(r"(\w+) overran midonet_host_deadline", walk.ended.output))
+def test_only_a_host_that_has_sent_something_gets_more_time(first_run: TroubleshootRun) -> None:
+    extended = set(re.findall(r"(\w+) overran midonet_host_deadline", first_run.ended.output))
     assert "hung" in extended
     assert extended.isdisjoint(("mute", "refused", "silent", "swallowed"))
 
 
-def test_nothing_is_left_on_hosts(walk: Walk) -> None:
-    assert walk.settles(5) == {}
-    assert walk.written() == {}
+def test_nothing_is_left_on_hosts(first_run: TroubleshootRun) -> None:
+    assert first_run.settles(5) == {}
+    assert first_run.written() == {}
 
 
-def test_no_planted_secret_is_seen_or_kept(walk: Walk) -> None:
+def test_no_planted_secret_is_seen_or_kept(first_run: TroubleshootRun) -> None:
     for name in ("ansible.log", "junit", "tree"):
-        assert (walk.shop.path / name).exists()
-    assert walk.shop.leaks() == []
+        assert (first_run.ansible.path / name).exists()
+    assert first_run.ansible.leaks() == []
     # The secrets were there to be found: their places still say so.
-    evidence = (walk.record / "hosts" / "compute1" / "agent.evidence").read_text(errors="replace")
+    evidence = (first_run.record / "hosts" / "compute1" / "agent.evidence").read_text(errors="replace")
     assert evidence.count("***REDACTED") > 5
 
 
@@ -182,29 +182,29 @@ def same_but_for_times(one: Path, other: Path) -> bool:
     return texts[0] == texts[1]
 
 
-def analyse(shop: Shop, record: Path) -> Ended:
-    return shop.play("analyse", "-e", f"midonet_record={record}")
+def analyse(ansible: AnsibleRunner, record: Path) -> RunResult:
+    return ansible.play("analyse", "-e", f"midonet_record={record}")
 
 
-def test_analyse_gives_the_same_diagnosis(walk: Walk, shop: Shop) -> None:
+def test_analyse_gives_the_same_diagnosis(first_run: TroubleshootRun, ansible: AnsibleRunner) -> None:
     # Commands to paste contain the name of the record, and its directory unless that is the default.
-    copy = shop.path / "records" / walk.record.name
-    shutil.copytree(walk.record, copy)
+    copy = ansible.path / "records" / first_run.record.name
+    shutil.copytree(first_run.record, copy)
     first = (copy / "diagnosis.json").read_bytes()
     # Derived files are thrown away: everything follows from the evidence.
     for path in [*copy.glob("*.json"), *copy.glob("findings/*")]:
         if path.name not in ("manifest.json", "host.json"):
             path.unlink()
-    ended = analyse(shop, copy)
+    ended = analyse(ansible, copy)
     assert ended.code == 2, ended.output
     assert (copy / "diagnosis.json").read_bytes() == first
-    assert shop.leaks() == []
+    assert ansible.leaks() == []
 
 
 @pytest.mark.parametrize("cut", ["evidence", "host", "manifest", "half"])
-def test_analyse_judges_what_is_left_of_a_record(walk: Walk, shop: Shop, cut: str) -> None:
-    copy = shop.path / "copy"
-    shutil.copytree(walk.record, copy)
+def test_analyse_judges_what_is_left_of_a_record(first_run: TroubleshootRun, ansible: AnsibleRunner, cut: str) -> None:
+    copy = ansible.path / "copy"
+    shutil.copytree(first_run.record, copy)
     if cut == "evidence":
         for path in copy.glob("hosts/*/*.evidence"):
             os.truncate(path, path.stat().st_size // 2)
@@ -217,38 +217,38 @@ def test_analyse_judges_what_is_left_of_a_record(walk: Walk, shop: Shop, cut: st
         for path in sorted(copy.rglob("*"))[::2]:
             if path.is_file():
                 path.unlink()
-    ended = analyse(shop, copy)
+    ended = analyse(ansible, copy)
     if cut == "manifest":
         assert ended.code in (2, 4) and "hit an internal error" not in ended.output and "Traceback" not in ended.output, ended.output
     else:
         assert ended.code in (0, 2), ended.output
 
 
-def test_killed_half_way(walk: Walk, shop: Shop) -> None:
+def test_killed_half_way(first_run: TroubleshootRun, ansible: AnsibleRunner) -> None:
     """Nobody is left to say goodbye: hosts end by themselves, and the record can be judged."""
-    process = shop.start("ansible-playbook", "midonet.diagnostics.troubleshoot", *OPTIONS)
+    process = ansible.start("ansible-playbook", "midonet.diagnostics.troubleshoot", *OPTIONS)
     try:
         end = time.monotonic() + 60
-        while time.monotonic() < end and len(list(shop.path.glob("records/*/hosts/*/*.evidence"))) < 8:
+        while time.monotonic() < end and len(list(ansible.path.glob("records/*/hosts/*/*.evidence"))) < 8:
             time.sleep(0.1)
     finally:
         os.killpg(process.pid, signal.SIGKILL)
         process.communicate()
-    (record,) = shop.records()
+    (record,) = ansible.records()
     assert not (record / "diagnosis.json").exists()
-    ended = analyse(shop, record)
+    ended = analyse(ansible, record)
     assert ended.code == 2, ended.output
     judged = json.loads((record / "diagnosis.json").read_text())
     assert judged["coverage"]["hosts"]["total"] == len(STATES) and judged["tool_errors"] == []
     assert judged["coverage"]["hosts"]["complete"] + judged["coverage"]["hosts"]["partial"] >= 1
-    assert walk.settles(DEADLINE_S + 5) == {}
-    assert walk.written() == {}
+    assert first_run.settles(DEADLINE_S + 5) == {}
+    assert first_run.written() == {}
 
 
 @pytest.mark.parametrize("ansible", ansibles(), ids=lambda path: path.parent.name)
-def test_other_callbacks_and_releases_keep_secrets_too(shop: Shop, ansible: Path) -> None:
+def test_other_callbacks_and_releases_keep_secrets_too(ansible: AnsibleRunner, ansible: Path) -> None:
     """The callbacks that print results as they are; only hosts that answer at once."""
-    ended = shop.play(
+    ended = ansible.play(
         "gather",
         "-vvvv",
         "--limit",
@@ -257,8 +257,8 @@ def test_other_callbacks_and_releases_keep_secrets_too(shop: Shop, ansible: Path
         ANSIBLE_STDOUT_CALLBACK="default",
         ANSIBLE_CALLBACKS_ENABLED="junit,tree",
         ANSIBLE_LOG_PATH="ansible.log",
-        ANSIBLE_CALLBACK_TREE_DIR=str(shop.path / "tree"),
-        JUNIT_OUTPUT_DIR=str(shop.path / "junit"),
+        ANSIBLE_CALLBACK_TREE_DIR=str(ansible.path / "tree"),
+        JUNIT_OUTPUT_DIR=str(ansible.path / "junit"),
     )
     assert ended.code == 0, ended.output[-2000:]
-    assert shop.leaks() == []
+    assert ansible.leaks() == []

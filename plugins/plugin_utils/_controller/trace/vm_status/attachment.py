@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.underlay.links import Link
-from ...fleet.agent.transits import PLUG_LIMIT_S, activity_of
+from ...fleet.agent.transitional_states import PLUG_LIMIT_S, activity_of
 from ...inventory.nova_vms import ServerState
 from ...model import duration
 from ...texts import t
@@ -18,7 +18,7 @@ from ...topology.vm_state import GuestState, unasked_hosts
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from .faults import Faults
-from .parties import party_of
+from .owners import party_of
 from .stage import Stage, Status
 
 # The statuses in which its tenant has put a server to rest, each with the command that ends it.
