@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[3]
 PYTHON = str(Path(sys.executable).resolve())
 
 
-def ansibles() -> list[Path]:
+def ansible_bin_dirs() -> list[Path]:
     """Ansible's bin directories, in this environment and in those of the other ansible-core versions."""
     places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
     places += sorted(path / "bin" for path in ROOT.glob(".venv-[0-9]*"))
@@ -56,18 +56,18 @@ class AnsibleRunner:
             **more,
         }
 
-    def start(self, program: str, *arguments: str, ansible: Path | None = None, **environment: str) -> subprocess.Popen[bytes]:
+    def start(self, program: str, *arguments: str, bin_dir: Path | None = None, **environment: str) -> subprocess.Popen[bytes]:
         """Start one of Ansible's programs where the hosts are reached from; in a process group of its own."""
-        command = [str((ansible or ansibles()[0]) / program), "-i", "fleet.json", *arguments]
+        command = [str((bin_dir or ansible_bin_dirs()[0]) / program), "-i", "fleet.json", *arguments]
         return subprocess.Popen(
             ["ip", "netns", "exec", self.fleet.controller, *command],
             cwd=self.path, env=self.environment(**environment), start_new_session=True,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         )  # fmt: skip
 
-    def run(self, program: str, *arguments: str, ansible: Path | None = None, **environment: str) -> RunResult:
+    def run(self, program: str, *arguments: str, bin_dir: Path | None = None, **environment: str) -> RunResult:
         began = time.monotonic()
-        process = self.start(program, *arguments, ansible=ansible, **environment)
+        process = self.start(program, *arguments, bin_dir=bin_dir, **environment)
         output, _ = process.communicate(timeout=180)
         text = output.decode("utf-8", "replace")
         (self.path / f"output-{time.time()}.txt").write_text(text)

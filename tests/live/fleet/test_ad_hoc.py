@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
 
-from .conftest import AnsibleRunner, ansibles
+from .conftest import AnsibleRunner, ansible_bin_dirs
 from .ssh_fleet import NETWORK
 
 WRITES = {"ANSIBLE_CALLBACKS_ENABLED": "junit,tree", "ANSIBLE_LOG_PATH": "ansible.log"}
@@ -54,10 +54,10 @@ def queries(hosts: str) -> dict[str, object]:
     return {"hosts": hosts, "gather_facts": False, "tasks": tasks}
 
 
-@pytest.mark.parametrize("ansible", ansibles(), ids=lambda path: path.parent.name)
-def test_every_query(ansible: AnsibleRunner, ansible: Path) -> None:
+@pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
+def test_every_query(ansible: AnsibleRunner, bin_dir: Path) -> None:
     (ansible.path / "play.yml").write_text(json.dumps([queries("compute1:bare:gateway1:api1:cassandra1:zookeeper1:chatty")]))
-    ended = ansible.run("ansible-playbook", "play.yml", ansible=ansible, **writing(ansible), ANSIBLE_STDOUT_CALLBACK="default")
+    ended = ansible.run("ansible-playbook", "play.yml", bin_dir=bin_dir, **writing(ansible), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     for name in info.QUERIES:
         assert f'"msg": "known: {name}"' in ended.output
@@ -88,7 +88,7 @@ def test_check_mode_with_and_without_python(ansible: AnsibleRunner) -> None:
     assert "changed=1" not in ended.output
 
 
-@pytest.mark.parametrize("ansible", ansibles(), ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
 @pytest.mark.parametrize(
     ("module", "hosts", "words"),
     [
@@ -96,15 +96,15 @@ def test_check_mode_with_and_without_python(ansible: AnsibleRunner) -> None:
         ("midonet_facts", "compute1:gateway1:api1:cassandra1:zookeeper1:chatty:bare", '"zookeeper"'),
     ],
 )
-def test_modules(ansible: AnsibleRunner, ansible: Path, module: str, hosts: str, words: str) -> None:
-    ended = ansible.run("ansible", hosts, "-m", f"midonet.diagnostics.{module}", "-vvvv", ansible=ansible, **writing(ansible))
+def test_modules(ansible: AnsibleRunner, bin_dir: Path, module: str, hosts: str, words: str) -> None:
+    ended = ansible.run("ansible", hosts, "-m", f"midonet.diagnostics.{module}", "-vvvv", bin_dir=bin_dir, **writing(ansible))
     assert ended.code == (4 if "swallowed" in hosts else 0), ended.output[-3000:]
     assert words in ended.output
     assert ansible.leaks() == []
 
 
-@pytest.mark.parametrize("ansible", ansibles(), ids=lambda path: path.parent.name)
-def test_gather_facts(ansible: AnsibleRunner, ansible: Path) -> None:
+@pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
+def test_gather_facts(ansible: AnsibleRunner, bin_dir: Path) -> None:
     """Here the module itself runs on the host, and Ansible prints all that it says.
 
     What a login shell says of its own accord is printed then too, whatever the module: that host is left out.
@@ -131,7 +131,7 @@ def test_gather_facts(ansible: AnsibleRunner, ansible: Path) -> None:
             ]
         )
     )
-    ended = ansible.run("ansible-playbook", "play.yml", "-vvvv", ansible=ansible, **writing(ansible), ANSIBLE_STDOUT_CALLBACK="default")
+    ended = ansible.run("ansible-playbook", "play.yml", "-vvvv", bin_dir=bin_dir, **writing(ansible), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 0, ended.output[-3000:]
     assert '"midonet"' in ended.output
     assert ansible.leaks() == []

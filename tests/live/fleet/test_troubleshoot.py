@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of
 
-from .conftest import RunResult, AnsibleRunner, ansibles
+from .conftest import RunResult, AnsibleRunner, ansible_bin_dirs
 from .ssh_fleet import SshFleet
 
 # All hosts share the processors of this machine. On two cores, the healthy ones sometimes miss a deadline of 6 s.
@@ -245,15 +245,15 @@ def test_killed_half_way(first_run: TroubleshootRun, ansible: AnsibleRunner) -> 
     assert first_run.written() == {}
 
 
-@pytest.mark.parametrize("ansible", ansibles(), ids=lambda path: path.parent.name)
-def test_other_callbacks_and_releases_keep_secrets_too(ansible: AnsibleRunner, ansible: Path) -> None:
+@pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
+def test_other_callbacks_and_releases_keep_secrets_too(ansible: AnsibleRunner, bin_dir: Path) -> None:
     """The callbacks that print results as they are; only hosts that answer at once."""
     ended = ansible.play(
         "gather",
         "-vvvv",
         "--limit",
         "compute1,gateway1,api1,cassandra1,chatty",
-        ansible=ansible,
+        bin_dir=bin_dir,
         ANSIBLE_STDOUT_CALLBACK="default",
         ANSIBLE_CALLBACKS_ENABLED="junit,tree",
         ANSIBLE_LOG_PATH="ansible.log",
