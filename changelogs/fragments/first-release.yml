@@ -4,7 +4,7 @@ release_summary: >-
 major_changes:
   - The playbooks ``troubleshoot`` and ``smoke`` check a cloud of MidoNet 2015.06 or 5.x without changing it, and name each root cause with
     whom it affects, a proof and a fix.
-  - A disagreement between hosts, NSDB and Neutron counts only if a second look confirms it. Servers that boot, stop or migrate are no fault
+  - A disagreement between hosts, NSDB and Neutron counts only if a confirmation round shows it again. Servers that boot, stop or migrate are no fault
     until they are stuck.
   - Each run saves a redacted record. ``analyse`` and ``compare`` work on records, without access to the hosts.
   - The virtual topology is read from ZooKeeper, with paced requests and progress on the screen. The API stands in if no host can read it.

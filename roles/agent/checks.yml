@@ -9,7 +9,7 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    # agent.process.uptime judges that; which of the two a look finds is chance.
+    # agent.process.uptime judges that; which of the two a run finds is chance.
     skip_when: >-
       not running and known(watchdog) and watchdog and known(restarts_last_hour) and restarts_last_hour >= limit('agent_restarts_fail')
     skip_reason: the agent keeps restarting and was caught between restarts

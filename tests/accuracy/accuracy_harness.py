@@ -19,7 +19,7 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [path for path in (str(ROOT / ".build"), str(ROOT / "testbed")) if path not in sys.path]
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOKS, Record  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline  # noqa: E402
 from simulator import inject, layout  # noqa: E402
 from simulator.generate import fleet  # noqa: E402
@@ -147,7 +147,7 @@ def _diagnosed(made: World, lose: float, twice: bool = False) -> tuple[dict[str,
         path = Path(directory) / "record"
         write(made, path, lose)
         if _needs_another_sample(made, path):
-            write(made, path / LOOKS / "1", lose)
+            write(made, path / CONFIRMATION_DIR / "1", lose)
         before = sum(os.times()[:4])
         told, seconds = pipeline.diagnose(Record.open(path)), sum(os.times()[:4]) - before
         assert not printed_commands.flaws(told), printed_commands.flaws(told)

@@ -14,12 +14,12 @@ from typing import Any
 from accuracy_harness import smallest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOK_NUMBERS, LOOKS, Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_ROUNDS, CONFIRMATION_DIR, Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.diagnosis_input import gather_input, with_suppression
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_review
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_confirmation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles_of
 from simulator import generate, write
 
@@ -29,16 +29,16 @@ def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:
     world, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
     record = write.write(world, directory / "2027-01-01T00-00-00")
     rules, facts = Rules.of(record), LoadedFacts(record)
-    review = begin_review(facts, roles_of(record), rules).concluded(record, rules)
+    confirmation = begin_confirmation(facts, roles_of(record), rules).concluded(record, rules)
 
     def under(rules: Rules) -> Any:
-        return diagnosis(gather_input(record, rules, with_suppression(review.results_so_far(), record, rules)))
+        return diagnosis(gather_input(record, rules, with_suppression(confirmation.results_so_far(), record, rules)))
 
     plain = under(rules)
     if "hurt" not in plain["vms"]:
         return
     record.write_json("diagnosis.json", plain)
-    findings = [finding for results in review.results.values() for finding in results.not_quiet()]
+    findings = [finding for results in confirmation.results.values() for finding in results.not_quiet()]
     results = {name: under(replace(rules, **options)) for name, options in _suppressions(findings, record.hosts())}
     results["an earlier record, and a confirmation"] = pipeline.diagnose(_confirmed_copy(record, directory / "2027-01-02T00-00-00"))
     expected = affected_csv(plain["causes"], facts.overview.vms)
@@ -58,6 +58,6 @@ def _suppressions(findings: list[Any], hosts: list[str]) -> Iterator[tuple[str, 
 
 def _confirmed_copy(record: Record, path: Path) -> Record:
     shutil.copytree(record.path, path)
-    confirmation = Record.create(path / LOOKS / LOOK_NUMBERS[0], {"hosts": record.manifest["hosts"]})
+    confirmation = Record.create(path / CONFIRMATION_DIR / CONFIRMATION_ROUNDS[0], {"hosts": record.manifest["hosts"]})
     shutil.copytree(path / "hosts", confirmation.path / "hosts", dirs_exist_ok=True)
     return Record.open(path)

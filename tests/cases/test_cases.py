@@ -29,7 +29,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands, text
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOKS, Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from parser_cases import FUNCTIONS
 from real_records import real_records
@@ -130,7 +130,7 @@ def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fl
         _remove_host(record, host)
     for number in range(1, case.get("looks", 0) + 1):
         _add_confirmation(record, number, case.get("nova", {}))
-    for number, snapshot in enumerate([Record.open(record), *Record.open(record).looks()]):
+    for number, snapshot in enumerate([Record.open(record), *Record.open(record).confirmation_rounds()]):
         edits = [edit for edit in case.get("edits", ()) if number in edit.get("readings", [number])]
         edited_hosts = _apply_edits(snapshot, edits, roots, directory)
         if case["base"] != "recorded":  # real records are masked already
@@ -153,7 +153,7 @@ def _add_confirmation(record: Path, number: int, nova_states: dict[str, Any]) ->
     """Add a confirmation pass in which every host repeats its first output."""
     manifest = Record.open(record).manifest
     lookup = {**manifest.get("lookup", {}), "states": nova_states}
-    confirmation = Record.create(record / LOOKS / str(number), {"hosts": manifest["hosts"], "lookup": lookup})
+    confirmation = Record.create(record / CONFIRMATION_DIR / str(number), {"hosts": manifest["hosts"], "lookup": lookup})
     shutil.copytree(record / "hosts", confirmation.path / "hosts", dirs_exist_ok=True)
 
 

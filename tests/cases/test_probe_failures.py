@@ -30,8 +30,8 @@ PROBES = {
 
 @pytest.fixture
 def edited(tmp_path: Path, fleets: Fleets) -> Any:  # noqa: F811
-    def write(*edits: dict[str, Any], looks: int = 0) -> Record:
-        write_record(HERE, {"base": "healthy", "looks": looks, "edits": edits}, tmp_path / "record", fleets)
+    def write(*edits: dict[str, Any], confirmation_rounds: int = 0) -> Record:
+        write_record(HERE, {"base": "healthy", "looks": confirmation_rounds, "edits": edits}, tmp_path / "record", fleets)
         return Record.open(tmp_path / "record")
 
     return write
@@ -69,7 +69,7 @@ def test_a_listening_server_that_refuses_us_is_probed_from_a_client(edited: Any)
 
 
 def test_a_confirmation_keeps_the_result_of_the_remote_probe(edited: Any) -> None:
-    record = edited(*silenced("zk2", WORDS), looks=1)
+    record = edited(*silenced("zk2", WORDS), confirmation_rounds=1)
     record.add_evidence("compute1", [Output("nsdb.remote_probes", 2, exit_code=0, stdout=f"{PROBES['zk2'][1]} served\n")])
     assert causes(pipeline.diagnose(Record.open(record.path))) == []
 

@@ -22,17 +22,17 @@ def replay(ansible: AnsibleRunner, *readings: list[Edit], name: str = "nova-heal
     (ansible.path / "fleet.yml").write_text(json.dumps({"all": {"children": children, "vars": variables}}))
 
 
-def test_a_run_with_tags_looks_until_the_port_is_settled(ansible: AnsibleRunner) -> None:
+def test_a_run_with_tags_collects_until_the_port_is_settled(ansible: AnsibleRunner) -> None:
     replay(ansible, NOT_YET, [INACTIVE], [])
     ended = ansible.play("smoke", "--tags", "vm,agent")
     assert ended.code == 0, ended.output
-    assert sorted(look.name for look in ansible.records()[0].glob("looks/*")) == ["1", "2"]
+    assert sorted(path.name for path in ansible.records()[0].glob("later_editss/*")) == ["1", "2"]
 
 
 @pytest.mark.newest_only
-@pytest.mark.parametrize(("look", "code"), [([], 0), ([silent("compute1")], 2)], ids=["gone", "unsettled"])
-def test_a_role_looks_again_too(look: list[Edit], code: int, ansible: AnsibleRunner) -> None:
-    replay(ansible, NOT_YET, look)
+@pytest.mark.parametrize(("later_edits", "code"), [([], 0), ([silent("compute1")], 2)], ids=["gone", "unsettled"])
+def test_a_role_confirms_its_findings_too(later_edits: list[Edit], code: int, ansible: AnsibleRunner) -> None:
+    replay(ansible, NOT_YET, later_edits)
     (ansible.path / "guard.yml").write_text(json.dumps(GUARD))
     ended = ansible.run("ansible-playbook", "-i", "fleet.yml", "guard.yml")
     assert (ended.code, "not confirmed" in ended.output) == (code, bool(code)), ended.output

@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import ServerState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Lookup
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import LOOKS, Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
 from real_records import real_records
 from simulator import nsdb_edits
 
@@ -27,12 +27,12 @@ _READ_AT_S = 1798685523
 _BY_BINDING = 0x201
 
 
-def record_with(directory: Path, first: list[Edit], *looks: list[Edit], name: str = "nova-healthy") -> Record:
+def record_with(directory: Path, first: list[Edit], *confirmation_rounds: list[Edit], name: str = "nova-healthy") -> Record:
     """A real record with edits, and a look at all its hosts for each further list of edits."""
     real = real_records()[name]
     path = directory / "record"
-    for number, edits in enumerate([first, *looks]):
-        target = path / LOOKS / str(number) if number else path
+    for number, edits in enumerate([first, *confirmation_rounds]):
+        target = path / CONFIRMATION_DIR / str(number) if number else path
         target.parent.mkdir(exist_ok=True)
         real.unpack(directory).rename(target)
         for edit in edits:

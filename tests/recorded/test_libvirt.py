@@ -193,7 +193,7 @@ def test_no_libvirt_no_guests_and_no_right_are_three_answers(tmp_path):
 def test_names_and_ids_are_anonymised(tmp_path):
     text = collect(tmp_path, files_in("7.0/paused")).stdout
     aliases = Aliases([])
-    aliases.look(text)
+    aliases.scan(text)
     anonymous = aliases.rewrite(text)
     assert [word for word in ("web-1", "東京", "shop-prod", SERVER, "b" * 32, TAP) if word in anonymous] == []
     assert libvirt.parse(anonymous).data["domains"][0]["state"] == "paused"

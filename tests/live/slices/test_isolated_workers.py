@@ -142,7 +142,7 @@ def assert_same_causes(outcome: str) -> Job:
 
 
 def test_healthy() -> None:
-    assert "Confirm, pass 1" not in assert_same_causes("healthy").output
+    assert "Confirmation round 1" not in assert_same_causes("healthy").output
 
 
 def test_missing_late_and_repeated_slices() -> None:
@@ -174,7 +174,7 @@ def test_ports_that_are_bound_meanwhile() -> None:
         merged = workflow.merge()
     finally:
         change("restore")
-    assert merged.gist == ("healthy", []) and "Confirm, pass 1" in merged.output
+    assert merged.gist == ("healthy", []) and "Confirmation round 1" in merged.output
 
 
 def test_a_sliced_connectivity_test_is_refused() -> None:

@@ -57,7 +57,7 @@ CASES = {
         *[[edits.OUT_OF_DATAPATH, written(age)] for age in (900, 800)],
         "incomplete",
     ),
-    "a port fails in the last pass of a quiet cloud": ([TORN, WRONG_NAT], [], [], [UNBOUND], "incomplete"),
+    "a port fails in the last round of a quiet cloud": ([TORN, WRONG_NAT], [], [], [UNBOUND], "incomplete"),
     "VMs keep stopping after their host's output": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE], "healthy"),
     "host and NSDB agree that it is cut off": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE, edits.OUT_OF_DATAPATH], "incomplete"),
     "a torn reading": ([TORN, WRONG_NAT], [], "healthy"),
@@ -100,7 +100,7 @@ def result_of(record: Record) -> str:
     return " ".join(sorted(checks)) or diagnosis["verdict"]["outcome"]
 
 
-def questions_for(record: Record):
+def next_round_of(record: Record):
     return next(evaluation.evaluate(record, record.hosts()), None)
 
 
@@ -114,23 +114,23 @@ def test_what_counts(name, tmp_path):
     ("first", "hosts"),
     [([], None), ([WRONG_NAT], None), ([TORN, WRONG_NAT], []), ([INACTIVE], ["compute1"]), ([ON_GW1], ["compute1", "gw1"])],
 )
-def test_only_the_hosts_of_suspicions_are_asked_again(first, hosts, tmp_path):
-    questions = questions_for(record_with(tmp_path, first))
-    assert (questions and questions.hosts) == hosts
-    assert not hosts or set(questions.servers) == {edits.SERVER}
+def test_confirmation_covers_only_hosts_with_unconfirmed_findings(first, hosts, tmp_path):
+    plan = next_round_of(record_with(tmp_path, first))
+    assert (plan and plan.hosts) == hosts
+    assert not hosts or set(plan.servers) == {edits.SERVER}
 
 
-def test_the_symptoms_of_a_certain_failure_need_no_look(tmp_path):
+def test_the_symptoms_of_a_certain_failure_need_no_confirmation(tmp_path):
     agent_is_dead = replaced("compute1", "agent.processes", ".*midolman.*\n", "")
-    assert questions_for(record_with(tmp_path, [INACTIVE, agent_is_dead])) is None
+    assert next_round_of(record_with(tmp_path, [INACTIVE, agent_is_dead])) is None
 
 
 def test_what_exceeds_the_bound_is_unknown(tmp_path, monkeypatch):
     monkeypatch.setattr(rounds, "MOST_HOSTS", 1)
     record = record_with(tmp_path, [ON_GW1])
-    assert questions_for(record).hosts == []
+    assert next_round_of(record).hosts == []
     Record.create(record.path / "looks/1", {})
-    assert questions_for(record) is None
+    assert next_round_of(record) is None
     verdict = pipeline.diagnose(record)["verdict"]
     assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
     assert "too many" in verdict["not_checked"][0]["text"]
@@ -144,7 +144,7 @@ def test_no_fix_gets_in_the_way_of_a_migration(age_s, tmp_path):
     assert not any(words in shown for words in ("bind", "stop the", "restart"))
 
 
-def test_a_crash_in_a_look_is_an_internal_error(tmp_path, monkeypatch):
+def test_a_crash_in_a_confirmation_round_is_an_internal_error(tmp_path, monkeypatch):
     record = record_with(tmp_path, [INACTIVE], [])
     indexed = []
 
@@ -157,7 +157,7 @@ def test_a_crash_in_a_look_is_an_internal_error(tmp_path, monkeypatch):
 
 
 @pytest.mark.slow
-def test_archives_and_anonymised_copies_keep_the_looks(tmp_path):
+def test_archives_and_anonymised_copies_keep_the_confirmation_rounds(tmp_path):
     building = in_nova("BUILD", "spawning", fault="no image xylophone")
     archive.pack(record_with(tmp_path, NOT_YET, [*NOT_YET, building]).path, tmp_path / "packed")
     with opened([tmp_path / "packed"]) as records:
@@ -167,14 +167,14 @@ def test_archives_and_anonymised_copies_keep_the_looks(tmp_path):
     assert "compute1" not in text and "xylophone" not in text
 
 
-def test_a_look_is_not_followed_out_of_the_record(tmp_path):
+def test_a_symlinked_confirmation_round_is_not_followed(tmp_path):
     record = record_with(tmp_path, NOT_YET, [])
     (record.path / "looks/1").rename(tmp_path / "outside")
     (record.path / "looks/1").symlink_to(tmp_path / "outside")
     assert result_of(record) == "vm.tap.name"
 
 
-def test_a_damaged_look_clears_nothing(tmp_path):
+def test_a_damaged_confirmation_round_clears_nothing(tmp_path):
     record = record_with(tmp_path, NOT_YET, [])
     for path in (record.path / "looks").rglob("*.*"):
         if path.is_file():
@@ -187,8 +187,8 @@ def test_tunnels_between_slices_do_not_pass_until_they_are_compared(tmp_path):
     not_counted = replaced("gw1", "overlay.datapath", "(?s)### tunnels.*", "")
     record = record_with(tmp_path, [sent, not_counted])
     record.update_manifest({"slices": {"missing": []}})
-    questions = questions_for(record)
-    assert (questions.hosts, questions.rounds) == ([READER, "compute1", "gw1"], [1, 2])
+    plan = next_round_of(record)
+    assert (plan.hosts, plan.rounds) == ([READER, "compute1", "gw1"], [1, 2])
     assert result_of(record) == "incomplete"
 
 

@@ -11,9 +11,9 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import intent_verification
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.rounds import Questions, Review
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.rounds import RoundPlan, Confirmation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_review, consider_looks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_confirmation, apply_new_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles_of
 from simulator import generate, simulate, topology, write
 from simulator.printers import nsdb
@@ -39,33 +39,33 @@ def cloud(suspect: dict, neighbour: dict | None = None, agent: dict | None = Non
     return simulate.world(fleet)
 
 
-def review_of(record: Record) -> Review:
-    return begin_review(LoadedFacts(record), roles_of(record), Rules.of(record).without_slow_checks())
+def confirmation_of(record: Record) -> Confirmation:
+    return begin_confirmation(LoadedFacts(record), roles_of(record), Rules.of(record).without_slow_checks())
 
 
-def take_pass(record: Record, review: Review, world: simulate.World, questions: Questions) -> None:
+def run_round(record: Record, confirmation: Confirmation, world: simulate.World, plan: RoundPlan) -> None:
     """Collect from the hosts and NSDB, and evaluate that."""
     reader = record.hosts_in("api")[0]
-    hosts = {host: record.planned(host) for host in (*questions.hosts, reader)}
-    look = Record.create(record.path / "looks" / str(review.looks_taken + 1), {"hosts": hosts})
-    text = nsdb.reading(nsdb.tree(topology.api(world).things), names=questions.part)[0]
-    look.write_answer(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
+    hosts = {host: record.planned(host) for host in (*plan.hosts, reader)}
+    round_record = Record.create(record.path / "looks" / str(confirmation.rounds_done + 1), {"hosts": hosts})
+    text = nsdb.reading(nsdb.tree(topology.api(world).things), names=plan.part)[0]
+    round_record.write_answer(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
     for host, (outputs, _of_round_2) in write.answers(world, tries_nsdb=False):
-        if host in questions.hosts:
-            look.write_answer(host, hosts[host].groups, 1, "complete", "", outputs)
-    consider_looks(review, LoadedFacts(record), Rules.of(record))
+        if host in plan.hosts:
+            round_record.write_answer(host, hosts[host].groups, 1, "complete", "", outputs)
+    apply_new_rounds(confirmation, LoadedFacts(record), Rules.of(record))
 
 
 def confirm(record: Record, later: simulate.World, reads_parts: bool) -> tuple[str, object]:
     """Return what each pass has read, and the final findings and VMs."""
-    review, passes = review_of(record), []
-    while questions := review.questions(record, record.hosts()):
-        passes.append("part" if questions.part else "whole")
-        take_pass(record, review, later, questions if reads_parts else questions._replace(part=[]))
-    assert not review.tool_errors
-    results = review.concluded(record, Rules.of(record)).results_so_far().values()
+    confirmation, passes = confirmation_of(record), []
+    while plan := confirmation.plan_next_round(record, record.hosts()):
+        passes.append("part" if plan.part else "whole")
+        run_round(record, confirmation, later, plan if reads_parts else plan._replace(part=[]))
+    assert not confirmation.tool_errors
+    results = confirmation.concluded(record, Rules.of(record)).results_so_far().values()
     findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.not_quiet()}
-    return " ".join(passes), (findings, review.latest)
+    return " ".join(passes), (findings, confirmation.latest)
 
 
 # The arguments of cloud() at first and later, and the passes.
@@ -93,30 +93,30 @@ def test_a_part_that_lacks_the_port_of_a_tap_clears_nothing(tmp_path, monkeypatc
     interfaces = topology._interfaces
     monkeypatch.setattr(topology, "_interfaces", lambda host: (row for row in interfaces(host) if row["endpoint"] != "TUNTAP"))
     record = write.write(cloud(CUT_OFF), tmp_path / "record")
-    review = review_of(record)
-    take_pass(record, review, cloud({}, UNBOUND), review.questions(record, record.hosts()))
-    assert review.open and not review.settled
+    confirmation = confirmation_of(record)
+    run_round(record, confirmation, cloud({}, UNBOUND), confirmation.plan_next_round(record, record.hosts()))
+    assert confirmation.open and not confirmation.settled
 
 
 def test_an_object_waits_for_a_whole_snapshot(tmp_path):
     record = write.write(cloud(CUT_OFF), tmp_path / "generated")
-    review = review_of(record)
-    questions = review.questions(record, record.hosts())
+    confirmation = confirmation_of(record)
+    plan = confirmation.plan_next_round(record, record.hosts())
     torn = edits.record_with(tmp_path, [TORN, WRONG_NAT])
-    of_intents = begin_review(LoadedFacts(torn), roles_of(torn), Rules.of(torn)).open
-    review.open |= of_intents
-    take_pass(record, review, cloud(CUT_OFF), questions)
-    assert review.open == of_intents
-    assert review.questions(record, record.hosts()).part == []
+    of_intents = begin_confirmation(LoadedFacts(torn), roles_of(torn), Rules.of(torn)).open
+    confirmation.open |= of_intents
+    run_round(record, confirmation, cloud(CUT_OFF), plan)
+    assert confirmation.open == of_intents
+    assert confirmation.plan_next_round(record, record.hosts()).part == []
 
 
 @pytest.mark.parametrize(("more", "reads_part"), [([], True), ([OTHER_MAC], False), ([TORN], False)], ids=["port", "Neutron", "busy"])
 def test_a_part_is_read_only_if_it_can_settle_everything(more, reads_part, tmp_path):
     record = edits.record_with(tmp_path, [edits.INACTIVE, *more])
-    review = replace(review_of(record), is_preliminary=True)
-    assert bool(review.questions(record, record.hosts()).part) == reads_part
+    confirmation = replace(confirmation_of(record), is_preliminary=True)
+    assert bool(confirmation.plan_next_round(record, record.hosts()).part) == reads_part
 
 
 def test_an_old_release_is_read_whole(tmp_path):
     record = write.write(generate.fleet(4, "legacy", 1, ("S29",), laid=())[0], tmp_path / "record")
-    assert review_of(record).questions(record, record.hosts()).part == []
+    assert confirmation_of(record).plan_next_round(record, record.hosts()).part == []

@@ -126,12 +126,12 @@ def test_the_verdict_on_one_flow(name, tmp_path):
 
 
 # The edits of the first answers and of each look, then the outcome.
-LOOKS = {
+CONFIRMATION_CASES = {
     "it is gone within a minute of the change": ([DENIED], [sampled()], "healthy"),
     "it expires": ([DENIED], [DENIED], [sampled()], "healthy"),
     "it outlives every flow": ([DENIED], [DENIED], [sampled(to_db("new", 50000))], "faults"),
     "its peers come and go": (*[[sampled(leaves_as("new", "203.0.113.22").replace("9.9", f"9.{last}"))] for last in "123"], "faults"),
-    "another flow is wrong in the last look": ([DENIED], [sampled(tcp("new", HTTP, "drop"))], "incomplete"),
+    "another flow is wrong in the last round": ([DENIED], [sampled(tcp("new", HTTP, "drop"))], "incomplete"),
     "its traffic pauses long after the change": ([DENIED, LONG_AGO], [sampled(), LONG_AGO], "incomplete"),
     "only other traffic agrees": ([DENIED, LONG_AGO], [sampled(tcp("new", HTTP, TO_GW1)), LONG_AGO], "incomplete"),
     "the same traffic now agrees": (
@@ -144,13 +144,13 @@ LOOKS = {
     "the host does not answer again": ([DENIED], [silent("compute1")], "incomplete"),
     "the second sample fails": ([DENIED], [printed("")], "incomplete"),
     "the second sample is cut": ([DENIED], [printed("2 of 40 flows\nin 8 ne")], "incomplete"),
-    "there was no look": ([DENIED], "incomplete"),
+    "there was no confirmation": ([DENIED], "incomplete"),
 }
 
 
-@pytest.mark.parametrize("name", LOOKS)
+@pytest.mark.parametrize("name", CONFIRMATION_CASES)
 def test_a_disagreement_counts_only_if_it_stays(name, tmp_path):
-    *readings, outcome = LOOKS[name]
+    *readings, outcome = CONFIRMATION_CASES[name]
     diagnosis = pipeline.diagnose(record_with(tmp_path, *readings, name=STALE))
     assert (diagnosis["verdict"]["outcome"], diagnosis["tool_errors"]) == (outcome, [])
 
@@ -160,11 +160,11 @@ def sample_params(record: Record, host_count: int, addresses: dict[str, list[str
     return first_round(state_of(record), hosts, addresses)["compute1"].params
 
 
-def test_the_look_asks_for_the_suspected_flows_first(tmp_path):
+def test_confirmation_samples_the_unconfirmed_flows_first(tmp_path):
     record = record_with(tmp_path, [DENIED], name=STALE)
-    questions = next(evaluation.evaluate(record, record.hosts()), None)
-    params = sample_params(record, 3000, questions.addresses)
-    assert (params["sample_size"], questions.outwaits_flows) == (200, False)
+    plan = next(evaluation.evaluate(record, record.hosts()), None)
+    params = sample_params(record, 3000, plan.addresses)
+    assert (params["sample_size"], plan.waits_for_flow_expiry) == (200, False)
     assert " 10.0.2.11 5432 " in sample_of(dump("nova/flows/stale-rule.compute1"), 3, params["sample_addresses"])
 
 

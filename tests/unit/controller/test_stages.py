@@ -33,11 +33,11 @@ def screen_with_verifications(monkeypatch) -> list[str]:
 
 def run_live(record: Record, screen: list[str]) -> Record:
     """Hand the record its looks one by one, as far as the run asks for them. The last is repeated."""
-    prepared = [look.path.rename(record.path.with_name(f"look-{look.path.name}")) for look in record.looks()]
+    prepared = [round_record.path.rename(record.path.with_name(f"round-{round_record.path.name}")) for round_record in record.confirmation_rounds()]
     available = record.hosts() if prepared else None
     for number, _questions in enumerate(evaluation.evaluate(record, available, screen.append), 1):
-        assert number < 4, "the looks do not end"
-        screen.append("look")
+        assert number < 4, "the confirmation rounds do not end"
+        screen.append("confirming")
         shutil.copytree(prepared[:number][-1], record.path / "looks" / str(number))
     return record
 
@@ -64,12 +64,12 @@ def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, sc
 @pytest.mark.parametrize(
     ("readings", "order", "result"),
     [
-        ([[edits.OUT_OF_DATAPATH]] * 2, "look found verifying", "overlay.datapath.bound_ports"),
+        ([[edits.OUT_OF_DATAPATH]] * 2, "confirming found verifying", "overlay.datapath.bound_ports"),
         ([[edits.OUT_OF_DATAPATH]], "found verifying", "overlay.datapath.bound_ports"),
-        ([NOT_YET, []], "look verifying", "healthy"),
-        ([[*NOT_YET, WRONG_NAT], [WRONG_NAT]], "look verifying", "topology.translation"),
-        ([[*NOT_YET, TORN, WRONG_NAT], [WRONG_NAT]], "look verifying verifying", "topology.translation"),
-        ([[*NOT_YET, TORN, WRONG_NAT], []], "look verifying verifying", "healthy"),
+        ([NOT_YET, []], "confirming verifying", "healthy"),
+        ([[*NOT_YET, WRONG_NAT], [WRONG_NAT]], "confirming verifying", "topology.translation"),
+        ([[*NOT_YET, TORN, WRONG_NAT], [WRONG_NAT]], "confirming verifying verifying", "topology.translation"),
+        ([[*NOT_YET, TORN, WRONG_NAT], []], "confirming verifying verifying", "healthy"),
     ],
 )
 def test_a_vm_is_looked_at_before_the_promises_and_the_verdict_waits_for_them(readings, order, result, tmp_path, screen):

@@ -29,7 +29,7 @@ CUSTOM_CHECK = {
 
 def skip_unneeded(record: Record) -> None:
     unneeded = unneeded_commands(record)
-    for part in (record, *record.looks()):
+    for part in (record, *record.confirmation_rounds()):
         for host in part.hosts():
             part.forget_outputs(host, unneeded)
 

@@ -63,7 +63,7 @@ def test_structure_stays() -> None:
 inet 10.20.33.4/20 brd 10.20.47.255 scope global eth0 ::ffff:10.20.33.4 from 2001:db8:0:12::4 at 03:14:07, release 0.99.22.4
 """
     aliases = Aliases(["node-7.fra.acmecloud.net"])
-    aliases.look(text)
+    aliases.scan(text)
     new = aliases.rewrite(text)
     for word in ("node-7", "fra", "acmecloud", "rg", "acme", "10.20", "01:02:03", "db8"):
         assert not re.search(rf"(?<![a-z0-9]){word}(?![a-z0-9])", new), word
@@ -79,7 +79,7 @@ inet 10.20.33.4/20 brd 10.20.47.255 scope global eth0 ::ffff:10.20.33.4 from 200
 def test_the_address_that_chrony_prints_in_hexadecimal() -> None:
     text = "Reference ID    : 0A140011 (10.20.0.17)\n"
     aliases = Aliases([])
-    aliases.look(text)
+    aliases.scan(text)
     digits, address = re.findall(r": (\w+) \((.*)\)", aliases.rewrite(text))[0]
     assert str(ipaddress.ip_address(int(digits, 16))) == address != "10.20.0.17"
 
@@ -87,5 +87,5 @@ def test_the_address_that_chrony_prints_in_hexadecimal() -> None:
 def test_names_whose_case_does_not_map_back() -> None:
     text = '{"name": "İzmir Straße"}'
     aliases = Aliases([])
-    aliases.look(text)
+    aliases.scan(text)
     assert aliases.rewrite(text) == '{"name": "name1 name2"}'

@@ -32,7 +32,7 @@ from ..fleet.agent.processing import WATCH_LIMIT_S
 from ..inventory.nova_vms import Server
 from ..record.commands import select
 from ..record.playbooks import Playbook, playbook_named
-from ..record.record import ANSWERED, LOOKS, HostFile, Record, RecordError
+from ..record.record import ANSWERED, CONFIRMATION_DIR, HostFile, Record, RecordError
 from ..run import common, jobs, pipeline, readers
 from ..run.errors import UserError, one_line
 from ..run.vm_names import LIBVIRT_COMMAND, servers_on
@@ -95,8 +95,8 @@ class ActionModule(FleetAction):
         host = replace(TaskHost.of(self, task_vars, self._run.default_groups), run_id=self._run.record)
         if not assignment.confirmation:
             return host
-        self._record = Record.for_writing(self._record.path / LOOKS / str(assignment.confirmation))
-        return host.with_options(replay=_replayed_look(host.options.replay, assignment.confirmation))
+        self._record = Record.for_writing(self._record.path / CONFIRMATION_DIR / str(assignment.confirmation))
+        return host.with_options(replay=_replayed_confirmation_round(host.options.replay, assignment.confirmation))
 
     def _collect(self, host: TaskHost, job: jobs.Job) -> dict[str, Any]:
         """Run a job whose output goes to the record, and return the task's result."""
@@ -219,10 +219,10 @@ class ActionModule(FleetAction):
         return adapt_to_playbook(commands, playbook_named(self._run.playbook))
 
 
-def _replayed_look(source: str, number: int) -> str:
+def _replayed_confirmation_round(source: str, number: int) -> str:
     """The path to replay look `number` from: that look of the record `source`, else its last look, else `source` itself."""
-    looks = common.open_record(source).looks()[:number] if source else []
-    return str(looks[-1].path) if looks else source
+    round_records = common.open_record(source).confirmation_rounds()[:number] if source else []
+    return str(round_records[-1].path) if round_records else source
 
 
 def _tunnel_watch(params: Mapping[str, Any]) -> list[Command]:

@@ -62,7 +62,7 @@ class TopologyReader:
         """Take over Neutron's lists, which are kept with the reader, and a reading without a quorum."""
         record = self._record
         progress.is_replayed = True
-        progress.is_final = not common.open_record(host.options.replay).looks()
+        progress.is_final = not common.open_record(host.options.replay).confirmation_rounds()
         wanted = [item for item in (readers.NEUTRON_COMMAND, readers.FILES_COMMAND) if not record.has_output(host.name, item)]
         record.add_evidence(host.name, host.run(host.commands(*wanted)).outputs)
 

@@ -160,10 +160,10 @@ def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
     transits = sorted((info for info in infos if TRANSIT in info.values), key=lambda info: info.values[TRANSIT] != "migrating")
     servers = list({info.values.get("server_id") or info.subject.key: info.message for info in transits}.values())
     if servers:
-        message = t("look.on_their_way", servers="; ".join(servers[:_NOTES_PER_CHECK]), more=len(servers[_NOTES_PER_CHECK:]))
+        message = t("confirmation.on_their_way", servers="; ".join(servers[:_NOTES_PER_CHECK]), more=len(servers[_NOTES_PER_CHECK:]))
         return [{"check": transits[0].check, "message": message, "remedy": ""}]
     gone = [info for info in infos if CONFIRMATION in info.values]
-    return [{"check": gone[0].check, "message": t("look.changed", n=len(gone)), "remedy": ""}] if gone else []
+    return [{"check": gone[0].check, "message": t("confirmation.changed", n=len(gone)), "remedy": ""}] if gone else []
 
 
 def _note(finding: Finding) -> Note:

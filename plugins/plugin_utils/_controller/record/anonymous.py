@@ -74,7 +74,7 @@ _FLIPPED = {"0": "1", "1": "0"}
 
 
 class Aliases:
-    """First look() at every text, then rewrite() each. `given` has what was replaced so far, by its alias."""
+    """First scan() at every text, then rewrite() each. `given` has what was replaced so far, by its alias."""
 
     def __init__(self, hosts: Iterable[str], places: Iterable[str] = ()) -> None:
         """hosts: the inventory names; places: what the inventory calls racks and the like."""
@@ -92,7 +92,7 @@ class Aliases:
         for place in places:
             self._names.update(_units(place))
 
-    def look(self, text: str) -> None:
+    def scan(self, text: str) -> None:
         """Collect the names and networks in a text."""
         text = _unescaped(text)
         for alternatives in _LINK.findall(text):

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from .files import Directory
 from .names import is_safe
-from .record import ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, LOOK_NUMBERS, LOOKS, RecordError
+from .record import ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, CONFIRMATION_ROUNDS, CONFIRMATION_DIR, RecordError
 
 # An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small.
 _MAX_RATIO = 200
@@ -107,7 +107,7 @@ def _locate(name: str) -> _Location | None:
 
 def _split(parts: tuple[str, ...], depth: int) -> _Location:
     """Take the last `depth` parts as the file's path. looks/<number>/ before them is included, as it belongs to the outer record."""
-    if parts[:-depth][-2:] in [(LOOKS, number) for number in LOOK_NUMBERS]:
+    if parts[:-depth][-2:] in [(CONFIRMATION_DIR, number) for number in CONFIRMATION_ROUNDS]:
         depth += 2
     return _Location(parts[:-depth], parts[-depth:])
 

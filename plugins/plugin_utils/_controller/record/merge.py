@@ -22,7 +22,7 @@ from .archive import unpack
 from .manifest import NovaHosts
 from .names import safe_name
 from .numbers import Numbers
-from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, LOOKS, HostEntry, Record, RecordError, is_answer_file, to_json
+from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, CONFIRMATION_DIR, HostEntry, Record, RecordError, is_answer_file, to_json
 
 # Settings that must match for all slices to be checked consistently.
 _RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
@@ -86,8 +86,8 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str) -> 
         _copy_error_logs(records, merged, rewrite)
         # Second looks are valid only for the original set of answers, so only a full copy keeps them.
         is_copy = len(records) == 1
-        for look in records[0].looks() if is_copy and target.parent.name != LOOKS else ():
-            merge({str(look.path): look}, target / LOOKS / look.path.name, rewrite)
+        for round_record in records[0].confirmation_rounds() if is_copy and target.parent.name != CONFIRMATION_DIR else ():
+            merge({str(round_record.path): round_record}, target / CONFIRMATION_DIR / round_record.path.name, rewrite)
     except BaseException:
         # A partial record would look as if hosts had not answered.
         shutil.rmtree(target, ignore_errors=True)
@@ -112,11 +112,11 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
         places += [host.address or "", *host.labels.values()]
     aliases = Aliases(record.hosts(), places)
 
-    for part in (record, *record.looks()):
-        aliases.look(json.dumps(part.manifest))
+    for part in (record, *record.confirmation_rounds()):
+        aliases.scan(json.dumps(part.manifest))
         for directory in map(part.directory, part.hosts()):
             for file in part.evidence_files(directory):
-                aliases.look(part.read_text(f"hosts/{directory}/{file}"))
+                aliases.scan(part.read_text(f"hosts/{directory}/{file}"))
 
     copy, _notes = merge({str(record.path): record}, target, aliases.rewrite)
     manifest = rewrite_json(record.manifest, aliases.rewrite)

@@ -49,8 +49,8 @@ T = TypeVar("T")
 # Where crashes of our own code are logged while hosts are queried; see run/errors.py.
 ERROR_LOG = "errors.log"
 EVIDENCE_SUFFIX = ".evidence"
-LOOKS = "looks"
-LOOK_NUMBERS = ("1", "2", "3")
+CONFIRMATION_DIR = "looks"
+CONFIRMATION_ROUNDS = ("1", "2", "3")
 
 # Keys of the manifest for which {} means "none", as in anonymised records.
 _UNSET_IF_EMPTY = ("last_healthy", "plan", "slices")
@@ -221,10 +221,10 @@ class Record:
         """Read errors so far, one line each."""
         return list(self._problems)
 
-    def looks(self) -> list[Record]:
+    def confirmation_rounds(self) -> list[Record]:
         """The records of the run's second looks, in order. Symbolic links are not followed."""
-        numbers = takewhile(lambda number: self.files.names(LOOKS, number), LOOK_NUMBERS)
-        return [Record(self.path / LOOKS / number) for number in numbers]
+        numbers = takewhile(lambda number: self.files.names(CONFIRMATION_DIR, number), CONFIRMATION_ROUNDS)
+        return [Record(self.path / CONFIRMATION_DIR / number) for number in numbers]
 
     # ---- hosts
 

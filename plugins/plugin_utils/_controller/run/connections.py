@@ -50,7 +50,7 @@ class _Context(NamedTuple):
 def connection_changes(before: Record | Past, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
     """Compare who can reach whom, with the later record's waivers. accepts_neutron_changes: accept changes that Neutron explains."""
     past = before if isinstance(before, Past) else None
-    states = {vm: state for record in (after, *after.looks()) for vm, state in record.run.lookup.states.items()}
+    states = {vm: state for record in (after, *after.confirmation_rounds()) for vm, state in record.run.lookup.states.items()}
     context = _Context(Rules.of(after), accepts_neutron_changes, past, after.path, states)
     if isinstance(before, Past):
         return {**_changes(before.then, before.now, context), "from_log": t("past.compared", reach=before.reach)}

@@ -18,7 +18,7 @@ from ..record.cache import Derived
 from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
-from .confirmation.rounds import Review
+from .confirmation.rounds import Confirmation
 from .diagnosis_input import gather_input, with_suppression
 from .facts import LoadedFacts
 from .results import findings_of
@@ -56,17 +56,17 @@ class EarlyCauses:
 
         self._show(filter(is_certain, causes.find(findings, rules.edges, {}).causes), {})
 
-    def show_confirmed(self, review: Review, rules: Rules) -> None:
+    def show_confirmed(self, confirmation: Confirmation, rules: Rules) -> None:
         """Show the causes that are not merely suspected, and that no pending check is likely to explain."""
-        settled = rules.without_slow_checks().checks if review.has_broken_nodes else checks_of_trace(rules.checks)
+        settled = rules.without_slow_checks().checks if confirmation.has_broken_nodes else checks_of_trace(rules.checks)
         pending = {check.id for check in rules.checks} - {check.id for check in settled}
-        may_be_symptoms = {edge.effect for edge in rules.edges if edge.cause in pending and review.is_preliminary}
+        may_be_symptoms = {edge.effect for edge in rules.edges if edge.cause in pending and confirmation.is_preliminary}
 
         def is_confirmed(root: Finding) -> bool:
-            return not review.is_suspected(root) and root.check not in may_be_symptoms
+            return not confirmation.is_unconfirmed(root) and root.check not in may_be_symptoms
 
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
-            inputs = gather_input(self._record, rules, with_suppression(review.results_so_far(), self._record, rules))
+            inputs = gather_input(self._record, rules, with_suppression(confirmation.results_so_far(), self._record, rules))
             certain = (cause for cause in inputs.causes if cause.certainty != "possible")
             self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.impact.by_port)
 

@@ -12,17 +12,17 @@ from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 
 from ..record.record import Record
-from .confirmation.rounds import Questions, Review
+from .confirmation.rounds import RoundPlan, Confirmation
 from .early import EarlyCauses
 from .facts import LoadedFacts
 from .intent_verification import Verification, is_large_run
-from .results import begin_review, consider_looks, keep_results
+from .results import begin_confirmation, apply_new_rounds, keep_results
 from .rules import Rules, roles_of
 
 
 def evaluate(
     record: Record, available: Collection[str] | None, say: Callable[[str], None] = print, verification: Verification | None = None
-) -> Iterator[Questions]:
+) -> Iterator[RoundPlan]:
     """Evaluate all checks, and keep the final findings in the record. Yield each confirmation pass that the caller must add to it.
 
     available     the hosts that may be asked; None if no pass can be taken, as in some replays
@@ -32,38 +32,38 @@ def evaluate(
     """
     facts, roles, rules = LoadedFacts(record), roles_of(record), Rules.of(record)
 
-    def next_pass(review: Review) -> Questions | None:
-        consider_looks(review, facts, rules)
-        return None if available is None else review.questions(record, available)
+    def plan_next_round(confirmation: Confirmation) -> RoundPlan | None:
+        apply_new_rounds(confirmation, facts, rules)
+        return None if available is None else confirmation.plan_next_round(record, available)
 
-    def show(review: Review) -> None:
+    def show(confirmation: Confirmation) -> None:
         if record.run.playbook.collects:
-            EarlyCauses(record, say).show_confirmed(review.concluded(record, rules) if available is None else review, rules)
+            EarlyCauses(record, say).show_confirmed(confirmation.concluded(record, rules) if available is None else confirmation, rules)
 
     if is_large_run(record, facts.topology):
-        quick = begin_review(facts, roles, rules.without_slow_checks())
+        quick = begin_confirmation(facts, roles, rules.without_slow_checks())
         quick = replace(quick, is_preliminary=True, has_broken_nodes=bool(facts.topology.broken))
-        questions = next_pass(quick)
-        if questions and _is_urgent(quick, questions):
+        plan = plan_next_round(quick)
+        if plan and _is_urgent(quick, plan):
             show(quick)
-            yield questions
-            consider_looks(quick, facts, rules)
+            yield plan
+            apply_new_rounds(quick, facts, rules)
         show(quick)
         if verification:
             verification.finish(say)
-        review = quick.completed_by(begin_review(facts, roles, rules))
+        confirmation = quick.completed_by(begin_confirmation(facts, roles, rules))
     else:
-        review = begin_review(facts, roles, rules)
+        confirmation = begin_confirmation(facts, roles, rules)
 
-    while questions := next_pass(review):
-        show(review)
-        if review.looks_taken:
+    while plan := plan_next_round(confirmation):
+        show(confirmation)
+        if confirmation.rounds_done:
             gc.collect()  # the topology of the last pass
-        yield questions
-    keep_results(review, record, Rules.of(record))  # the cache key must cover the passes
+        yield plan
+    keep_results(confirmation, record, Rules.of(record))  # the cache key must cover the passes
 
 
-def _is_urgent(review: Review, questions: Questions) -> bool:
+def _is_urgent(confirmation: Confirmation, plan: RoundPlan) -> bool:
     """Tell whether a would-be cause awaits its first pass. That must read the topology, because it also serves the intents."""
-    suspects_failure = any(finding.status == "fail" for suspicion in review.open.values() for finding in suspicion.findings)
-    return suspects_failure and not review.looks_taken and questions.reads_topology
+    has_unconfirmed_failure = any(finding.status == "fail" for problem in confirmation.open.values() for finding in problem.findings)
+    return has_unconfirmed_failure and not confirmation.rounds_done and plan.reads_topology

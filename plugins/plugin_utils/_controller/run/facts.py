@@ -73,13 +73,13 @@ class HostOverview(msgspec.Struct):
 class LoadedFacts:
     """The facts of a record's hosts. What cannot be built is left out and noted in `errors`."""
 
-    def __init__(self, record: Record, is_look: bool = False) -> None:
+    def __init__(self, record: Record, is_confirmation: bool = False) -> None:
         self.errors: list[str] = []
         self.renewed: set[str] = set()  # after a look, the hosts that answered it
         self.replaced: list[fleet.Host] = []  # their facts before it
         self.evaluations: dict[str, Evaluation] = {}  # by check, so that a second review evaluates only the remaining ones
         self.record = record
-        self._is_look = is_look
+        self._is_confirmation = is_confirmation
         self._first_record = record
 
     @cached_property
@@ -88,18 +88,18 @@ class LoadedFacts:
 
     @cached_property
     def _hosts_as_collected(self) -> list[fleet.Host]:
-        return [fleet.Host(facts, self._is_look) for facts in facts_of_hosts(self.record, self.errors)]
+        return [fleet.Host(facts, self._is_confirmation) for facts in facts_of_hosts(self.record, self.errors)]
 
     @cached_property
     def topology(self) -> Topology:
         topology = topology_of(self.record)
-        if self._is_look and topology.history is None:  # a client learns nothing of the past
+        if self._is_confirmation and topology.history is None:  # a client learns nothing of the past
             topology.history = topology_of(self._first_record).history
         return topology
 
-    def after(self, look: Record) -> LoadedFacts:
+    def after(self, round_record: Record) -> LoadedFacts:
         """The facts as of a second look. A host that did not list all its links in that look keeps its earlier facts."""
-        later = LoadedFacts(look, is_look=True)
+        later = LoadedFacts(round_record, is_confirmation=True)
         renewed = {host.name: host for host in later._hosts_as_collected if host.lists_all("links")}
         later._first_record = self._first_record
         later.replaced = [host for host in self.hosts if host.name in renewed]

@@ -114,9 +114,9 @@ def has_working_endpoints(record: Record, host: str) -> bool:
     return test is not None and is_answered(test)
 
 
-def needs_watch(look: Record, host: str) -> bool:
+def needs_watch(round_record: Record, host: str) -> bool:
     """Whether a look has yet to show what the host's agent does with its packets."""
-    return processing.needs_watch(fleet.Host(facts_of(look, host), is_asked_again=True))
+    return processing.needs_watch(fleet.Host(facts_of(round_record, host), is_asked_again=True))
 
 
 def fix_on(record: Record, host: str, fix: str) -> str:
@@ -227,6 +227,6 @@ def outages_so_far(record: Record, host: str) -> list[str]:
 
 def _comparison_side(record: Record) -> Side:
     results = every_finding(record).values()
-    if record.looks():
+    if record.confirmation_rounds():
         gc.collect()  # their topologies
     return Side(str(record.path), _build_diagnosis(record), lambda: chain.from_iterable(results), record.hosts(), limits_of(record))

@@ -20,7 +20,7 @@ from ..record.cache import Derived
 from ..record.findings import CheckResults, QuietSubject
 from ..record.record import Record
 from ..report.pictures import checks_drawn
-from .confirmation.rounds import Look, Review
+from .confirmation.rounds import ConfirmationRound, Confirmation
 from .diagnosis_input import checks_needing_quiet_subjects, command_line, with_suppression
 from .facts import HostOverview, LoadedFacts
 from .garbage import without_garbage_collection
@@ -39,35 +39,35 @@ def results_by_role(record: Record, roles: Sequence[str], rules: Rules, every: b
         return stored
     all_roles = list(dict.fromkeys([*roles, *roles_of(record)]))
     facts = LoadedFacts(record)
-    review = begin_review(facts, all_roles, rules, every)
-    consider_looks(review, facts, rules)
-    results = keep_results(review, record, rules)
+    confirmation = begin_confirmation(facts, all_roles, rules, every)
+    apply_new_rounds(confirmation, facts, rules)
+    results = keep_results(confirmation, record, rules)
     return {role: results[role] for role in roles}
 
 
-def begin_review(facts: LoadedFacts, roles: Sequence[str], rules: Rules, every: bool = False) -> Review:
+def begin_confirmation(facts: LoadedFacts, roles: Sequence[str], rules: Rules, every: bool = False) -> Confirmation:
     """Evaluate these roles on the first answers, and find the suspicions."""
-    return Review.begin(facts, rules, _evaluate_roles(facts, roles, rules, every))
+    return Confirmation.begin(facts, rules, _evaluate_roles(facts, roles, rules, every))
 
 
 @without_garbage_collection()
-def consider_looks(review: Review, facts: LoadedFacts, rules: Rules) -> None:
+def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, rules: Rules) -> None:
     """Evaluate each confirmation pass of the record that the review has not seen yet."""
-    looks = facts.record.looks()
-    if len(looks) == review.looks_taken:
+    round_records = facts.record.confirmation_rounds()
+    if len(round_records) == confirmation.rounds_done:
         return
     known_servers = facts.topology.directory
-    for number, look in enumerate(looks, start=1):
-        facts = facts.after(look)
-        if number <= review.looks_taken:
+    for number, round_record in enumerate(round_records, start=1):
+        facts = facts.after(round_record)
+        if number <= confirmation.rounds_done:
             continue
         facts.topology.directory.add(known_servers.servers.values())
-        outcomes = findings_of(review.checks_to_repeat(rules, facts.topology), facts, rules)
-        asked = {host for host in look.hosts() if look.failed_to_answer(host) or look.has_output(host, *SUBSYSTEMS["links"].commands)}
-        passed = _passed({check for check, _subject in review.resampling.open}, facts, rules)
-        review.consider(Look(facts, outcomes, asked, passed, review.vms))
-        review.plan_resampling(rules)
-        review.tool_errors += facts.errors
+        outcomes = findings_of(confirmation.checks_to_repeat(rules, facts.topology), facts, rules)
+        asked = {host for host in round_record.hosts() if round_record.failed_to_answer(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)}
+        passed = _passed({check for check, _subject in confirmation.resampling.open}, facts, rules)
+        confirmation.apply_round(ConfirmationRound(facts, outcomes, asked, passed, confirmation.vms))
+        confirmation.plan_resampling(rules)
+        confirmation.tool_errors += facts.errors
 
 
 def _passed(check_ids: set[str], facts: LoadedFacts, rules: Rules) -> set[FindingKey]:
@@ -80,9 +80,9 @@ def findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> li
     return evaluate(checks, facts.of_hosts, facts.of_fleet, rules.limits, with_quiet=False)
 
 
-def keep_results(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
+def keep_results(confirmation: Confirmation, record: Record, rules: Rules) -> dict[str, CheckResults]:
     """Conclude the review, and keep its results in the record if that can be written."""
-    results = _concluded(review, record, rules)
+    results = _concluded(confirmation, record, rules)
     for role, role_results in results.items():
         Derived(record, role, CheckResults, rules.stamp).write(role_results)
     return results
@@ -96,14 +96,14 @@ def results_for_trace(record: Record, roles: Sequence[str], rules: Rules) -> dic
     # The trace has decoded the rules that its packets depend on. Unless something is broken, the other hundred thousand add nothing.
     rules = replace(rules, checks=checks_of_trace(rules.checks)) if topology_of(record).broken else rules.without_slow_checks()
     facts = LoadedFacts(record)
-    review = begin_review(facts, roles, rules)
-    consider_looks(review, facts, rules)
-    return _concluded(review, record, rules)
+    confirmation = begin_confirmation(facts, roles, rules)
+    apply_new_rounds(confirmation, facts, rules)
+    return _concluded(confirmation, record, rules)
 
 
-def _concluded(review: Review, record: Record, rules: Rules) -> dict[str, CheckResults]:
+def _concluded(confirmation: Confirmation, record: Record, rules: Rules) -> dict[str, CheckResults]:
     """The final results, with remedies that have the run's login, and work on hosts whose services run in containers."""
-    by_role = with_suppression(review.concluded(record, rules).results_so_far(), record, rules)
+    by_role = with_suppression(confirmation.concluded(record, rules).results_so_far(), record, rules)
     hosts = {name: host for name, host in HostOverview.of(record, rules).hosts.items() if host.containers}
     given = command_line(record)
 

@@ -61,7 +61,7 @@ class Rules:
     def of(cls, record: Record) -> Rules:
         """Return the rules of a record. Raises FileError if its own checks or waivers are wrong."""
         stamp_of_facts = cache_keys.stamp_of_facts(record)
-        confirmations = [(cache_keys.stamp_of_facts(look), look.run.lookup) for look in record.looks()]
+        confirmations = [(cache_keys.stamp_of_facts(round_record), round_record.run.lookup) for round_record in record.confirmation_rounds()]
         key = stamp_of_facts, confirmations, to_json(record.run)
         return record.memo("rules", key, lambda: cls._load(record, stamp_of_facts, confirmations))
 

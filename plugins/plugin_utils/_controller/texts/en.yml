@@ -112,7 +112,7 @@ coverage:
 progress:
   slow: "{host} overran midonet_host_deadline ({deadline} s); it gets {seconds} s more for {n:command}"
   watching_agents: "watching {hosts} for up to {seconds} s, until the agent shows that it handles packets"
-  outwaiting: "waiting {seconds} s for older flows to expire"
+  waiting_for_flow_expiry: "waiting {seconds} s for older flows to expire"
   watched: watched
   fail: "{n} failed"
   warn: "{n:warning}"
@@ -120,7 +120,7 @@ progress:
   error: "{n:check} crashed"
   pass: "{n} passed"
   nothing: nothing to check
-  looking: ["{n:difference} between readings; asking NSDB and {hosts} again", "{n:difference} between readings; asking NSDB again"]
+  confirming: ["{n:difference} between readings; asking NSDB and {hosts} again", "{n:difference} between readings; asking NSDB again"]
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
   looking_up: looking up {names}
@@ -916,8 +916,8 @@ drop:
   no_router_mac: probably because {vm} sends them to the MAC address {mac}, which no router port has; check its ARP entry for the gateway
   foreign_mac: probably because it sends from the MAC address {mac}, which does not belong to its port
 
-look:
-  gone: "gone at a second look: {message}"
+confirmation:
+  gone: "gone when checked again: {message}"
   refuted: "ruled out by further traffic: {message}"
   overtaken: "changed after its host was asked: {message}"
   changing: "not confirmed, because it kept changing: {message}"

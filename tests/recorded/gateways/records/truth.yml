@@ -107,7 +107,7 @@ ha-quorum-lost:
   causes: [zookeeper.process 192.0.2.31, zookeeper.process 192.0.2.32]
   affected: [app1, db1, shop1, web1]
 ha2-black-hole:
-  truth: the upstream router keeps its session with gw2, but forwards nothing to or from it (troubleshoot, with one confirmation pass)
+  truth: the upstream router keeps its session with gw2, but forwards nothing to or from it (troubleshoot, with one confirmation round)
   exit: 2
   causes: [bgp.uplink.delivery gw2]
   affected: [app1, db1, shop1, web1]

@@ -141,7 +141,7 @@ nova-ticket-qemu-killed:
   exit: 2
   says: ["Whose move: the operator's", has crashed]
 
-# Of the second cloud, with looks and Nova's states.
+# Of the second cloud, with confirmation rounds and Nova's states.
 nova-second-look-booting:
   truth: healthy (smoke, while a server boots on compute1)
   exit: 0

@@ -19,12 +19,12 @@ def test_only_a_live_run_waits_for_ports_and_flows(is_replayed, pauses_s, tmp_pa
     record = record_with(tmp_path, [no_tap(), NO_DOMAIN])
     readers.Progress(is_replayed=is_replayed).save(record)
     first = next(evaluation.evaluate(record, record.hosts()))
-    monkeypatch.setattr(evaluation, "evaluate", lambda *_given: [first, first._replace(outwaits_flows=True)])
+    monkeypatch.setattr(evaluation, "evaluate", lambda *_given: [first, first._replace(waits_for_flow_expiry=True)])
 
-    def start_of_first_pass() -> float:
-        return (record.looks()[0].path / "manifest.json").stat().st_mtime
+    def start_of_first_round() -> float:
+        return (record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime
 
     slept: list[float] = []
-    monkeypatch.setattr(confirm, "time", SimpleNamespace(monotonic=lambda: 0, time=start_of_first_pass, sleep=slept.append))
+    monkeypatch.setattr(confirm, "time", SimpleNamespace(monotonic=lambda: 0, time=start_of_first_round, sleep=slept.append))
     assert {step.confirmation for step in confirm.check_and_confirm(state_of(record))} == {1, 2}
     assert slept == pauses_s

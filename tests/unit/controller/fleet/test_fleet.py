@@ -226,14 +226,14 @@ def test_addresses_that_every_host_may_have(address: str, link: str, shared: boo
 class Counting(dict[str, Any]):
     """A mapping that counts how often it is looked at."""
 
-    looks = 0
+    lookups = 0
 
     def get(self, key: str, default: Any = None) -> Any:
-        Counting.looks += 1
+        Counting.lookups += 1
         return super().get(key, default)
 
     def __getitem__(self, key: str) -> Any:
-        Counting.looks += 1
+        Counting.lookups += 1
         return super().__getitem__(key)
 
 
@@ -264,17 +264,17 @@ def _many(every: list[dict[str, Any]], count: int) -> tuple[list[Any], Any]:
     )
 
 
-def _looks(every: list[dict[str, Any]], count: int) -> int:
+def _count_lookups(every: list[dict[str, Any]], count: int) -> int:
     many = _many(every, count)
-    Counting.looks = 0
+    Counting.lookups = 0
     fleet.build(*many)
-    return Counting.looks
+    return Counting.lookups
 
 
 @pytest.mark.slow
 def test_work_grows_with_the_number_of_hosts(every: list[dict[str, Any]]) -> None:
     """Four times the hosts: four times the work, and a little more for the longer lists of sampled peers."""
-    small, large = _looks(every, 100), _looks(every, 400)
+    small, large = _count_lookups(every, 100), _count_lookups(every, 400)
     assert large / small < 4 * 1.4
 
 

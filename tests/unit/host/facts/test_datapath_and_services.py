@@ -72,7 +72,7 @@ def test_a_datapath_that_is_not_there() -> None:
     assert again["datapath"]["exists"] is False and again["about"]["datapath"]["state"] == "known"
 
 
-def test_a_datapath_that_is_made_between_the_looks_is_there() -> None:
+def test_a_datapath_created_between_the_samples_exists() -> None:
     absent = printed("", exit_code=1, stderr="\x1b[31m[mm-dpctl]\x1b[0m Error: No such device\n")
     found = built("compute", overlay__datapath=absent, overlay__datapath_2=SHOW)["datapath"]
     assert found["exists"] is True and found["index"] == 17 and found["ports"] and found["delta"] is None
@@ -80,7 +80,7 @@ def test_a_datapath_that_is_made_between_the_looks_is_there() -> None:
     assert gone["datapath"]["exists"] is True and gone["datapath"]["delta"] is None and gone["about"]["datapath"]["state"] == "known"
 
 
-def test_an_absent_datapath_and_a_second_look_that_tells_nothing() -> None:
+def test_an_absent_datapath_and_an_unusable_second_sample() -> None:
     absent = printed("", exit_code=1, stderr="\x1b[31m[mm-dpctl]\x1b[0m Error: No such device\n")
     found = built("compute", overlay__datapath=absent, overlay__datapath_2=printed("", exit_code=None, stderr="", state="timeout"))
     assert found["datapath"]["exists"] is False and found["about"]["datapath"]["state"] == "partial"

@@ -25,7 +25,7 @@ class _Tap(NamedTuple):
     is_in_datapath: bool = False
 
 
-class Hindsight:
+class ConcurrentChanges:
     """Detects findings that a concurrent change explains. Each file of the record is read at most once, and only if needed."""
 
     def __init__(self, record: Record) -> None:

@@ -28,19 +28,19 @@ from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
 from ...model import AFFECTED_PORTS, CONFIRMATION, TRANSIT, UUID, Finding, Vm
 from ...record.findings import CheckResults, LatestState
-from ...record.record import LOOK_NUMBERS, Record
+from ...record.record import CONFIRMATION_ROUNDS, Record
 from ...texts import t
 from ...topology.model import Topology, group_by
 from .. import intent_verification
 from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
 from ..rules import Rules
-from .concurrent_changes import Hindsight
+from .concurrent_changes import ConcurrentChanges
 from .resampling import Resampling
 from .unconfirmed import (
-    Suspicion,
+    UnconfirmedProblem,
     compares_readings,
-    find_suspected,
+    find_unconfirmed,
     is_problem,
     is_sliced,
     is_snapshot,
@@ -54,10 +54,10 @@ from .unconfirmed import (
 MOST_HOSTS = 100  # in one look
 
 
-class Questions(NamedTuple):
+class RoundPlan(NamedTuple):
     """What the next look asks."""
 
-    suspicions: int
+    problem_count: int
     hosts: list[str]
     suspected_hosts: list[str]  # including those that must wait for a later look
     servers: list[str | None]  # UUIDs, for Nova
@@ -65,7 +65,7 @@ class Questions(NamedTuple):
     reads_topology: bool
     watched: list[str]  # hosts
     addresses: dict[str, list[str]]  # by host, those of the flows to sample first
-    outwaits_flows: bool  # it must not see a flow that is older than the first reading
+    waits_for_flow_expiry: bool  # it must not see a flow that is older than the first reading
     part: list[str]  # the UUIDs of the ports and hosts to read, without asking Neutron; empty to read everything
 
 
@@ -78,7 +78,7 @@ def _port_states(topology: Topology) -> dict[str, PortState]:
     return {port.id: PortState(port.host_id, port.is_active) for port in topology.ports.values()}
 
 
-class Look:
+class ConfirmationRound:
     """What a look has shown. The absence of a finding counts only where it was able to see."""
 
     def __init__(
@@ -87,7 +87,7 @@ class Look:
         self.facts = facts
         self.fleet = facts.indexed()
         self.topology = facts.topology
-        self.is_narrow = bool(self.topology.searched_hosts)  # it has read only Questions.part
+        self.is_narrow = bool(self.topology.searched_hosts)  # it has read only RoundPlan.part
         self.findings = findings
         self.asked = asked
         self.passed = passed  # only of the checks with inconclusive findings
@@ -137,12 +137,12 @@ class Look:
             return False
         return bool(sampled_at <= outdated_at or now <= outdated_at + FLOW_LIFETIME_S)
 
-    def is_changing(self, suspicion: Suspicion, earlier: Mapping[str, PortState]) -> bool:
+    def is_changing(self, problem: UnconfirmedProblem, earlier: Mapping[str, PortState]) -> bool:
         """Tell whether a change in progress explains a disagreement. earlier: the ports in the snapshot before this pass."""
-        if suspicion.kind == "flow":
-            return self.clears_flow(suspicion.findings[0])
-        vm = self.vms.get(suspicion.findings[0].subject.key)
-        port = self.topology.ports.get(vm.port) if vm and suspicion.kind == "port" else None
+        if problem.kind == "flow":
+            return self.clears_flow(problem.findings[0])
+        vm = self.vms.get(problem.findings[0].subject.key)
+        port = self.topology.ports.get(vm.port) if vm and problem.kind == "port" else None
         if vm is None or port is None:
             return not is_snapshot(self.topology)
         if vm.attachment in ("stopped", "in_transition"):
@@ -155,9 +155,9 @@ class Look:
             return bool(host and is_in_datapath(host, vm.interface))
         return before != now or is_newly_bound(self.topology, port)
 
-    def has_failed(self, suspicion: Suspicion) -> bool:
-        lacks_topology = not self.topology.origin.host and not suspicion.needs_watch
-        return lacks_topology or not suspicion.hosts <= self.facts.renewed
+    def has_failed(self, problem: UnconfirmedProblem) -> bool:
+        lacks_topology = not self.topology.origin.host and not problem.needs_watch
+        return lacks_topology or not problem.hosts <= self.facts.renewed
 
     def covers_its_hosts(self, earlier: Mapping[str, PortState]) -> bool:
         """Tell whether a part has the port of each tap on the collected hosts, and each port that was bound to them earlier."""
@@ -167,19 +167,19 @@ class Look:
         known_taps = {name for port in ports.values() for name in (port.interface, tap_name(port.id))}
         return were_bound.issubset(ports) and taps <= known_taps and not ports.malformed
 
-    def covers(self, suspicion: Suspicion) -> bool:
+    def covers(self, problem: UnconfirmedProblem) -> bool:
         """Tell whether a part has all that the suspicion rests on."""
-        return suspicion.fits_part and suspicion.findings[0].subject.key in self.topology.ports and not self.could_miss(suspicion)
+        return problem.fits_part and problem.findings[0].subject.key in self.topology.ports and not self.could_miss(problem)
 
-    def could_miss(self, suspicion: Suspicion) -> bool:
+    def could_miss(self, problem: UnconfirmedProblem) -> bool:
         """Whether this look could have overlooked the problem: its check gave no result, or the topology is incomplete."""
-        for finding in filter(is_problem, suspicion.findings):
+        for finding in filter(is_problem, problem.findings):
             places = product([finding.check], (finding.subject.host, ""), (finding.subject.key, ""))
             if not self._blind_spots.isdisjoint(places):
                 return True
         if self.topology.is_part:
             return not self.topology.is_finished_part
-        return not (self._has_every_object if suspicion.kind == "object" else self.topology.ports.is_intact)
+        return not (self._has_every_object if problem.kind == "object" else self.topology.ports.is_intact)
 
     @cached_property
     def _has_every_object(self) -> bool:
@@ -187,13 +187,13 @@ class Look:
 
 
 @dataclass
-class Review:
+class Confirmation:
     """The results of a record while its suspicions are settled."""
 
     results: dict[str, CheckResults]  # by role
     rests_on: dict[str, Sequence[str]]  # for each check that compares readings, the fields in question
     of_slices: bool
-    open: dict[str, Suspicion] = field(default_factory=dict)  # by topic
+    open: dict[str, UnconfirmedProblem] = field(default_factory=dict)  # by topic
     settled: dict[str, list[Finding]] = field(default_factory=dict)
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
     ports: dict[str, PortState] = field(default_factory=dict)  # in the last snapshot
@@ -203,33 +203,33 @@ class Review:
     revised: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of the checks that compare no readings
     resampling: Resampling = field(default_factory=Resampling)
     latest: LatestState = field(default_factory=LatestState)
-    looks_taken: int = 0
-    passes_with_changes: int = 0
+    rounds_done: int = 0
+    rounds_with_changes: int = 0
     tool_errors: list[str] = field(default_factory=list)  # of the looks
     is_preliminary: bool = False  # the slow checks are still to come
     has_broken_nodes: bool = False  # as far as that is known without them
 
     @classmethod
-    def begin(cls, facts: LoadedFacts, rules: Rules, results: dict[str, CheckResults]) -> Review:
+    def begin(cls, facts: LoadedFacts, rules: Rules, results: dict[str, CheckResults]) -> Confirmation:
         """Find the suspicions: problems that come from comparing readings of different moments, grouped by the object they are about."""
         record = facts.record
         comparing = [check for check in rules.checks_of(*results) if compares_readings(check, record)]
-        review = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
-        suspected = find_suspected(record, rules, results, review._first_findings())
+        confirmation = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
+        unconfirmed = find_unconfirmed(record, rules, results, confirmation._first_findings())
         topology = topology_of(record)
-        review.ports = _port_states(topology)
-        review.oldest_version = min(topology.versions.values(), default=0)
-        review.plan_resampling(rules)
-        if not suspected and not review.resampling.open:
-            return review
+        confirmation.ports = _port_states(topology)
+        confirmation.oldest_version = min(topology.versions.values(), default=0)
+        confirmation.plan_resampling(rules)
+        if not unconfirmed and not confirmation.resampling.open:
+            return confirmation
         overview = HostOverview.of(record, rules)
-        review.vms = {vm.port: vm for vm in overview.vms}
-        review.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
-        review.silent = set(filter(record.failed_to_answer, record.hosts()))
-        by_topic = group_by(review._first_findings(), topic_of)
-        for topic in dict.fromkeys(map(topic_of, suspected)):
-            review.open[topic] = review._suspicion(by_topic[topic], topology)
-        return review
+        confirmation.vms = {vm.port: vm for vm in overview.vms}
+        confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
+        confirmation.silent = set(filter(record.failed_to_answer, record.hosts()))
+        by_topic = group_by(confirmation._first_findings(), topic_of)
+        for topic in dict.fromkeys(map(topic_of, unconfirmed)):
+            confirmation.open[topic] = confirmation._build_problem(by_topic[topic], topology)
+        return confirmation
 
     def plan_resampling(self, rules: Rules) -> None:
         """Note the inconclusive findings that no failure explains, and that no test has ruled out."""
@@ -245,52 +245,52 @@ class Review:
 
     @property
     def _is_busy(self) -> bool:
-        return self.passes_with_changes > 1
+        return self.rounds_with_changes > 1
 
-    def questions(self, record: Record, available: Collection[str]) -> Questions | None:
+    def plan_next_round(self, record: Record, available: Collection[str]) -> RoundPlan | None:
         """What the next look must ask; None if no further look can settle anything."""
-        chosen, hosts = self._choose_for_next_look(set(available))
+        chosen, hosts = self._choose_for_next_round(set(available))
         # Even a first look that can ask nobody is taken: a record without looks is treated as one from an older version.
-        is_first = bool(self.open) and not self.looks_taken
+        is_first = bool(self.open) and not self.rounds_done
         # In a busy cloud each pass meets new changes, so only the first that are met get a pass of their own.
-        is_needed = is_first or any(suspicion.obstacle != "overtaken" or not self._is_busy for suspicion in chosen)
+        is_needed = is_first or any(problem.obstacle != "overtaken" or not self._is_busy for problem in chosen)
         samples = self.resampling.addresses(set(available) - self.silent)
-        if not (is_needed or samples) or self.looks_taken == len(LOOK_NUMBERS):
+        if not (is_needed or samples) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
-        keys = [finding.subject.key for suspicion in chosen for finding in suspicion.findings]
+        keys = [finding.subject.key for problem in chosen for finding in problem.findings]
         servers = [self.vms[key].server for key in keys if key in self.vms]
         if self.of_slices:
             hosts |= server_hosts(record).intersection(available) - self.silent
-        return self._questions(chosen, sorted(hosts.union(samples)), servers, samples, self._part(record, keys, hosts))
+        return self._build_plan(chosen, sorted(hosts.union(samples)), servers, samples, self._part(record, keys, hosts))
 
-    def _questions(
-        self, chosen: Sequence[Suspicion], hosts: list[str], servers: list[str | None], samples: Mapping[str, list[str]], part: list[str]
-    ) -> Questions:
-        watched = [host for suspicion in chosen if suspicion.needs_watch for host in suspicion.hosts]
-        needs_counters = self.of_slices or watched or samples or any(suspicion.kind == "pair" for suspicion in chosen)
-        flows = [suspicion.findings[0] for suspicion in chosen if suspicion.kind == "flow"]
-        return Questions(
-            suspicions=len(chosen) + len(self.resampling.open),
+    def _build_plan(
+        self, chosen: Sequence[UnconfirmedProblem], hosts: list[str], servers: list[str | None], samples: Mapping[str, list[str]], part: list[str]
+    ) -> RoundPlan:
+        watched = [host for problem in chosen if problem.needs_watch for host in problem.hosts]
+        needs_counters = self.of_slices or watched or samples or any(problem.kind == "pair" for problem in chosen)
+        flows = [problem.findings[0] for problem in chosen if problem.kind == "flow"]
+        return RoundPlan(
+            problem_count=len(chosen) + len(self.resampling.open),
             hosts=hosts,
-            suspected_hosts=sorted(set(hosts).union(*(suspicion.hosts for suspicion in self.open.values()))),
+            suspected_hosts=sorted(set(hosts).union(*(problem.hosts for problem in self.open.values()))),
             servers=servers,
             rounds=[1, 2] if needs_counters else [1],
             reads_topology=bool(samples) or not watched or len(watched) < len(chosen),
             watched=watched,
             addresses=_addresses_to_sample(samples, flows),
-            outwaits_flows=bool(flows and self.looks_taken),
+            waits_for_flow_expiry=bool(flows and self.rounds_done),
             part=part,
         )
 
     def _may_read_part(self, record: Record) -> bool:
         """Tell whether the next pass should read only a part. What the first pass leaves open needs everything."""
-        if self.looks_taken or self.of_slices or self.resampling.open or record.run.playbook.question:
+        if self.rounds_done or self.of_slices or self.resampling.open or record.run.playbook.question:
             return False
         topology = topology_of(record)
         if self.is_preliminary and not is_snapshot(topology):  # each finding of the intents may need all passes
             return False
         has_parts = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
-        return has_parts and intent_verification.is_large_run(record, topology) and all(suspicion.fits_part for suspicion in self.open.values())
+        return has_parts and intent_verification.is_large_run(record, topology) and all(problem.fits_part for problem in self.open.values())
 
     def _part(self, record: Record, ports: Collection[str], hosts: set[str]) -> list[str]:
         """Return the UUIDs of these ports and hosts, or none if everything must be read."""
@@ -298,153 +298,153 @@ class Review:
             return []
         return sorted({*ports, *(self.host_ids[host] for host in hosts)})
 
-    def _choose_for_next_look(self, available: set[str]) -> tuple[list[Suspicion], set[str]]:
+    def _choose_for_next_round(self, available: set[str]) -> tuple[list[UnconfirmedProblem], set[str]]:
         """The suspicions that the next look will check, worst first, and the hosts to ask for them (at most MOST_HOSTS).
 
         A suspicion is skipped if one of its hosts is not available, or if an earlier look could not read its evidence ("unread").
         """
         chosen = []
         hosts: set[str] = set()
-        for suspicion in sorted(self.open.values(), key=lambda suspicion: worst(suspicion.findings)):
-            can_be_read = suspicion.obstacle != "unread" and suspicion.hosts <= available
-            if can_be_read and len(hosts | suspicion.hosts) <= MOST_HOSTS:
-                chosen.append(suspicion)
-                hosts |= suspicion.hosts
+        for problem in sorted(self.open.values(), key=lambda problem: worst(problem.findings)):
+            can_be_read = problem.obstacle != "unread" and problem.hosts <= available
+            if can_be_read and len(hosts | problem.hosts) <= MOST_HOSTS:
+                chosen.append(problem)
+                hosts |= problem.hosts
         return chosen, hosts
 
     def checks_to_repeat(self, rules: Rules, topology: Topology) -> list[Check]:
         """Return all checks of the run. Those that simulate a large cloud are repeated only if its topology is in question."""
-        doubts_topology = any(suspicion.kind in ("object", "fleet") for suspicion in self.open.values())
+        doubts_topology = any(problem.kind in ("object", "fleet") for problem in self.open.values())
         if topology.searched_hosts or (len(topology.ports) >= intent_verification.LARGE_CLOUD_PORTS and not doubts_topology):
             rules = rules.without_slow_checks()
         evaluated = {check for results in self.results.values() for check in results.asserts}
         return [check for check in rules.checks if check.id in evaluated]
 
-    def consider(self, look: Look) -> None:
+    def apply_round(self, this_round: ConfirmationRound) -> None:
         """Settle what this look confirms or rules out."""
-        self.looks_taken += 1
-        had_gap = any(suspicion.is_gap for suspicion in self.open.values())
-        by_topic = group_by((finding for finding in look.findings if finding.check in self.rests_on), topic_of)
-        self._advance_all(by_topic, look)
-        self._admit(by_topic, look, had_gap)
-        self._add_new_failures(look)
-        self._clear_resampled(look)
-        self._update_vms(look)
-        self.passes_with_changes += any(suspicion.obstacle == "overtaken" for suspicion in self.open.values())
-        self.ports |= _port_states(look.topology)
+        self.rounds_done += 1
+        had_gap = any(problem.is_gap for problem in self.open.values())
+        by_topic = group_by((finding for finding in this_round.findings if finding.check in self.rests_on), topic_of)
+        self._advance_all(by_topic, this_round)
+        self._admit(by_topic, this_round, had_gap)
+        self._add_new_failures(this_round)
+        self._clear_resampled(this_round)
+        self._update_vms(this_round)
+        self.rounds_with_changes += any(problem.obstacle == "overtaken" for problem in self.open.values())
+        self.ports |= _port_states(this_round.topology)
 
-    def _advance_all(self, by_topic: dict[str, list[Finding]], look: Look) -> None:
+    def _advance_all(self, by_topic: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
         """Advance each open suspicion, and take its findings out of by_topic."""
         # A finding about several objects is filed under the first, which may be gone by now.
         by_claim = {claim: topic for topic, findings in by_topic.items() for finding in findings for claim in self._claims(finding)}
-        left_open = self._beyond_part(look)
+        left_open = self._beyond_part(this_round)
         for topic, before in list(self.open.items()):
             topics = dict.fromkeys([topic, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
-            now = self._suspicion([finding for related in topics for finding in by_topic.pop(related, ())], look.topology)
+            now = self._build_problem([finding for related in topics for finding in by_topic.pop(related, ())], this_round.topology)
             if topic not in left_open:
-                self._advance(topic, before, now, look)
+                self._advance(topic, before, now, this_round)
             if before.kind == "port" and topic not in self.open:
                 port = before.findings[0].subject.key
-                self.latest.vms[port] = look.vms.get(port)
+                self.latest.vms[port] = this_round.vms.get(port)
 
-    def _beyond_part(self, look: Look) -> set[str]:
+    def _beyond_part(self, this_round: ConfirmationRound) -> set[str]:
         """Return the topics that must wait for a whole snapshot. If anything else has changed, all do, so that another pass follows."""
-        if not look.is_narrow:
+        if not this_round.is_narrow:
             return set()
-        if self._new_failures(look) or not look.covers_its_hosts(self.ports):
+        if self._new_failures(this_round) or not this_round.covers_its_hosts(self.ports):
             return set(self.open)
-        return {topic for topic, suspicion in self.open.items() if not look.covers(suspicion)}
+        return {topic for topic, problem in self.open.items() if not this_round.covers(problem)}
 
-    def _clear_resampled(self, look: Look) -> None:
-        for finding in self.resampling.cleared_by(look.passed, look.facts.renewed):
+    def _clear_resampled(self, this_round: ConfirmationRound) -> None:
+        for finding in self.resampling.cleared_by(this_round.passed, this_round.facts.renewed):
             self.revised[finding_key(finding)] = _gone(finding, "refuted")
 
-    def _admit(self, by_topic: dict[str, list[Finding]], look: Look, had_gap: bool) -> None:
+    def _admit(self, by_topic: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
         """Open a suspicion for each disagreement that fails only now. After a gap, an object's warning may be new as well."""
         known = group_by(self._first_findings(), topic_of) | self.settled
-        ends_quiet_run = self.looks_taken == len(LOOK_NUMBERS) and not self.passes_with_changes
+        ends_quiet_run = self.rounds_done == len(CONFIRMATION_ROUNDS) and not self.rounds_with_changes
         for topic, findings in by_topic.items():
-            suspicion = self._suspicion(findings, look.topology)
-            may_be_old = had_gap and suspicion.kind == "object"
+            problem = self._build_problem(findings, this_round.topology)
+            may_be_old = had_gap and problem.kind == "object"
             counts = is_problem if may_be_old else _is_failure
             is_known = any(counts(finding) or TRANSIT in finding.values for finding in known.get(topic, ()))
             if is_known or not any(map(counts, findings)):
                 continue
-            is_overtaken = look.is_changing(suspicion, self.ports) and not may_be_old and not ends_quiet_run
-            self.open[topic] = replace(suspicion, constant=set(), obstacle="overtaken" if is_overtaken else "new")
-            self.vms = look.vms
+            is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not ends_quiet_run
+            self.open[topic] = replace(problem, constant=set(), obstacle="overtaken" if is_overtaken else "new")
+            self.vms = this_round.vms
 
-    def _update_vms(self, look: Look) -> None:
+    def _update_vms(self, this_round: ConfirmationRound) -> None:
         """Note the VMs that this pass shows to work, and those that it leaves in doubt although no check fails."""
-        decided = {finding.subject.key for finding in look.findings if _is_failure(finding) or TRANSIT in finding.values}
-        for vm in look.vms.values():
-            port = look.topology.ports.get(vm.port)
-            if port is None or vm.host not in look.facts.renewed or vm.port in decided:
+        decided = {finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSIT in finding.values}
+        for vm in this_round.vms.values():
+            port = this_round.topology.ports.get(vm.port)
+            if port is None or vm.host not in this_round.facts.renewed or vm.port in decided:
                 continue
-            is_in_doubt = vm.attachment == "unproven" and not is_newly_bound(look.topology, port)
+            is_in_doubt = vm.attachment == "unproven" and not is_newly_bound(this_round.topology, port)
             if is_in_doubt or (vm.port in self.latest.vms and vm.attachment == "plugged"):
                 self.latest.vms[vm.port] = vm
 
-    def _new_failures(self, look: Look) -> dict[FindingKey, Finding]:
+    def _new_failures(self, this_round: ConfirmationRound) -> dict[FindingKey, Finding]:
         """Return the failures that have begun since the first collection, and that need no confirmation."""
         known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.not_quiet())}
-        failures = (finding for finding in filter(_is_failure, look.findings) if finding.check not in self.rests_on)
+        failures = (finding for finding in filter(_is_failure, this_round.findings) if finding.check not in self.rests_on)
         return {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
 
-    def _add_new_failures(self, look: Look) -> None:
+    def _add_new_failures(self, this_round: ConfirmationRound) -> None:
         """Keep the new failures. A part proves only those of the hosts that it was read for."""
-        new = self._new_failures(look)
-        if look.is_narrow:
-            self.revised |= {key: failure for key, failure in new.items() if failure.subject.host in look.facts.renewed}
+        new = self._new_failures(this_round)
+        if this_round.is_narrow:
+            self.revised |= {key: failure for key, failure in new.items() if failure.subject.host in this_round.facts.renewed}
         elif new:
             self.revised |= new
-            self.latest.groups = list(redundancy_groups(look.fleet))
+            self.latest.groups = list(redundancy_groups(this_round.fleet))
 
-    def _advance(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
+    def _advance(self, topic: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Settle one suspicion, or note why it stays open. before, now: as the last look and this one show it."""
-        if not before.hosts.issubset(look.asked):
+        if not before.hosts.issubset(this_round.asked):
             return
-        if look.has_failed(before):
+        if this_round.has_failed(before):
             before.obstacle = "unread"
         elif before.needs_watch:
             self._settle(topic, now.findings)
         else:
-            self._compare(topic, before, now, look)
+            self._compare(topic, before, now, this_round)
 
-    def _compare(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
+    def _compare(self, topic: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Confirm what is unchanged, clear what is gone, and keep the rest open."""
         has_eased = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
-        if has_eased and look.could_miss(before):
-            before.obstacle = "changing" if look.topology.overlaps_writes else "unread"
+        if has_eased and this_round.could_miss(before):
+            before.obstacle = "changing" if this_round.topology.overlaps_writes else "unread"
             return
         was_overtaken = before.obstacle == "overtaken"  # a sighting that a change explains confirms nothing
-        confirmed = self._confirmed(before, now) if now.hosts.issubset(look.asked) and not was_overtaken else []
+        confirmed = self._confirmed(before, now) if now.hosts.issubset(this_round.asked) and not was_overtaken else []
         if confirmed:
             self._settle(topic, confirmed)
         elif now.claims:
-            is_overtaken = was_overtaken and now.claims != before.claims and look.is_changing(now, self.ports)
+            is_overtaken = was_overtaken and now.claims != before.claims and this_round.is_changing(now, self.ports)
             self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="overtaken" if is_overtaken else "changing")
         else:
-            self._clear(topic, before, now, look)
+            self._clear(topic, before, now, this_round)
 
-    def _clear(self, topic: str, before: Suspicion, now: Suspicion, look: Look) -> None:
+    def _clear(self, topic: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Clear a disagreement that is no longer seen. One that only traffic shows needs evidence of health."""
-        if before.kind == "flow" and not look.clears_flow(before.findings[0]) and not look.has_caught_up_with(before.findings[0]):
+        if before.kind == "flow" and not this_round.clears_flow(before.findings[0]) and not this_round.has_caught_up_with(before.findings[0]):
             before.obstacle = "idle"
-        elif before.kind == "pair" and not self.of_slices and not look.follows_a_move:
+        elif before.kind == "pair" and not self.of_slices and not this_round.follows_a_move:
             self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused
         else:
             self._settle(topic, now.findings or [_gone(finding, "gone") for finding in before.findings])
 
-    def _confirmed(self, before: Suspicion, now: Suspicion) -> list[Finding]:
+    def _confirmed(self, before: UnconfirmedProblem, now: UnconfirmedProblem) -> list[Finding]:
         """The findings that are unchanged; none while a worse one is still changing."""
         if now.findings and now.is_gap:  # two readings may each have lacked another object
             return []
-        if now.may_linger and self.looks_taken == 1:
+        if now.may_linger and self.rounds_done == 1:
             return []
         lasting = {claim for claim, versions in now.claims.items() if before.claims.get(claim) == versions}
         # An object with a new version may have been fixed and broken again, but hardly before every look: the last one ignores versions.
-        if self.looks_taken == len(LOOK_NUMBERS):
+        if self.rounds_done == len(CONFIRMATION_ROUNDS):
             lasting |= before.constant & now.constant
         confirmed = [finding for finding in now.findings if not lasting.isdisjoint(self._claims(finding))]
         return confirmed if confirmed and worst(confirmed) == worst(filter(self._claims, now.findings)) else []
@@ -453,19 +453,19 @@ class Review:
         self.settled[topic] = findings
         del self.open[topic]
 
-    def concluded(self, record: Record, rules: Rules) -> Review:
+    def concluded(self, record: Record, rules: Rules) -> Confirmation:
         """With nothing left open. Suspicions become unknown; if no look was taken, they stand unless a change may explain them."""
         settled = dict(self.settled)
-        earlier = Hindsight(record)
-        for topic, suspicion in self.open.items():
-            if suspicion.obstacle == "overtaken":
-                settled[topic] = [_gone(finding, "overtaken") for finding in suspicion.findings]
-            elif self.looks_taken:
-                settled[topic] = [_unconfirmed(finding, suspicion.obstacle, rules) for finding in suspicion.findings]
-            elif earlier.is_overtaken(list(filter(is_problem, suspicion.findings))):
-                settled[topic] = [_gone(finding, "overtaken") for finding in suspicion.findings]
-            elif earlier.was_being_written(suspicion.findings[0]) or suspicion.kind in ("pair", "flow"):
-                settled[topic] = [_unconfirmed(finding, "changing", rules) for finding in suspicion.findings]
+        changes = ConcurrentChanges(record)
+        for topic, problem in self.open.items():
+            if problem.obstacle == "overtaken":
+                settled[topic] = [_gone(finding, "overtaken") for finding in problem.findings]
+            elif self.rounds_done:
+                settled[topic] = [_unconfirmed(finding, problem.obstacle, rules) for finding in problem.findings]
+            elif changes.is_overtaken(list(filter(is_problem, problem.findings))):
+                settled[topic] = [_gone(finding, "overtaken") for finding in problem.findings]
+            elif changes.was_being_written(problem.findings[0]) or problem.kind in ("pair", "flow"):
+                settled[topic] = [_unconfirmed(finding, "changing", rules) for finding in problem.findings]
         return replace(self, open={}, settled=settled)
 
     def results_so_far(self) -> dict[str, CheckResults]:
@@ -481,21 +481,21 @@ class Review:
 
         return {role: updated(results) for role, results in self.results.items()}
 
-    def is_suspected(self, finding: Finding) -> bool:
+    def is_unconfirmed(self, finding: Finding) -> bool:
         return finding.check in self.rests_on and topic_of(finding) in self.open
 
-    def completed_by(self, whole: Review) -> Review:
+    def completed_by(self, whole: Confirmation) -> Confirmation:
         """Go on with a new review of all checks. If it suspects anything else than this one, it must consider the looks again."""
-        suspected = (finding for suspicion in whole.open.values() for finding in suspicion.findings)
+        unconfirmed = (finding for problem in whole.open.values() for finding in problem.findings)
         has_same_topics = whole.open.keys() <= {*self.open, *self.settled}
-        if self.of_slices or not has_same_topics or any(finding.check not in self.rests_on for finding in suspected):
+        if self.of_slices or not has_same_topics or any(finding.check not in self.rests_on for finding in unconfirmed):
             return whole
         return replace(self, results=whole.results, rests_on=whole.rests_on, is_preliminary=False)
 
     def _first_findings(self) -> list[Finding]:
         return [finding for results in self.results.values() for check in self.rests_on for finding in results.not_quiet(check)]
 
-    def _suspicion(self, findings: list[Finding], topology: Topology) -> Suspicion:
+    def _build_problem(self, findings: list[Finding], topology: Topology) -> UnconfirmedProblem:
         def version(uuid: str) -> int:
             return max(topology.versions.get(uuid, 0), self.oldest_version)  # a part also dates older objects
 
@@ -503,7 +503,7 @@ class Review:
         subjects = [finding.subject for finding in findings]
         hosts = {host for subject in subjects for host in (subject.host, subject.peer)}
         hosts.update(self.vms[subject.key].host for subject in subjects if subject.host and subject.key in self.vms)
-        return Suspicion(findings, claims, set(claims), hosts - self.silent - {""})
+        return UnconfirmedProblem(findings, claims, set(claims), hosts - self.silent - {""})
 
     def _claims(self, finding: Finding) -> list[str]:
         """Keys for recognising a problem in another look: its check, status, host and `rests_on` values, one key per list element."""
@@ -535,30 +535,30 @@ def _addresses_to_sample(samples: Mapping[str, list[str]], flows: Sequence[Findi
 
 def _gone(finding: Finding, how: str) -> Finding:
     """Downgrade a finding that no longer holds to "info". how: "gone", "refuted" or "overtaken", which selects the message."""
-    message = t(f"look.{how}", message=finding.reason or finding.message)
+    message = t(f"confirmation.{how}", message=finding.reason or finding.message)
     if how == "refuted":  # nothing has changed, so there is no need to check again
         return replace(finding, status="info", message=message, reason="", remedy="", values={})
-    return replace(finding, status="info", message=message, reason="", remedy=t("look.again"), values={CONFIRMATION: how})
+    return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: how})
 
 
 def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
-    """Turn a problem that no look could confirm into "unknown". obstacle: the reason, as in Suspicion.
+    """Turn a problem that no look could confirm into "unknown". obstacle: the reason, as in UnconfirmedProblem.
 
     A finding about a pair of hosts keeps its status: its packet loss was measured, even if not recently.
     """
     is_pair = finding.subject.kind == "pair"
     is_uncompared = is_pair and finding.status == "unknown" and bool(rules.details[finding.check].shows)
     if is_uncompared:
-        return replace(finding, remedy=t("look.tunnel_fix"), values={CONFIRMATION: "unsettled"})
+        return replace(finding, remedy=t("confirmation.tunnel_fix"), values={CONFIRMATION: "unsettled"})
     if is_pair or not (is_problem(finding) or needs_watch(finding)):
         return finding
-    reason = t(f"look.{obstacle}", message=finding.message)
+    reason = t(f"confirmation.{obstacle}", message=finding.message)
     values = {CONFIRMATION: "unsettled"} if finding.status == "fail" else {}
     return replace(
         finding,
         status="unknown",
         message=reason,
         reason=reason,
-        remedy=t("look.idle_fix" if obstacle == "idle" else "look.fix"),
+        remedy=t("confirmation.idle_fix" if obstacle == "idle" else "confirmation.fix"),
         values=values,
     )

@@ -27,7 +27,7 @@ _NEEDS_WATCH = "needs_watch"
 
 
 @dataclass
-class Suspicion:
+class UnconfirmedProblem:
     """All findings about one topic: a port, an object of the topology or a pair of hosts."""
 
     findings: list[Finding]  # as last seen
@@ -76,7 +76,7 @@ def compares_readings(check: Check, record: Record) -> bool:
     return check.definition.rests_on is not None or (is_sliced(record) and check.reads_fleet)
 
 
-def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
+def find_unconfirmed(record: Record, rules: Rules, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
     """Those findings of comparing checks that need a second look. results: of all checks, by role."""
     topology = topology_of(record)
     is_consistent = is_snapshot(topology)
@@ -95,8 +95,8 @@ def find_suspected(record: Record, rules: Rules, results: Mapping[str, CheckResu
             return True
         return _may_have_torn_gaps(topology) if finding.is_doubt else not is_consistent
 
-    suspected = [finding for finding in filter(_needs_confirmation, comparisons) if spans_readings(finding)]
-    return without_symptoms(suspected, results, rules)
+    unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if spans_readings(finding)]
+    return without_symptoms(unconfirmed, results, rules)
 
 
 def _needs_confirmation(finding: Finding) -> bool:
@@ -122,11 +122,11 @@ def is_snapshot(topology: Topology) -> bool:
     return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_S for age_s in ages_s)
 
 
-def without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
+def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
     """Drop the findings that a definite failure explains, so that a dead agent is named without rechecking each of its ports."""
-    if not suspected:
+    if not unconfirmed:
         return []
-    doubtful = set(map(finding_key, suspected))
+    doubtful = set(map(finding_key, unconfirmed))
 
     def at_worst(finding: Finding) -> Finding:
         return replace(finding, status="fail") if finding.is_inconclusive and finding_key(finding) in doubtful else finding
@@ -135,12 +135,12 @@ def without_symptoms(suspected: list[Finding], results: Mapping[str, CheckResult
     try:
         found = causes.find(map(at_worst, findings), rules.edges)
     except Exception:  # the diagnosis will meet the same error and report it
-        return suspected
+        return unconfirmed
     explained = set()
     for cause in found.causes:
         if all(root.status == "fail" and finding_key(root) not in doubtful for root in cause.findings):
             explained |= {finding_key(symptom.finding) for symptom in cause.symptoms}
-    return [finding for finding in suspected if finding_key(finding) not in explained]
+    return [finding for finding in unconfirmed if finding_key(finding) not in explained]
 
 
 def is_problem(finding: Finding) -> bool:

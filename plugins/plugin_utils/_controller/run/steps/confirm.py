@@ -11,11 +11,11 @@ from msgspec import structs
 
 from ...fleet.agent.processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
 from ...record.numbers import number_secrets
-from ...record.record import LOOKS, Record
+from ...record.record import CONFIRMATION_DIR, Record
 from ...schema import FileError
 from ...texts import plain, t
 from .. import evaluation, lookup, nsdb_part, pipeline, intent_verification, readers
-from ..confirmation.rounds import Questions
+from ..confirmation.rounds import RoundPlan
 from ..errors import one_line
 from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent
@@ -47,53 +47,53 @@ def check_and_confirm(run: RunState) -> Iterator[Step]:
     collected_at = time.monotonic()
     number_secrets(record)  # it rewrites evidence, which would outdate the findings
     try:
-        for questions in evaluation.evaluate(record, available if can_collect else None, run.say, run.verification):
-            _announce(questions, run.note)
-            _pause(run, questions, collected_at)
-            yield from _confirmation_pass(run, questions, available)
+        for plan in evaluation.evaluate(record, available if can_collect else None, run.say, run.verification):
+            _announce(plan, run.note)
+            _pause(run, plan, collected_at)
+            yield from _run_confirmation_round(run, plan, available)
             collected_at = time.monotonic()
     except FileError as error:  # a full disk must not cost the diagnosis, which reports a wrong file itself
-        run.note(f"there is no second look: {one_line(error)}")
+        run.note(f"findings could not be confirmed: {one_line(error)}")
 
 
-def _confirmation_pass(run: RunState, questions: Questions, available: Collection[str]) -> Iterator[Step]:
+def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collection[str]) -> Iterator[Step]:
     """Collect from the hosts in question. The topology comes last, so that their output lies between two snapshots."""
     record = run.record
-    part = questions.part if nsdb_part.can_search(questions.part) else []
-    attempts = readers.attempts_again(record, available, reads_part=bool(part)) if questions.reads_topology else []
-    hosts = {host: record.planned(host) for host in (*questions.hosts, *(attempt["host"] for attempt in attempts))}
-    number = len(record.looks()) + 1
-    look = Record.create(record.path / LOOKS / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
+    part = plan.part if nsdb_part.can_search(plan.part) else []
+    attempts = readers.attempts_again(record, available, reads_part=bool(part)) if plan.reads_topology else []
+    hosts = {host: record.planned(host) for host in (*plan.hosts, *(attempt["host"] for attempt in attempts))}
+    number = len(record.confirmation_rounds()) + 1
+    round_record = Record.create(record.path / CONFIRMATION_DIR / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
     ensemble = structs.replace(readers.Progress.of(record).ensemble, failure="")
-    readers.Progress(wants_neutron=readers.wants_neutron(record), part=part, ensemble=ensemble).save(look)
-    lookup.ask_for_states(look, questions.servers, run.invocation.cloud, run.note)
+    readers.Progress(wants_neutron=readers.wants_neutron(record), part=part, ensemble=ensemble).save(round_record)
+    lookup.ask_for_states(round_record, plan.servers, run.invocation.cloud, run.note)
     params = pipeline.plan(record).params if record.run.slices else {}
 
-    title = f"Confirm, pass {number}"
-    jobs = first_round(run, questions.hosts, questions.addresses)
-    if 2 in questions.rounds:
+    title = f"Confirmation round {number}"
+    jobs = first_round(run, plan.hosts, plan.addresses)
+    if 2 in plan.rounds:
         yield Step(title, jobs, confirmation=number)
-        answering = {host: known_params(params.get(host, {})) for host in questions.hosts if look.host(host).rounds}
-        jobs = {host: WatchAgent(own) if host in questions.watched else Round(2, own) for host, own in answering.items()}
+        answering = {host: known_params(params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
+        jobs = {host: WatchAgent(own) if host in plan.watched else Round(2, own) for host, own in answering.items()}
     yield Step(title, jobs, then=reading_jobs(attempts), confirmation=number)
-    number_secrets(look)
+    number_secrets(round_record)
 
 
-def _announce(questions: Questions, note: Callable[[str], None]) -> None:
-    if questions.reads_topology:
-        note(t("progress.looking", n=questions.suspicions - len(questions.watched), hosts=plain.hosts(questions.hosts)))
-    if questions.watched:
-        note(t("progress.watching_agents", hosts=plain.hosts(questions.watched), seconds=WATCH_LIMIT_S))
+def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:
+    if plan.reads_topology:
+        note(t("progress.confirming", n=plan.problem_count - len(plan.watched), hosts=plain.hosts(plan.hosts)))
+    if plan.watched:
+        note(t("progress.watching_agents", hosts=plain.hosts(plan.watched), seconds=WATCH_LIMIT_S))
 
 
-def _pause(run: RunState, questions: Questions, collected_at: float) -> None:
+def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
     """Give ports the time to become active, and flows from before the first pass the time to expire. A replay does not change."""
     if readers.Progress.of(run.record).is_replayed:
         return
-    if questions.outwaits_flows:
-        began_s = (run.record.looks()[0].path / "manifest.json").stat().st_mtime
+    if plan.waits_for_flow_expiry:
+        began_s = (run.record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime
         seconds = round(began_s + FLOW_LIFETIME_S + _LEAST_APART_S - time.time())
         if seconds > 0:
-            run.note(t("progress.outwaiting", seconds=seconds))
+            run.note(t("progress.waiting_for_flow_expiry", seconds=seconds))
             time.sleep(seconds)
     time.sleep(max(0, collected_at + _LEAST_APART_S - time.monotonic()))

@@ -54,7 +54,7 @@ class DeletedPorts:
     def faults(self, engine: Engine, guests: Guests) -> Iterator[Problem]:
         """A fault for each suspicious holder of a leftover address that reaches more than it would after the clean-up."""
         topology, space = self._topology, engine.space
-        suspects = [(heir, why) for heir in self._heirs if (why := self._suspicion(heir))]
+        suspects = [(heir, why) for heir in self._heirs if (why := self._reason_to_suspect(heir))]
         if not suspects:
             return
         cleaned = Engine(self._cleaned(), space, routed_upstream=True)
@@ -67,7 +67,7 @@ class DeletedPorts:
                     text = f"MidoNet's address list of {subject} has {heir.address}, which admits {port} although it is no member: {why}"
                     yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, vms, nodes=[heir.group])
 
-    def _suspicion(self, heir: _Heir) -> str:
+    def _reason_to_suspect(self, heir: _Heir) -> str:
         """Why it would be a fault if this port got in by its leftover address, as a clause; empty if it would not."""
         projects = {self._neutron.ports[port].project for port in self._admitting[heir.group]}
         if projects - {self._neutron.ports[heir.port].project}:

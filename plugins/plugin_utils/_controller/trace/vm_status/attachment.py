@@ -186,5 +186,5 @@ def _on_its_way(state: ServerState, text: str) -> Stage:
     """The stage of a server that Nova is building or working on: in flux at first, and stuck after PLUG_LIMIT_S."""
     seconds = state.unchanged_s or 0
     if seconds <= PLUG_LIMIT_S:
-        return Stage("server", Status.IN_FLUX, text, fix=t("look.again"))
+        return Stage("server", Status.IN_FLUX, text, fix=t("confirmation.again"))
     return Stage("server", Status.BROKEN, t("stage_text.stuck", state=text, time=duration(seconds)), "operator", t("stage_fix.stuck"))

@@ -91,7 +91,7 @@ def test_each_tap_can_lose_packets_in_each_direction():
         assert (why(lost), lost.trace.measured.is_forward, lost.observations[0].host, marks(lost)[-1]) == (*expected, "c1", "-")
 
 
-def test_suspicions_of_either_direction_are_kept():
+def test_suspects_of_either_direction_are_kept():
     for side in "ab":
         assert caveats(*PINGS, **{f"{side}_sent": 99, f"{side}_dropped_out": 10}) == ["maybe_tap"]
         assert caveats(*PINGS, **{f"{side}_received": 99, f"{side}_dropped_in": 10}) == ["maybe_tap"]
