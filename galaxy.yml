@@ -31,7 +31,6 @@ build_ignore:
   - changelogs/fragments
   - findings
   - ansible.cfg
-  - inventories/demo*
   - inventories/real.yml
   - molecule
   - pyproject.toml

@@ -183,7 +183,7 @@ def replaying(record: Path) -> Path:
 
 
 def demo(build: Build) -> Figures:
-    return troubleshoot(build, build.tree / "inventories/demo")
+    return troubleshoot(build, build.tree / "tests/inventories/demo")
 
 
 def replayed(build: Build) -> Figures:

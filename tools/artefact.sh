@@ -34,7 +34,7 @@ find "$installed" -mindepth 1 -maxdepth 1 \
 # The README's command must find nothing left to install.
 "$environment/bin/python" -m pip install --quiet --disable-pip-version-check --no-index --requirement "$installed/meta/requirements.txt"
 
-cp -R inventories "$work/elsewhere/inventories"
+cp -R tests/inventories "$work/elsewhere/inventories"
 cd "$work/elsewhere"
 # judged NAME PLAYBOOK ARGUMENT…: run it; it must find causes, and every host must have answered: one whose cable is pulled in part.
 judged() {

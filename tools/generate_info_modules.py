@@ -23,7 +23,7 @@ import yaml
 from generated import ROOT, Dumper, update
 
 PLUGINS = ROOT / "plugins"
-RECORD = ROOT / "inventories" / "demo-record"
+RECORD = ROOT / "tests/inventories/demo-record"
 EVERYTHING = "midonet_facts"
 # The host of the demo record that gives each module's sample, and the arguments for it.
 SAMPLE_HOSTS = {

@@ -8,7 +8,7 @@ prerun: false
 ansible:
   executor:
     args:
-      ansible_playbook: ["--inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/demo"]
+      ansible_playbook: ["--inventory=${MOLECULE_PROJECT_DIRECTORY}/tests/inventories/demo"]
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     ANSIBLE_COLLECTIONS_PATH: ${MOLECULE_PROJECT_DIRECTORY}/.build

@@ -8,7 +8,7 @@
     argv: "{{ ['ansible-playbook', 'files/' ~ case.playbook | default('guard.yml')] + common + case.options | default([]) }}"
     chdir: "{{ playbook_dir }}"
   vars:
-    common: [-i, "{{ project }}/inventories/demo", -e, "midonet_record_dir={{ records }}"]
+    common: [-i, "{{ project }}/tests/inventories/demo", -e, "midonet_record_dir={{ records }}"]
   environment: {ANSIBLE_STDOUT_CALLBACK: default, ANSIBLE_FORCE_COLOR: "0", ANSIBLE_NOCOLOR: "1"}
   register: run
   changed_when: false

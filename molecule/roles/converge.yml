@@ -5,7 +5,7 @@
   gather_facts: false
   vars:
     project: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
-    healthy: "{{ project }}/inventories/demo-healthy"
+    healthy: "{{ project }}/tests/inventories/demo-healthy"
   tasks:
     # Without midonet_replay, a case runs on the demo fleet, where zk2 is down.
     - name: Run each case

@@ -46,7 +46,7 @@ def load_collection() -> None:
         loader.action_loader.get(f"midonet.diagnostics.{path.stem}", class_only=True)
     pipeline = importlib.import_module(f"{CONTROLLER}.run.pipeline")
     with tempfile.TemporaryDirectory() as directory:
-        record = pipeline.Record.open(shutil.copytree(ROOT / "inventories/demo-record", Path(directory) / "record"))
+        record = pipeline.Record.open(shutil.copytree(ROOT / "tests/inventories/demo-record", Path(directory) / "record"))
         pipeline.render(record, pipeline.diagnose(record))
 
 

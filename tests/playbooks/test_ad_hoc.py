@@ -19,9 +19,9 @@ from .runner import ROOT, RunResult, AnsibleRunner, variants
 
 MODULES = sorted(info.QUERIES)
 PAGE = (ROOT / "docs/tasks/one-question.md").read_text()
-DEMO = ROOT / "inventories" / "demo"
-HEALTHY = ROOT / "inventories" / "demo-healthy"
-RECORD = ROOT / "inventories" / "demo-record"
+DEMO = ROOT / "tests/inventories/demo"
+HEALTHY = ROOT / "tests/inventories/demo-healthy"
+RECORD = ROOT / "tests/inventories/demo-record"
 DUMP = ROOT / "tests" / "golden" / "data" / "v5" / "dump-06.txt"
 GROUPS = {"compute1": "compute", "gw1": "gateway", "zk1": "zookeeper", "cas2": "cassandra", "api1": "api"}
 SHOWN = {"ANSIBLE_STDOUT_CALLBACK": "default", "ANSIBLE_NOCOLOR": "1", "ANSIBLE_GATHERING": "explicit"}

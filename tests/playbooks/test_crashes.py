@@ -110,8 +110,8 @@ def test_a_guard_does_not_pass_after_a_crash(ansible, edit):
     edit("plugin_utils/_controller/fleet/underlay/filesystems.py", crashing("def build_used_filesystems("))
     role = {"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}
     (ansible.path / "guard.yml").write_text(json.dumps([{"hosts": "zookeeper", "gather_facts": False, "roles": [role]}]))
-    healthy = f"midonet_replay={ROOT / 'inventories/demo-healthy'}"
-    ended = ansible.run("ansible-playbook", "-i", str(ROOT / "inventories/demo"), "-e", healthy, "guard.yml")
+    healthy = f"midonet_replay={ROOT / 'tests/inventories/demo-healthy'}"
+    ended = ansible.run("ansible-playbook", "-i", str(ROOT / "tests/inventories/demo"), "-e", healthy, "guard.yml")
     assert ended.code == 2, ended.output
     assert re.search("hit an internal error.*planted", ended.output, re.DOTALL)
 

@@ -6,8 +6,8 @@ import pytest
 
 from .runner import ROOT
 
-DEMO = ("-i", str(ROOT / "inventories" / "demo"))
-HEALTHY = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-healthy'}")
+DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
+HEALTHY = ("-e", f"midonet_replay={ROOT / 'tests/inventories/demo-healthy'}")
 
 
 @pytest.mark.representative

@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 
 from .runner import ROOT, AnsibleRunner
 
-DEMO = ("-i", str(ROOT / "inventories/demo"), "--limit", "compute1,compute2")
+DEMO = ("-i", str(ROOT / "tests/inventories/demo"), "--limit", "compute1,compute2")
 PATIENCE_S = 240  # only a failing test waits so long
 
 # Ansible loads a callback before it forks, so that its patches reach the planner.
@@ -142,11 +142,11 @@ def test_each_batch_of_a_role_has_a_run_of_its_own(ansible):
         "serial": 1,
         "gather_facts": False,
         "roles": [{"role": "midonet.diagnostics.zookeeper", "vars": {"zookeeper_fail_on": "fail"}}],
-        "tasks": [{"ansible.builtin.raw": f"ln -sfn {ROOT}/inventories/demo-record {ansible.path}/cloud"}],
+        "tasks": [{"ansible.builtin.raw": f"ln -sfn {ROOT}/tests/inventories/demo-record {ansible.path}/cloud"}],
     }
-    (ansible.path / "cloud").symlink_to(ROOT / "inventories/demo-healthy")
+    (ansible.path / "cloud").symlink_to(ROOT / "tests/inventories/demo-healthy")
     (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"), "-e", f"midonet_replay={ansible.path}/cloud")
+    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"), "-e", f"midonet_replay={ansible.path}/cloud")
     assert ended.code == 2 and "zookeeper.disk" in ended.output, ended.output
     assert [len(list(record.glob("hosts/zk*"))) for record in ansible.records()] == [3, 3]
 
@@ -159,5 +159,5 @@ def test_a_role_that_cannot_run_once_for_its_hosts_does_not_pass(ansible, condit
     guard = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "when": condition}
     play = {"hosts": "zookeeper", "gather_facts": False, "strategy": strategy, "roles": ["midonet.diagnostics.cassandra", guard]}
     (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "inventories/demo"))
+    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"))
     assert ended.code == 2 and said in ended.output, ended.output

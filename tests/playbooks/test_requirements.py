@@ -18,7 +18,7 @@ from .runner import COLLECTIONS, ROOT
 
 LINES = re.findall(r"(?m)^[^#\n].*", (ROOT / "meta/requirements.txt").read_text())
 NAMES = tuple(line.partition(">=")[0] for line in LINES)
-PLAYBOOK = ("playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "inventories/demo"))
+PLAYBOOK = ("playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "tests/inventories/demo"))
 AD_HOC = ("adhoc", "localhost", "-m")
 
 

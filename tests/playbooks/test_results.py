@@ -27,7 +27,7 @@ OLDER = "/0/diagnosis.json"  # records/*/diagnosis.json also matches earlier run
 def record(tmp_path_factory: pytest.TempPathFactory, fork_servers: ForkServers) -> Path:
     """The demo's record, analysed with all the example rules."""
     ansible = AnsibleRunner(tmp_path_factory.mktemp("results"), fork_servers)
-    shutil.copytree(ROOT / "inventories" / "demo-record", ansible.path / "record")
+    shutil.copytree(ROOT / "tests/inventories/demo-record", ansible.path / "record")
     rules = EXAMPLES / "rules"
     given = [f"midonet_waivers={rules / 'waivers.yml'}", f"midonet_check_paths={rules / 'site-checks.yml'}", f"@{rules / 'thresholds.yml'}"]
     options = [word for one in ("midonet_record=record", *given) for word in ("-e", one)]

@@ -123,13 +123,13 @@ def test_two_records(ansible, judged):
 @pytest.mark.newest_only
 def test_the_printed_command_confirms_a_fix(in_process):
     cloud = in_process.path / "cloud"
-    shutil.copytree(ROOT / "inventories" / "demo-record", cloud)
+    shutil.copytree(ROOT / "tests/inventories/demo-record", cloud)
     options = f"midonet_replay={cloud} midonet_record_dir=elsewhere underlay_time_offset_fail_s=0.9"
-    ended = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "inventories" / "demo"), "-e", options)
+    ended = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "tests/inventories/demo"), "-e", options)
     (again,) = re.findall(r"^next    after each fix: (.*)$", ended.output, re.MULTILINE)
     assert "-e underlay_time_offset_fail_s=0.9" in again
     shutil.rmtree(cloud)
-    shutil.copytree(ROOT / "inventories" / "demo-healthy", cloud)
+    shutil.copytree(ROOT / "tests/inventories/demo-healthy", cloud)
     ended = in_process.run(*shlex.split(again))
     assert ended.code == 0 and "not checked again" not in ended.output, ended.output
     assert "fixed: zk2: ZooKeeper's data disk /var/lib/zookeeper" in ended.output
@@ -168,7 +168,7 @@ def test_the_screen_comes_again_after_the_recap(ansible, judged):
 
 def test_a_limit_and_tags(ansible):
     """No host is marked as failed but one that the verdict is about."""
-    replayed = ("-e", f"midonet_replay={ROOT / 'inventories' / 'demo-record'}", "-i", str(ROOT / "inventories" / "demo"))
+    replayed = ("-e", f"midonet_replay={ROOT / 'tests/inventories/demo-record'}", "-i", str(ROOT / "tests/inventories/demo"))
     limit = ("--limit", "compute1,compute2,compute3", "--tags", "underlay")
     ended = ansible.run(
         "ansible-playbook", "midonet.diagnostics.smoke", *replayed, *limit, ANSIBLE_STDOUT_CALLBACK="default", ANSIBLE_NOCOLOR="1"
@@ -222,7 +222,7 @@ def test_a_host_that_ansible_cannot_ask(ansible):
 @pytest.mark.representative
 def test_a_role_alone(ansible):
     (ansible.path / "role.yml").write_text(ROLE)
-    hosts = {"zk2": {"midonet_replay": str(ROOT / "inventories" / "demo-record")}}
+    hosts = {"zk2": {"midonet_replay": str(ROOT / "tests/inventories/demo-record")}}
     (ansible.path / "web.yml").write_text(
         json.dumps({"all": {"children": {"web": {"hosts": hosts}}, "vars": {"ansible_connection": "local"}}})
     )
@@ -240,7 +240,7 @@ def test_a_role_alone(ansible):
 def test_a_role_prints_commands_with_the_login_of_its_play(ansible):
     play = {"hosts": "zk2", "gather_facts": False, "become": True, "remote_user": "ops", "roles": ["midonet.diagnostics.zookeeper"]}
     (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "inventories" / "demo-record")}
+    variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "tests/inventories/demo-record")}
     (ansible.path / "servers.yml").write_text(json.dumps({"zookeeper": {"hosts": {"zk2": None}, "vars": variables}}))
     ended = ansible.run("ansible-playbook", "-i", "servers.yml", "guard.yml")
     assert "ansible zk2 -i servers.yml --user ops --become -m" in ended.output, ended.output
@@ -251,7 +251,7 @@ def test_a_guard_does_not_count_on_a_member_in_maintenance(ansible):
     play = {"hosts": "zookeeper", "gather_facts": False, "roles": ["midonet.diagnostics.zookeeper"]}
     (ansible.path / "guard.yml").write_text(json.dumps([play]))
     groups = {"zookeeper": {"hosts": dict.fromkeys(["zk1", "zk2", "zk3"])}, "repair": {"hosts": {"zk3": None}}}
-    variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "inventories" / "demo-healthy")}
+    variables = {"ansible_connection": "local", "midonet_replay": str(ROOT / "tests/inventories/demo-healthy")}
     (ansible.path / "servers.yml").write_text(json.dumps({"all": {"children": groups, "vars": variables}}))
     ended = ansible.run("ansible-playbook", "-i", "servers.yml", "guard.yml", "-e", "zookeeper_fail_on=fail midonet_maintenance=repair,zk9")
     assert ended.code == 2, ended.output
@@ -281,7 +281,7 @@ def test_facts_among_those_of_ansible(ansible):
 
 
 def test_a_record_of_one_layer_is_analysed_for_that_layer(in_process):
-    demo = ("-i", str(ROOT / "inventories/demo"), "-e", "midonet_layers=zookeeper")
+    demo = ("-i", str(ROOT / "tests/inventories/demo"), "-e", "midonet_layers=zookeeper")
     first = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", *demo)
     (record,) = in_process.records()
     assert "underlay.kernel_log" not in (record / "hosts/zk1/underlay.evidence").read_text()

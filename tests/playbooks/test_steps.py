@@ -23,7 +23,7 @@ from .runner import ROOT, RunResult
 
 pytestmark = pytest.mark.newest_only
 
-HEALTHY = ROOT / "inventories/demo-healthy"
+HEALTHY = ROOT / "tests/inventories/demo-healthy"
 SERVERS = ["api1", "zk1", "zk2", "zk3", "cas1", "cas2"]
 AGENTS = ["gw1", "gw2", *(f"compute{number}" for number in range(1, 7))]
 ROUND_1, TOPOLOGY, ROUND_2 = "Collect, round 1", "Read the topology", "Collect, round 2"

@@ -38,10 +38,10 @@ def reading(gateway_id: str) -> str:
 @pytest.fixture
 def cloud(tmp_path) -> tuple[str, ...]:
     """The arguments with which a run replays that cloud."""
-    record = Record.open(shutil.copytree(ROOT / "inventories" / "demo-healthy", tmp_path / "cloud"))
+    record = Record.open(shutil.copytree(ROOT / "tests/inventories/demo-healthy", tmp_path / "cloud"))
     record.add_evidence("api1", [Output(NSDB, state="failed", exit_code=69, stderr="no Python\n")])
     record.add_evidence("zk1", [Output(NSDB, state="ok", exit_code=0, stdout=reading(facts_of(record, "gw1")["agent"]["host_id"]))])
-    return ("-i", str(ROOT / "inventories" / "demo"), "-e", f"midonet_replay={record.path}")
+    return ("-i", str(ROOT / "tests/inventories/demo"), "-e", f"midonet_replay={record.path}")
 
 
 def disabled_router(record_path) -> dict:

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 
 from .runner import ROOT
 
-DEMO = ("-i", str(ROOT / "inventories" / "demo"))
+DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
 
 
 @pytest.mark.newest_only
@@ -23,13 +23,13 @@ DEMO = ("-i", str(ROOT / "inventories" / "demo"))
 def test_smoke_waits_until_the_cloud_is_healthy(in_process, monkeypatch):
     """The hosts answer from the record of a broken cloud at first, and then from that of a healthy one."""
     cloud = in_process.path / "cloud"
-    cloud.symlink_to(ROOT / "inventories" / "demo-record")
+    cloud.symlink_to(ROOT / "tests/inventories/demo-record")
     slept = []
 
     def repair(seconds):
         slept.append(seconds)
         cloud.unlink()
-        cloud.symlink_to(ROOT / "inventories" / "demo-healthy")
+        cloud.symlink_to(ROOT / "tests/inventories/demo-healthy")
 
     monkeypatch.setattr(waiting, "time", SimpleNamespace(time=lambda: time.time() + sum(slept), sleep=repair))
     ended = in_process.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", f"midonet_replay={cloud} midonet_wait=7200")
@@ -52,7 +52,7 @@ def test_smoke_ends_with_the_fault_when_the_time_is_up(in_process):
 
 @pytest.mark.newest_only
 def test_smoke_does_not_wait_for_a_host_that_refuses_it(in_process):
-    cloud = Record.open(shutil.copytree(ROOT / "inventories" / "demo-healthy", in_process.path / "cloud"))
+    cloud = Record.open(shutil.copytree(ROOT / "tests/inventories/demo-healthy", in_process.path / "cloud"))
     cloud.forget_answer("compute1")
     cloud.write_answer("compute1", ["compute"], 1, "failed", "sudo: the password is wrong", ())
     ended = in_process.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", f"midonet_replay={cloud.path} midonet_wait=20")

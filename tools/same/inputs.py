@@ -63,7 +63,7 @@ def generator_digest() -> str:
 
 
 def kept_records() -> Iterator[Input]:
-    for manifest in sorted(ROOT.glob("inventories/*/manifest.json")):
+    for manifest in sorted(ROOT.glob("tests/inventories/*/manifest.json")):
         yield Input(manifest.parent.name, digest_of(manifest.parent), partial(shutil.copytree, manifest.parent))
     for archive in sorted(ROOT.glob("tests/recorded/**/*.tar.xz")):
         yield Input(archive.name.removesuffix(".tar.xz"), digest_of(archive), partial(_unpack, archive))

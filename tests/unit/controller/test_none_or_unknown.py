@@ -85,7 +85,7 @@ def test_a_table_tells_none_from_not_reported(bgp, cells):
 
 @pytest.mark.parametrize(("silent", "expected"), [("nobody", ("", False)), ("gw*", ("incomplete", False)), ("*", ("incomplete", True))])
 def test_gather_fails_only_if_no_host_answered(silent, expected, tmp_path):
-    record = shutil.copytree(Path(__file__).parents[3] / "inventories/demo-healthy", tmp_path / "record")
+    record = shutil.copytree(Path(__file__).parents[3] / "tests/inventories/demo-healthy", tmp_path / "record")
     for file in record.glob(f"hosts/{silent}/host.json"):
         file.write_text('{"state": "not_reached"}')
     run = state_of(Record.open(record), "gather")

@@ -13,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import text
 
 ROOT = Path(__file__).parents[3]
-EVIDENCE = [path.read_text("utf-8", "surrogateescape") for path in sorted(ROOT.glob("inventories/*/hosts/*/*.evidence"))]
+EVIDENCE = [path.read_text("utf-8", "surrogateescape") for path in sorted(ROOT.glob("tests/inventories/*/hosts/*/*.evidence"))]
 
 
 def with_damage(texts: list[str]) -> Iterator[str]:

@@ -20,7 +20,7 @@ from standin import things
 
 ROOT = Path(__file__).resolve().parents[3]
 VERSION = load("demo").version
-HEALTHY = Record.open(ROOT / "inventories" / "demo-healthy")
+HEALTHY = Record.open(ROOT / "tests/inventories/demo-healthy")
 
 
 class State:

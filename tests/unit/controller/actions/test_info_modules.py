@@ -28,7 +28,7 @@ from topology_sketch import built
 ROOT = Path(__file__).resolve().parents[4]
 COLLECTION = "ansible_collections.midonet.diagnostics.plugins"
 MODULES = sorted(info.QUERIES)
-RECORDS = [ROOT / "inventories" / name for name in ("demo-healthy", "demo-record")]
+RECORDS = [ROOT / "tests/inventories" / name for name in ("demo-healthy", "demo-record")]
 SCHEMA = {**schema_of(facts.HostFacts)["properties"], "topology": schema_of(data_type(Topology | None))}
 KINDS = {"list": list, "dict": dict, "str": str, "int": int, "float": (int, float), "bool": bool}
 ACTION = SimpleNamespace(template=lambda value: value)

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import with_own_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 
-DEMO = Path(__file__).parents[4] / "inventories" / "demo-record"
+DEMO = Path(__file__).parents[4] / "tests/inventories/demo-record"
 # In the form that older records keep: without the sections `report` and `causes`, and with `depends_on`.
 SITE = """
 depends_on: [resources]

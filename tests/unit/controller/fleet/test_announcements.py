@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 
 @pytest.mark.parametrize(("sent", "originated", "hosts"), [(0, True, ["gw1"]), (1, True, []), (0, False, ["gw1"])])
 def test_an_outbound_filter(sent: int, originated: bool, hosts: list[str], tmp_path: Path) -> None:
-    record = shutil.copytree(Path(__file__).parents[4] / "inventories/demo-healthy", tmp_path / "record")
+    record = shutil.copytree(Path(__file__).parents[4] / "tests/inventories/demo-healthy", tmp_path / "record")
     file = record / "hosts/gw1/bgp.evidence"
     text = re.sub(r"(?m)\d+ N/A$", f"{sent} N/A", file.read_text())
     text = text if originated else re.sub(r"0\.0\.0\.0    ( +0 +)32768 i", r"203.0.113.2\1    0 64512 i", text)

@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 
 @pytest.fixture(scope="module")
 def hosts():
-    return LoadedFacts(Record.open(Path(__file__).parents[4] / "inventories/demo-healthy"))
+    return LoadedFacts(Record.open(Path(__file__).parents[4] / "tests/inventories/demo-healthy"))
 
 
 def only(hosts, *names):

@@ -13,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 
 ROOT = Path(__file__).resolve().parents[4]
 COMMANDS = {command.id: command for command in load_commands(sorted((ROOT / "roles").glob("*/commands.yml")))}
-RECORDS = {name: Record.open(str(ROOT / "inventories" / name)) for name in ("demo-healthy", "demo-record")}
+RECORDS = {name: Record.open(str(ROOT / "tests/inventories" / name)) for name in ("demo-healthy", "demo-record")}
 
 
 def cut(item: str, text: str) -> str:
