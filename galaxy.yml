@@ -25,7 +25,6 @@ build_ignore:
   - Makefile
   - CODE_OF_CONDUCT.md
   - CONTRIBUTING.md
-  - CONVENTIONS.md
   - benchmarks
   - changelogs/config.yaml
   - changelogs/fragments
