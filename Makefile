@@ -2,7 +2,7 @@
 #
 # PYTHON=…   the interpreter for the virtual environments (3.11 or newer); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
-# ARGS=…     more arguments for ansible-playbook (demo, diagnose) or pytest (quick, units)
+# ARGS=…     more arguments for ansible-playbook (demo, diagnose), pytest (quick, units) or the script (lab, bench, same)
 # BASE=…     the commit or branch that quick and same compare with
 
 SHELL := /bin/sh
@@ -53,10 +53,10 @@ side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + $(waiting))) --dist workst
 when_idle = $(if $(shell chrt --idle 0 echo yes 2>/dev/null),chrt --idle 0,nice -n 19)
 
 .PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
-	lab-up lab-shell lab-down lab-list faults fault unfault try-faults matrix setup-test farm clean FORCE
+	lab lab-stress molecule matrix setup-test farm clean FORCE
 
 first_targets := setup demo demo-real diagnose docs quick test generate release clean help-all
-describe = sed -n "s/^\($(1)\):.*\#\# /\1|/p" Makefile | awk -F'|' '{ printf "  make %-22s %s\n", $$1, $$2 }'
+describe = sed -n "s/^\($(1)\):.*\#\# /\1|/p" Makefile | awk -F'|' '{ printf "  make %-14s %s\n", $$1, $$2 }'
 
 help: ## list the targets that a newcomer needs
 	@for target in $(first_targets); do $(call describe,$$target); done
@@ -94,7 +94,7 @@ test: .venv/.lint ## the quick linters, the quick tests, the real records and ea
 # The live tests mostly wait, but have deadlines. So the linters beside them get only the processor time that nothing else wants.
 # Without -o, make would wait for .venv-oldest again and start the long sanity-oldest last.
 test-all: setup-test ## all linters and tests: also the slow ones, sanity, the tarball, molecule, the oldest ansible-core, kernel, and as root live
-	@$(MAKE) -j2 -k $(sync) kernel $(quick_linters) artefact molecule-replay molecule-roles
+	@$(MAKE) -j2 -k $(sync) kernel $(quick_linters) artefact molecule
 	@$(MAKE) units
 	@$(MAKE) units-oldest
 	@$(MAKE) -j2 -k $(sync) live lint-when-idle
@@ -201,16 +201,15 @@ bench-parse: .venv/.lint .venv-bench/.made ## time and memory of the flow reduce
 bench-linear: .venv/.lint ## check that every parser takes linear time and memory (PARSERS="nft mn_conf" selects some)
 	.venv/bin/python benchmarks/linear.py
 
-live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and network namespaces
+# SUITE=slices compares slices on isolated workers of ansible-runner with whole runs (ten minutes).
+# SUITE=tools runs the opt-in tools as root, through sudo and through su, kills them half-way, and compares the hosts (half an hour).
+SUITE :=
+live: .venv/.lint .venv-molecule/.made ## run the quick tests that need root and network namespaces (SUITE=slices or SUITE=tools runs a long suite)
+ifeq (,$(SUITE))
 	@tools/live.sh .venv
-
-.PHONY: live-slices
-live-slices: .venv/.lint .venv-molecule/.made ## compare slices on isolated workers of ansible-runner with whole runs (root; ten minutes)
-	.venv/bin/python -m pytest -v -m slow tests/live/slices $(ARGS)
-
-.PHONY: live-tools
-live-tools: .venv/.lint ## run the opt-in tools as root, through sudo and through su, kill them half-way, and compare the hosts (root; half an hour)
-	.venv/bin/python -m pytest -v -rs -m "slow or not slow" tests/live/tools $(ARGS)
+else
+	.venv/bin/python -m pytest -v -rs -m "slow or not slow" tests/live/$(SUITE) $(ARGS)
+endif
 
 kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (needs Debian's user-mode-linux, but not root)
 	@if [ -x /usr/bin/linux.uml ]; then $(MAKE) .cache/kernel-tools; fi
@@ -219,57 +218,22 @@ kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (need
 .cache/kernel-tools: tools/kernel_tools.sh
 	tools/kernel_tools.sh $@
 
-lab := .venv/bin/python testbed/lab/lab.py
+lab: .venv/.run ## control the lab, a fleet in network namespaces (Linux, root; ARGS=up, "inject S05", down; without ARGS, list the commands)
+	@.venv/bin/python testbed/lab/lab.py $(or $(ARGS),--help)
 
-lab-up: .venv/.run ## build the lab: a real fleet in network namespaces of this machine (Linux, root; FLEET=fifty, GENERATION=legacy; docs/internals/lab.md)
-	@$(lab) up $(if $(FLEET),--fleet $(FLEET)) $(if $(GENERATION),--generation $(GENERATION)) $(ARGS)
-
-lab-shell: .venv/.run ## open a shell on a lab host (HOST=gw1)
-	@$(lab) shell "$(or $(HOST),$(error say which host: make lab-shell HOST=gw1))"
-
-lab-down: .venv/.run ## remove the lab completely; safe to run at any time
-	@$(lab) down
-
-lab-list: .venv/.run ## list the running lab hosts
-	@$(lab) list
-
-faults: .venv/.run ## list the faults that can be injected into the lab (FAULTS_DIR=... adds yours; docs/internals/faults.md)
-	@$(lab) faults
-
-fault: .venv/.run ## inject a fault into the running lab (FAULT=S05)
-	@$(lab) inject $(or $(FAULT),$(error say which fault: make fault FAULT=S05))
-
-unfault: .venv/.run ## undo one fault (FAULT=S05), or all of them
-	@$(lab) undo $(FAULT)
-
-.PHONY: fault-look
-fault-look: .venv/.lint ## print the output of a collector or shell command on a lab host (HOST=gw1 ITEM=underlay.firewall)
-	@$(lab) look "$(or $(HOST),$(error say where: make fault-look HOST=gw1 ITEM=underlay.firewall))" "$(or $(ITEM),$(error say what: ITEM=underlay.firewall))"
-
-try-faults: .venv/.run ## inject, diagnose and compare all faults in the running lab (FAULT="S01 S05" selects some)
-	@$(lab) try $(FAULT) $(ARGS)
-
-try-fixes: .venv/.run ## the same, and run each printed proof and fix, then confirm the fix
-	@$(lab) try --advice $(FAULT) $(ARGS)
-
-.PHONY: lab-endure molecule-connectivity molecule-default molecule-faults molecule-replay molecule-roles
-lab-endure: .venv/.run ## bring the lab up and down ten times, kill it in the middle, and count what is left (root; some minutes)
+lab-stress: .venv/.run ## bring the lab up and down ten times, kill it in the middle, and count what is left (root; some minutes)
 	@.venv/bin/python testbed/lab/stress.py $(ARGS)
 
-molecule-default: .venv-molecule/.made ## start a healthy lab, verify its services and expect no faults (root)
-	@tools/molecule.sh .venv-molecule default
+# replay        diagnose the recorded fleets, one healthy and one broken
+# roles         use a role as the guard of a rolling restart, on the recorded fleets
+# default       start a healthy lab, verify its services and expect no faults
+# connectivity  start an idle lab and run the connectivity test, healthy and broken
+# faults        start a lab and test every fault in turn (long)
+SCENARIO := replay roles
+molecule: $(addprefix molecule-,$(SCENARIO)) ## run the molecule scenarios replay and roles (as root, SCENARIO=default, connectivity or faults)
 
-molecule-connectivity: .venv-molecule/.made ## start an idle lab and run the connectivity test, healthy and broken (root)
-	@tools/molecule.sh .venv-molecule connectivity
-
-molecule-faults: .venv-molecule/.made ## start a lab and test every fault in turn (root; long)
-	@tools/molecule.sh .venv-molecule faults
-
-molecule-replay: .venv-molecule/.made ## diagnose the recorded fleets, one healthy and one broken
-	@tools/molecule.sh .venv-molecule replay
-
-molecule-roles: .venv-molecule/.made ## use a role as the guard of a rolling restart, on the recorded fleets
-	@tools/molecule.sh .venv-molecule roles
+molecule-%: .venv-molecule/.made FORCE
+	@tools/molecule.sh .venv-molecule $*
 
 .PHONY: bench
 bench: .venv/.lint ## compare the whole troubleshoot with an earlier commit (root, sshd and a running lab; ARGS="--only demo,replayed" needs none)

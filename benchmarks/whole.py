@@ -8,7 +8,7 @@
 demo      each build's own demo
 replayed  300 hosts from each build's fleet generator
 ssh       100 hosts that are all this machine, behind one sshd (root). It has no datapath, so the Java tools' stand-ins run in both builds
-lab       the running lab (`make lab-up`), in which each stand-in for a Java tool takes 2 s to start
+lab       the running lab (`make lab ARGS=up`), in which each stand-in for a Java tool takes 2 s to start
 waves     500 replayed hosts that answer after the time that the build's commands took on an agent host of the lab; needs `lab`
 
 Figures are medians. Memory is the peak of the proportional set size of ansible-playbook and all its descendants.
@@ -264,7 +264,7 @@ def slow_java(hosts: list[str]) -> Iterator[None]:
 
 def lab(build: Build) -> Figures:
     if not LAB_INVENTORY.exists():
-        raise SystemExit("the lab is not running: make lab-up")
+        raise SystemExit("the lab is not running: make lab ARGS=up")
     listing = json.loads(build.python(Path(sys.executable).with_name("ansible-inventory"), "-i", LAB_INVENTORY, "--list"))
     compute = listing["compute"]["hosts"][0]
     with slow_java(sorted({host for group in ("compute", "gateway", "api") for host in listing[group]["hosts"]})):

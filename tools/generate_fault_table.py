@@ -5,7 +5,7 @@
 
     python tools/generate_fault_table.py                                       writes the table
     python tools/generate_fault_table.py --check                               exit code 1 when it is stale
-    python tools/generate_fault_table.py --run faults.json DATE COMMIT WORDS   notes a run first, from `try-faults ARGS="--json …"`
+    python tools/generate_fault_table.py --run faults.json DATE COMMIT WORDS   notes a run first, from `lab.py try --json`
 
 WORDS are the command and what else is to be known. A later run of some faults in a lab of the same kind replaces what the one before
 told of these.
@@ -108,7 +108,7 @@ def advice_tried() -> str:
 
     tried = [(name, one) for name, printed in last_run().get("advice", {}).items() for one in printed]
     lines = [
-        f"Of {len(tried)} causes that `make try-fixes` found:\n",
+        f"Of {len(tried)} causes that `make lab ARGS='try --advice'` found:\n",
         f"- Proofs: {_tally(one['proved'] for _name, one in tried)}.",
         f"- Fixes: {_tally(one['fixed'] for _name, one in tried)}.\n",
         "| fault, lab | cause | proof | fix | result |",

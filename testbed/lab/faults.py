@@ -39,7 +39,7 @@ def fleet_up() -> Fleet:
     """The lab that is up. Raises LabError when there is none."""
     fleet = running()
     if fleet is None:
-        raise LabError("no lab is up; `make lab-up` builds one")
+        raise LabError("no lab is up; `make lab ARGS=up` builds one")
     return fleet
 
 
@@ -100,7 +100,7 @@ def inject(fleet: Fleet, fault: Fault) -> None:
     What cannot be injected as a whole, or is not proved, is undone; steps of the undo that failed are notes of the exception.
     """
     if fault.id in {one.id for one in injected()}:
-        raise LabError(f"{fault.id}: is injected already; make unfault FAULT={fault.id} undoes it")
+        raise LabError(f"{fault.id}: is injected already; make lab ARGS='undo {fault.id}' undoes it")
     others = wait(fleet, fault.evidence, "healthy", BEFORE_SECONDS)
     if others:
         raise NotShown("before the injection", others)
@@ -198,7 +198,7 @@ def cmd_inject(names: list[str]) -> None:
         for seen in look_at(fleet, fault.evidence):
             print(f"  {seen}")
         time.sleep(fault.settle_s)
-        print(f"  undo it with: make unfault FAULT={fault.id}")
+        print(f"  undo it with: make lab ARGS='undo {fault.id}'")
 
 
 def cmd_undo(names: list[str]) -> None:

@@ -48,7 +48,7 @@ def up(fleet: Fleet, only: frozenset[str] = frozenset(), wait: float = 180) -> N
     try:
         STATE.mkdir()
     except FileExistsError:
-        raise LabError("a lab is up already; `make lab-down` removes it") from None
+        raise LabError("a lab is up already; `make lab ARGS=down` removes it") from None
     try:
         run("mount", "-t", "tmpfs", "-o", "size=8g,mode=755", "midonet-lab", str(STATE))
     except LabError:

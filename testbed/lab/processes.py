@@ -67,7 +67,7 @@ def enter(host: Host) -> list[str]:
     """The command prefix that runs something on the host."""
     pid = pid_of(host)
     if pid is None:
-        raise LabError(f"{host.name} does not run; `make lab-list` tells what does")
+        raise LabError(f"{host.name} does not run; `make lab ARGS=list` tells what does")
     return ["env", "-C", "/", "nsenter", "-t", str(pid), "-m", "-u", "-i", "-n", "-p", "-r", "-w"]
 
 

@@ -325,7 +325,7 @@ def chosen(names: list[str]) -> list[Fault]:
 def try_all(names: list[str], json_file: Path | None, junit_file: Path | None, options: Options) -> int:
     """Try these faults, or all; one line each as it goes. The exit code: 1 when anything was wrong."""
     if left := injected():
-        raise LabError(f"{', '.join(fault.id for fault in left)}: injected, and not undone; make unfault undoes it")
+        raise LabError(f"{', '.join(fault.id for fault in left)}: injected, and not undone; make lab ARGS=undo undoes it")
     results: list[Result] = []
     for result in attempts(chosen(names), options):
         results.append(result)

@@ -1,5 +1,5 @@
 ---
-# What `make lab-up` builds. The form is told in ../fleet.py.
+# What `make lab ARGS=up` builds. The form is told in ../fleet.py.
 name: default
 generation: v5
 racks: 2

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Slices of a lab on AWX's engine, `ansible-runner transmit | worker | process`. `make live-slices` runs these.
+"""Slices of a lab on AWX's engine, `ansible-runner transmit | worker | process`. `make live SUITE=slices` runs these.
 
 Each worker has its home, its temporary files and its job on a tmpfs in a mount namespace of its own, which is gone when it ends.
 """

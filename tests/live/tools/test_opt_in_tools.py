@@ -3,7 +3,7 @@
 """The opt-in tools leave nothing on a lab's hosts, however we log in and however the run ends.
 
 sshd, sudo, su, tcpdump, the probe and ZooKeeper are real; mm-trace and mn-conf are the lab's stand-ins. `make live` runs one case, and
-`make live-tools` all of them, most of which wait for the tools' 60 seconds.
+`make live SUITE=tools` all of them, most of which wait for the tools' 60 seconds.
 """
 
 from __future__ import annotations

@@ -306,9 +306,9 @@ def test_what_a_dead_runner_left_is_mended_by_the_steps_of_its_time(fault: fault
 def test_nothing_is_injected_twice_or_tried_beside_another(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
     taken = Lab(monkeypatch, {"break": "down"}).taken
     faults.inject(FLEET, fault)
-    with pytest.raises(LabError, match="is injected already; make unfault FAULT="):
+    with pytest.raises(LabError, match="is injected already; make lab ARGS='undo "):
         faults.inject(FLEET, fault)
-    with pytest.raises(LabError, match="injected, and not undone; make unfault undoes it"):
+    with pytest.raises(LabError, match="injected, and not undone; make lab ARGS=undo undoes it"):
         run_faults.try_all([str(fault.path)], None, None, run_faults.Options())
     assert taken == ["break"]
 
