@@ -9,7 +9,7 @@ major_changes:
   - Each run saves a redacted record. ``analyse`` and ``compare`` work on records, without access to the hosts.
   - The virtual topology is read from ZooKeeper, with paced requests and progress on the screen. The API stands in if no host can read it.
     A malformed object is a finding about that object.
-  - A simulation of the virtual topology says who can reach whom, and where MidoNet differs from what Neutron promises.
+  - A simulation of the virtual topology says who can reach whom, and where MidoNet differs from Neutron's intent.
   - The playbook ``trace`` finds where packets between two VMs, or a VM and the outside, are lost. ``locate`` tells whether a server
     works, and whose move it is. Both take a project's and a server's name. On MidoNet 5.x
     they read only the part of the topology that the question needs.

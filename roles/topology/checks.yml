@@ -254,7 +254,7 @@ checks:
     message: *with_vms
     remedy: "{fix:remedy}"
     report:
-      label: broken promises of the topology
+      label: intent violations in the topology
       needed_for: [connections, outside]
       breaks: *its_function
       volatile: [changed, kind]

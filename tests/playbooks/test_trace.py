@@ -75,7 +75,7 @@ def test_the_deciding_object_is_named_from_a_record(variant: str, words: str, de
     assert decider in (in_process.path / "record" / "trace.html").read_text()
 
 
-def test_a_trace_neither_checks_nor_hides_the_promises_of_a_record(in_process: InProcess) -> None:
+def test_a_trace_neither_checks_nor_hides_the_intents_of_a_record(in_process: InProcess) -> None:
     record = record_of("no-default-route", in_process.path)
     diagnosis = in_process.path / "record" / "diagnosis.json"
     in_process.read_record("trace", record | question("web1 external"))

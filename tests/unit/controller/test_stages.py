@@ -72,13 +72,13 @@ def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, sc
         ([[*NOT_YET, TORN, WRONG_NAT], []], "confirming verifying verifying", "healthy"),
     ],
 )
-def test_a_vm_is_looked_at_before_the_promises_and_the_verdict_waits_for_them(readings, order, result, tmp_path, screen):
+def test_a_vm_is_looked_at_before_the_intents_and_the_verdict_waits_for_them(readings, order, result, tmp_path, screen):
     assert result_of(run_live(record_with(tmp_path, *readings), screen)) == result
     assert first_words(screen) == order
 
 
 @pytest.mark.parametrize("fault", ["C14", "S25", "S34"], ids=["dead host", "stopped agent", "stopped ZooKeeper"])
-def test_a_cause_is_shown_once_and_before_the_promises(fault, tmp_path, screen):
+def test_a_cause_is_shown_once_and_before_the_intents(fault, tmp_path, screen):
     record = generated(tmp_path, fault)
     pipeline.plan(record, say=screen.append)
     (cause,) = pipeline.diagnose(run_live(record, screen))["causes"]

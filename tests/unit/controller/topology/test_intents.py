@@ -112,7 +112,7 @@ BREACHES = {
 }
 
 
-def test_the_healthy_cloud_keeps_every_promise():
+def test_the_healthy_cloud_satisfies_every_intent():
     assert found(recorded_cloud.listings()) == []
 
 
@@ -172,7 +172,7 @@ def test_an_unknown_part_is_a_note():
     assert (kind, "somethingNew" in text, vms) == (Kind.NOT_SIMULATED, True, EVERY_VM)
 
 
-def test_a_whole_unknown_promise_makes_the_run_incomplete(tmp_path):
+def test_a_whole_unknown_intent_makes_the_run_incomplete(tmp_path):
     diagnosis = diagnosis_with_edge_rule(tmp_path, type="drop", somethingNew=True)
     assert not diagnosis["causes"]
     assert any("somethingNew" in gap for gap in gaps_of(diagnosis))
@@ -197,7 +197,7 @@ def test_a_loss_that_the_simulator_does_not_confirm_is_no_finding(monkeypatch):
     [ports(49152), ports(80), {"nwProto": 17}, {"nwSrcAddress": "192.0.2.0", "nwSrcLength": 24}],
     ids=["a client's port", "a port that tenants have opened", "a protocol", "a block list"],
 )
-def test_a_filter_of_the_edge_breaks_no_promise(rule):
+def test_a_filter_of_the_edge_violates_no_intent(rule):
     bodies = recorded_cloud.listings()
     first(EDGE_IN, type="drop", **rule)(bodies)
     assert [kind for kind, _text, _vms in found(bodies)] == [Kind.CHOICE]

@@ -117,7 +117,7 @@ def _cuts(text: str) -> Iterator[int]:
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
-def test_a_cut_text_keeps_its_promises(name: tuple[str, str]) -> None:
+def test_a_cut_text_gives_a_valid_result(name: tuple[str, str]) -> None:
     """A truncated text gives a valid result, in which only the last record may be incomplete."""
     parse = FUNCTIONS[name]
     for text in _texts(name[0]):

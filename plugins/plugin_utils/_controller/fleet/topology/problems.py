@@ -28,8 +28,8 @@ class TopologyProblem(Struct, kw_only=True):
     kind: Annotated[
         Kind,
         "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; drift: it differs, which hurts no VM; "
-        "broken: something else stops what Neutron promised; choice: a tenant's or the operator's own; "
-        "leftover: addresses of deleted ports; not_computed: a whole promise could not be checked.",
+        "broken: something else violates an intent; choice: a tenant's or the operator's own; "
+        "leftover: addresses of deleted ports; not_computed: a whole intent could not be checked.",
     ]
     name: Annotated[str, "The kind of object and its name."] = ""
     key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."] = ""

@@ -16,7 +16,7 @@ from ..links import shared_filters
 from ..model import Rule, Topology
 from ..symbolic import Connections, Disposition, Reach, Space
 from .grants import Direction, Grants
-from .neutron_intents import Promise
+from .neutron_intents import Intent
 
 _EPHEMERAL_PORTS = range(32768, 65536)
 
@@ -47,7 +47,7 @@ class DeliberateFilters:
         self._guests = guests
         self._ordinary = _ordinary(grants.space)
 
-    def grade(self, promise: Promise, reach: Reach, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
+    def grade(self, intent: Intent, reach: Reach, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
         """Yield (dropping rule, kind, dropped connections), except for tenants' rules. kind: CHOICE if deliberate, else the promise's."""
         for rule_id, dropped in reach.by_location(Disposition.FILTERED, filtered & self._ordinary).items():
             rule = self._topology.rules_by_id[rule_id]
@@ -56,43 +56,43 @@ class DeliberateFilters:
             replies = reach.connections(Disposition.ARRIVED, dropped)
             requests = dropped - replies
             if requests and rule.chain_id not in self._chains_of_vms:  # filters.py compares these with Neutron
-                yield rule, *self._grade(promise, reach, rule, requests)
+                yield rule, *self._grade(intent, reach, rule, requests)
             if replies:
-                arriving = self._space.possibly(reach.connections(Disposition.ARRIVED, promise.connections))
-                yield rule, *self._grade(replace(promise, connections=arriving), reach, rule, replies)
+                arriving = self._space.possibly(reach.connections(Disposition.ARRIVED, intent.connections))
+                yield rule, *self._grade(replace(intent, connections=arriving), reach, rule, replies)
 
-    def _grade(self, promise: Promise, reach: Reach, rule: Rule, dropped: Connections) -> tuple[Kind, Connections]:
+    def _grade(self, intent: Intent, reach: Reach, rule: Rule, dropped: Connections) -> tuple[Kind, Connections]:
         """A rule is at fault if an essential set fails entirely, and this rule drops more than half of it. Otherwise it is a CHOICE."""
         space = self._space
-        is_at_border = promise.is_with_outside and rule.chain_id in self._chains_of_edges
+        is_at_border = intent.is_with_outside and rule.chain_id in self._chains_of_edges
         # An implied promise does not show what the tenant needs. But a VM's own filters must pass the replies to requests that they passed.
-        is_unasked = promise.is_with_outside and promise.is_implied and rule.chain_id not in self._chains_of_vms
-        essential_sets = self._all_of_tcp(promise) if is_at_border or is_unasked else self._asked_for(promise, dropped)
+        is_unasked = intent.is_with_outside and intent.is_implied and rule.chain_id not in self._chains_of_vms
+        essential_sets = self._all_of_tcp(intent) if is_at_border or is_unasked else self._asked_for(intent, dropped)
         for essential in essential_sets:
             own_part = space.possibly(reach.at(Disposition.FILTERED, rule.id) & essential)
             if own_part.fraction > essential.fraction / 2 and not essential - self._not_passing(reach, essential):
-                return promise.kind, (dropped & essential) or dropped
+                return intent.kind, (dropped & essential) or dropped
         return Kind.CHOICE, dropped
 
     def _not_passing(self, reach: Reach, connections: Connections) -> Connections:
         return self._space.possibly(connections - reach.connections(Disposition.ANSWERED, connections))
 
-    def _all_of_tcp(self, promise: Promise) -> list[Connections]:
+    def _all_of_tcp(self, intent: Intent) -> list[Connections]:
         """The only essential set at the border. An operator may close any port or network, even if a tenant has opened nothing else."""
         space = self._space
-        public = space.server.within(frozenset(promise.destinations)) if promise.destinations else space.everything
+        public = space.server.within(frozenset(intent.destinations)) if intent.destinations else space.everything
         return [space.of_service(Service(TCP)) & public]
 
-    def _asked_for(self, promise: Promise, dropped: Connections) -> list[Connections]:
+    def _asked_for(self, intent: Intent, dropped: Connections) -> list[Connections]:
         """The essential sets between the endpoints of one dropped connection, by their security groups."""
-        space, source = self._space, promise.source
-        if source and not promise.destinations:
-            return [one & promise.connections for one in essentials(self._grants, source.port_id, "egress")]
+        space, source = self._space, intent.source
+        if source and not intent.destinations:
+            return [one & intent.connections for one in essentials(self._grants, source.port_id, "egress")]
         server = space.example(dropped).server
-        asked = essentials(self._grants, str(promise.destinations[server].port), "ingress")
+        asked = essentials(self._grants, str(intent.destinations[server].port), "ingress")
         if source:
             asked = list(map(space.client.forget, asked))
-        return [one & space.server.equal_to(server) & promise.connections for one in asked]
+        return [one & space.server.equal_to(server) & intent.connections for one in asked]
 
     def _may_be_firewall(self, rule: Rule) -> bool:
         """Whether the rule may belong to a tenant's firewall. Only its chain's name shows that, so an unread chain may."""

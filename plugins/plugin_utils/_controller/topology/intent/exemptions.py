@@ -15,7 +15,7 @@ from ..traceroute.next_hop import next_hop
 from ..simulation import DropReason, StepKind
 from .dead_ends import is_at_member
 from .grants import Grants
-from .neutron_intents import Promise
+from .neutron_intents import Intent
 
 _ROUTE_DROPS = (DropReason.NO_ROUTE, DropReason.BLACKHOLE_ROUTE, DropReason.REJECT_ROUTE)
 
@@ -50,15 +50,15 @@ class Loss:
         specific = (route for route in self._routes if not is_default_route(route))
         return next(specific, None) if self._goal.kind == "outside" else None
 
-    def is_exempt(self, promise: Promise, grants: Grants) -> bool:
+    def is_exempt(self, intent: Intent, grants: Grants) -> bool:
         return not self.round_trip.lacks_state and (
             self._is_disabled_on_a_host()
             or self._edge_has_no_way_out()
             or self._misses_member()
             or self._takes_tenants_route()
             or self._is_denied_by_unknown_groups(grants)
-            or (promise.is_implied and self._has_routes_to_a_part_only())
-            or (promise.is_implied and not promise.destinations and self._is_kept_private())
+            or (intent.is_implied and self._has_routes_to_a_part_only())
+            or (intent.is_implied and not intent.destinations and self._is_kept_private())
         )
 
     def _is_disabled_on_a_host(self) -> bool:

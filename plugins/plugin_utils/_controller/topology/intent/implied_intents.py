@@ -21,15 +21,15 @@ from ..simulation import balancer, dhcp, nat
 from ..simulation.conditions import port_range, set_fields
 from ..symbolic import Connections
 from .grants import Grants
-from .neutron_intents import NeutronPromises, Promise
+from .neutron_intents import NeutronIntents, Intent
 
 _FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_ports", "protocol", "destination_ports"}
 
 
-class ImpliedPromises:
+class ImpliedIntents:
     """The promises of routes, NAT rules and load balancers, without those that Neutron's objects already make."""
 
-    def __init__(self, topology: Topology, grants: Grants, guests: Guests, neutron: NeutronPromises) -> None:
+    def __init__(self, topology: Topology, grants: Grants, guests: Guests, neutron: NeutronIntents) -> None:
         self._topology = topology
         self._space = grants.space
         self._grants = grants
@@ -48,15 +48,15 @@ class ImpliedPromises:
         """For each device with a way to an edge router, the number of links to it. Raises NotSimulated."""
         return distances_from(self._topology, self._topology.uplinks)
 
-    def of_guest(self, guest: Guest) -> Iterator[Promise]:
+    def of_guest(self, guest: Guest) -> Iterator[Intent]:
         topology = self._topology
         bridge = topology.ports[guest.port_id].device_id
         sendable = self._grants.of_port(guest.port_id, "egress").required & self._space.two_way
         if not self._neutron.decides_way_out(guest) and self._has_way_out(guest, bridge):
-            yield Promise(guest, sendable & self._neutron.to_internet, is_implied=True)
+            yield Intent(guest, sendable & self._neutron.to_internet, is_implied=True)
         if (bridge, next_hop(topology, guest.endpoint(), METADATA_ADDRESS)) in self._proxies:
             # Only a warning, because the agents may serve metadata themselves.
-            yield Promise(guest, sendable & self._metadata, {METADATA_ADDRESS: METADATA}, kind=Kind.DEAD_END)
+            yield Intent(guest, sendable & self._metadata, {METADATA_ADDRESS: METADATA}, kind=Kind.DEAD_END)
         for router in self._balancers:
             # A balancer that is a part of a tenant's router cannot serve the subnet of its members.
             if names.device(topology, router.id).kind == "load balancer" and bridge in neighbours(topology, router.id):
@@ -68,7 +68,7 @@ class ImpliedPromises:
         gateway = self._topology.bridges.resolve(bridge).router_port_with(hop)
         return gateway is not None and gateway.device_id in self.to_edge
 
-    def of_outside(self) -> Iterator[Promise]:
+    def of_outside(self) -> Iterator[Intent]:
         for router in self._balancers:
             yield from self._to_floating_ips_of(router)
         for router_id in filter(self.to_edge.__contains__, self._topology.routers):
@@ -88,15 +88,15 @@ class ImpliedPromises:
         filtered = (port.peer.id for port in router.ports.all() if port.peer and port.peer.out_filter)
         return self._grants.of_port(next(filtered, ""), "ingress").required
 
-    def _to_balancer(self, guest: Guest, router: Router, sendable: Connections) -> Iterator[Promise]:
+    def _to_balancer(self, guest: Guest, router: Router, sendable: Connections) -> Iterator[Intent]:
         admitted = self._space.client.given(self._admitted_by(router), guest.address)
         # A member that calls from the port that it listens on looks like a reply.
         admitted -= self._space.client_port.within(self._member_ports)
         for vip, services in self._listeners(router).items():
             if next_hop(self._topology, guest.endpoint(), vip) == vip:
-                yield Promise(guest, sendable & admitted & services & self._space.server.equal_to(vip), {vip: address(vip)})
+                yield Intent(guest, sendable & admitted & services & self._space.server.equal_to(vip), {vip: address(vip)})
 
-    def _to_floating_ips_of(self, router: Router) -> Iterator[Promise]:
+    def _to_floating_ips_of(self, router: Router) -> Iterator[Intent]:
         neutron = self._topology.neutron
         networks = neighbours(self._topology, router.id)
         for floating in neutron.floating_ips.values():
@@ -119,7 +119,7 @@ class ImpliedPromises:
             return port.is_uplink
         return self.to_edge.get(port.peer.device_id, 0) < self.to_edge.get(port.device_id, 0)
 
-    def _to_nat_rule(self, router_id: str, rule: Rule) -> Iterator[Promise]:
+    def _to_nat_rule(self, router_id: str, rule: Rule) -> Iterator[Intent]:
         """A promise for each public address that a DNAT rule forwards to a running VM, except for Neutron's floating IPs."""
         holders = (self._guests.get((bridge, rule.targets[0])) for bridge in neighbours(self._topology, router_id))
         guest = next(filter(None, holders), None)
@@ -144,6 +144,6 @@ class ImpliedPromises:
         dhcp_ports = space.of_service(Service(UDP)) & space.server_port.within(frozenset([dhcp.SERVER_PORT, dhcp.CLIENT_PORT]))
         return (forwarded & self._space.two_way) - dhcp_ports
 
-    def _from_internet(self, services: Connections, public: str, destination: Endpoint, router_id: str) -> Promise:
+    def _from_internet(self, services: Connections, public: str, destination: Endpoint, router_id: str) -> Intent:
         connections = services & self._space.server.equal_to(public) & self._neutron.from_internet
-        return Promise(None, connections, {public: destination}, router_id, is_implied=True)
+        return Intent(None, connections, {public: destination}, router_id, is_implied=True)

@@ -25,7 +25,7 @@ from .grants import Grants
 
 
 @dataclass(frozen=True)
-class Promise:
+class Intent:
     """Connections that must arrive. Whole TCP and UDP packets and pings must also get their replies.
 
     source        None: the outside
@@ -71,10 +71,10 @@ class _Destinations:
         return reduce(and_, map(self._granted.of, clients))
 
 
-class NeutronPromises:
+class NeutronIntents:
     """to_internet, from_internet: the connections whose far end is neither private nor in a subnet of the cloud.
 
-    of_guest() and of_outside() may raise NotSimulated or MalformedAddress, as may those of ImpliedPromises.
+    of_guest() and of_outside() may raise NotSimulated or MalformedAddress, as may those of ImpliedIntents.
     """
 
     def __init__(self, neutron: NeutronObjects, grants: Grants, guests: Guests) -> None:
@@ -179,7 +179,7 @@ class NeutronPromises:
 
     # The promises
 
-    def of_outside(self) -> Iterator[Promise]:
+    def of_outside(self) -> Iterator[Intent]:
         for guest, subnet in self._subnets.items():
             router = self.router_of(guest)
             public = self._floating_ips(guest, router) if router else {}
@@ -189,28 +189,28 @@ class NeutronPromises:
                 granted = self._grants.of_port(guest.port_id, "ingress").required & self._carried
                 from_internet = (granted & self.from_internet) - self._diverted(subnet.routes, self._space.client)
                 connections = from_internet & self._space.server.equal_to(address)
-                yield Promise(None, connections, {address: guest.endpoint(address)}, external.network_id)
+                yield Intent(None, connections, {address: guest.endpoint(address)}, external.network_id)
 
-    def of_guest(self, guest: Guest) -> Iterator[Promise]:
+    def of_guest(self, guest: Guest) -> Iterator[Intent]:
         subnet, router = self._subnets.get(guest), self.router_of(guest)
         if subnet is None:
             return
         sendable = self._grants.of_port(guest.port_id, "egress").required & self._carried
         sendable -= self._diverted(subnet.routes, self._space.server)
         if self._is_routed(guest):
-            yield Promise(guest, sendable & self.to_internet)
+            yield Intent(guest, sendable & self.to_internet)
         elif router:
             yield from self._through_gateway(guest, router, sendable)
         if self._public[subnet.id]:
             yield self._to_others(guest, self._public_destinations(subnet.id), sendable)
         yield self._to_others(guest, self._fixed_destinations(router.id if router else subnet.id), sendable)
 
-    def _to_others(self, guest: Guest, destinations: _Destinations, sendable: Connections) -> Promise:
+    def _to_others(self, guest: Guest, destinations: _Destinations, sendable: Connections) -> Intent:
         granted = destinations.granted_to(guest.address) & sendable
         itself = within_any(self._space, self._space.server, self._neutron.ports[guest.port_id].addresses or ())
-        return Promise(guest, granted - itself, destinations.endpoints)
+        return Intent(guest, granted - itself, destinations.endpoints)
 
-    def _through_gateway(self, guest: Guest, router: NeutronRouter, sendable: Connections) -> Iterator[Promise]:
+    def _through_gateway(self, guest: Guest, router: NeutronRouter, sendable: Connections) -> Iterator[Intent]:
         """The promises to a VM behind NAT: it reaches the outside, and the public addresses in its router's external subnet."""
         own = self._leaves_as(guest, router)
         if not own:
@@ -219,11 +219,11 @@ class NeutronPromises:
             sendable &= self._space.two_way
         external, *_others = own.values()
         if external.gateway:
-            yield Promise(guest, sendable & self.to_internet)
+            yield Intent(guest, sendable & self.to_internet)
         sendable &= self._space.two_way
         near, far = self._public_destinations(router.id), self._public_destinations(external.id)
-        yield Promise(guest, (far.granted_to(*own) & sendable) - near.addresses, far.endpoints)
+        yield Intent(guest, (far.granted_to(*own) & sendable) - near.addresses, far.endpoints)
         if near.endpoints:
             # Releases differ in the source that they give a packet for a floating IP of the same router.
             sources = (*own, guest.address, str(self._subnets[guest].gateway))
-            yield Promise(guest, near.granted_to(*sources) & sendable, near.endpoints)
+            yield Intent(guest, near.granted_to(*sources) & sendable, near.endpoints)

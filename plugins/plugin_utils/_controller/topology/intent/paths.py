@@ -28,8 +28,8 @@ from .deliberate import DeliberateFilters
 from .exemptions import Loss
 from .experiments import Experiments
 from .grants import Grants
-from .implied_intents import ImpliedPromises
-from .neutron_intents import NeutronPromises, Promise, within_any
+from .implied_intents import ImpliedIntents
+from .neutron_intents import NeutronIntents, Intent, within_any
 from .violations import Disagreement, Violation, not_computed, not_simulated
 
 # With Neutron, these reasons are about hosts that MidoNet does not manage, as on a physical network. No reading settles them.
@@ -48,8 +48,8 @@ class Paths:
         self._grants = grants
         self._guests = guests
         self._decider = decider
-        self._neutron = NeutronPromises(self._topology.neutron, grants, guests)
-        self._implied = ImpliedPromises(self._topology, grants, guests, self._neutron)
+        self._neutron = NeutronIntents(self._topology.neutron, grants, guests)
+        self._implied = ImpliedIntents(self._topology, grants, guests, self._neutron)
         self._filters = DeliberateFilters(self._topology, grants, guests)
         self._experiments = Experiments(self._topology)
         elsewhere = list(_not_beyond_uplinks(self._topology))
@@ -57,7 +57,7 @@ class Paths:
         self._from_outside = engine.outside(space.client) - within_any(space, space.client, elsewhere)
         self._of_rule: dict[tuple[str, Kind], Violation] = {}
         self._witnesses: Counter[tuple[Endpoint, str]] = Counter()  # by destination and culprit
-        self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # broken for all, by id(Promise.destinations)
+        self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # broken for all, by id(Intent.destinations)
 
     def verify(self) -> list[Violation]:
         """Return the violations of all intents: each running VM's, then the outside's. Never raises for a broken topology."""
@@ -68,39 +68,39 @@ class Paths:
 
     def _verify_guest(self, guest: Guest) -> Iterator[Violation]:
         vms = [guest.port_id]
-        promises, errors = self._gather([self._neutron.of_guest(guest), self._implied.of_guest(guest)], vms)
+        intents, errors = self._gather([self._neutron.of_guest(guest), self._implied.of_guest(guest)], vms)
         yield from errors
-        reach = self._engine.reach(guest, self._space.union(promise.connections for promise in promises))
-        for promise in promises:
-            yield from self._guarded(self._verify(promise, reach), vms)
+        reach = self._engine.reach(guest, self._space.union(intent.connections for intent in intents))
+        for intent in intents:
+            yield from self._guarded(self._verify(intent, reach), vms)
 
     def _verify_outside(self) -> Iterator[Violation]:
         space = self._space
-        promises, errors = self._gather([self._neutron.of_outside(), self._implied.of_outside()], [])
+        intents, errors = self._gather([self._neutron.of_outside(), self._implied.of_outside()], [])
         yield from errors
-        public = space.server.within(frozenset(address for promise in promises for address in promise.destinations))
+        public = space.server.within(frozenset(address for intent in intents for address in intent.destinations))
         reach_from = cache(partial(self._engine.reach_from_outside, among=public - within_any(space, space.client, PRIVATE_NETWORKS)))
-        for promise in promises:
-            yield from self._guarded(self._verify_from_outside(promise, reach_from), [])
+        for intent in intents:
+            yield from self._guarded(self._verify_from_outside(intent, reach_from), [])
 
-    def _verify_from_outside(self, promise: Promise, reach_from: Callable[[str], Reach]) -> Iterator[Violation]:
+    def _verify_from_outside(self, intent: Intent, reach_from: Callable[[str], Reach]) -> Iterator[Violation]:
         """Verify a promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
         self._space.collect_garbage()
-        is_unlinked = promise.device in self._topology.bridges and promise.device not in self._implied.to_edge
+        is_unlinked = intent.device in self._topology.bridges and intent.device not in self._implied.to_edge
         if self._topology.uplinks and not is_unlinked:
-            reach = reach_from(nearest_uplinks(self._topology, promise.device)[0].device_id)
-            yield from self._guarded(self._verify(promise, reach), self._vms_of(promise))
+            reach = reach_from(nearest_uplinks(self._topology, intent.device)[0].device_id)
+            yield from self._guarded(self._verify(intent, reach), self._vms_of(intent))
 
-    def _gather(self, sources: Iterable[Iterator[Promise]], vms: list[str]) -> tuple[list[Promise], list[Violation]]:
+    def _gather(self, sources: Iterable[Iterator[Intent]], vms: list[str]) -> tuple[list[Intent], list[Violation]]:
         """Return each source's intents up to its first error, and a note about each error."""
-        promises: list[Promise] = []
+        intents: list[Intent] = []
         errors: list[Violation] = []
         for source in sources:
             try:
-                promises += map(self._narrowed, source)
+                intents += map(self._narrowed, source)
             except (NotSimulated, MalformedAddress) as error:
                 errors.append(not_simulated(error, vms))
-        return promises, errors
+        return intents, errors
 
     def _guarded(self, violations: Iterable[Violation], vms: list[str]) -> Iterator[Violation]:
         try:
@@ -112,45 +112,45 @@ class Paths:
 
     # The sets
 
-    def _narrowed(self, promise: Promise) -> Promise:
+    def _narrowed(self, intent: Intent) -> Intent:
         """A promise about the outside holds only for what lies beyond the uplinks."""
-        if not promise.is_with_outside:
-            return promise
-        return replace(promise, connections=promise.connections & (self._to_outside if promise.source else self._from_outside))
+        if not intent.is_with_outside:
+            return intent
+        return replace(intent, connections=intent.connections & (self._to_outside if intent.source else self._from_outside))
 
-    def _verify(self, promise: Promise, reach: Reach) -> Iterator[Violation]:
-        missing = self._missing(promise, reach)
+    def _verify(self, intent: Intent, reach: Reach) -> Iterator[Violation]:
+        missing = self._missing(intent, reach)
         if not missing:
             return
-        promise = replace(promise, connections=promise.connections & self._space.valid)
+        intent = replace(intent, connections=intent.connections & self._space.valid)
         unknown = reach.connections(Disposition.UNKNOWN, missing)
         filtered = reach.connections(Disposition.FILTERED, missing)
         if unknown:
-            yield from self._report_unknown(promise, reach, unknown)
+            yield from self._report_unknown(intent, reach, unknown)
         if filtered:
-            yield from self._explain_filtered(promise, reach, filtered)
+            yield from self._explain_filtered(intent, reach, filtered)
         # Count only what fails whichever port SNAT picks. Port forwarding steals the replies to a single port, which nobody notices.
         by_every_snat_port = ~self._space.snat_port.forget(~missing)
         filtered_with_state = self._space.return_path.given(filtered, 0)
-        yield from self._explain_lost(promise, by_every_snat_port - unknown - filtered - filtered_with_state)
+        yield from self._explain_lost(intent, by_every_snat_port - unknown - filtered - filtered_with_state)
 
-    def _missing(self, promise: Promise, reach: Reach) -> Connections:
+    def _missing(self, intent: Intent, reach: Reach) -> Connections:
         """Return the connections that fail, with the chances by which they do. If one VM is the destination, no other may answer."""
-        receiver = promise.only_destination.port if promise.only_destination else None
+        receiver = intent.only_destination.port if intent.only_destination else None
         two_way, one_way = self._space.valid & self._space.two_way, self._space.valid - self._space.two_way
-        unanswered = reach.lacking(Disposition.ANSWERED, promise.connections & two_way, receiver)
-        return unanswered | reach.lacking(Disposition.ARRIVED, promise.connections & one_way, receiver)
+        unanswered = reach.lacking(Disposition.ANSWERED, intent.connections & two_way, receiver)
+        return unanswered | reach.lacking(Disposition.ARRIVED, intent.connections & one_way, receiver)
 
-    def _report_unknown(self, promise: Promise, reach: Reach, unknown: Connections) -> Iterator[Violation]:
+    def _report_unknown(self, intent: Intent, reach: Reach, unknown: Connections) -> Iterator[Violation]:
         """A note for unknown connections. The run is also incomplete if they leave nothing of an essential promise to check."""
         reasons = reach.by_location(Disposition.UNKNOWN, unknown)
-        yield not_simulated(min(reasons), self._vms_of(promise))
+        yield not_simulated(min(reasons), self._vms_of(intent))
         unmodelled = [reason for reason in reasons if reason not in _UNMANAGED or not self._topology.neutron.ports]
-        essential = promise.connections & self._space.two_way
+        essential = intent.connections & self._space.two_way
         known = essential - unknown
         is_wholly_unchecked = essential and not known - reach.connections(Disposition.FILTERED, known)
-        if is_wholly_unchecked and unmodelled and promise.kind is Kind.BROKEN and self._was_read_completely:
-            yield not_computed(f"some promised connections could not be checked at all, because {unmodelled[0]}", _TEST_BY_HAND)
+        if is_wholly_unchecked and unmodelled and intent.kind is Kind.BROKEN and self._was_read_completely:
+            yield not_computed(f"some intended connections could not be checked at all, because {unmodelled[0]}", _TEST_BY_HAND)
 
     @cached_property
     def _was_read_completely(self) -> bool:
@@ -159,58 +159,58 @@ class Paths:
 
     # The examples
 
-    def _explain_filtered(self, promise: Promise, reach: Reach, filtered: Connections) -> Iterator[Violation]:
+    def _explain_filtered(self, intent: Intent, reach: Reach, filtered: Connections) -> Iterator[Violation]:
         """A violation for each rule that drops promised connections. One example serves for all the VMs behind a rule."""
-        for rule, kind, dropped in self._filters.grade(promise, reach, filtered):
-            question, world = self._example(promise, dropped)
+        for rule, kind, dropped in self._filters.grade(intent, reach, filtered):
+            question, world = self._example(intent, dropped)
             if (rule.id, kind) not in self._of_rule:
                 losses = sorted(self._losses(question, world), key=lambda loss: loss.ending.rule is not rule)  # this rule's drops first
-                if not losses or losses[0].is_exempt(promise, self._grants):
+                if not losses or losses[0].is_exempt(intent, self._grants):
                     continue
-                self._of_rule[rule.id, kind] = self._violation(promise, losses[0], world, kind)
+                self._of_rule[rule.id, kind] = self._violation(intent, losses[0], world, kind)
             problem, suspects = self._of_rule[rule.id, kind]
-            yield Violation(replace(problem, vms=self._vms_of(promise, question.destination)), suspects)
+            yield Violation(replace(problem, vms=self._vms_of(intent, question.destination)), suspects)
 
-    def _explain_lost(self, promise: Promise, lost: Connections) -> Iterator[Violation]:
+    def _explain_lost(self, intent: Intent, lost: Connections) -> Iterator[Violation]:
         """Simulate an example for each lost destination. Stop when a culprit repeats, because it is then on the sender's side."""
-        is_shared = len(promise.destinations) > 1
+        is_shared = len(intent.destinations) > 1
         if is_shared:
-            lost -= self._explained[id(promise.destinations)]
+            lost -= self._explained[id(intent.destinations)]
         culprits: set[str] = set()
         while lost:
-            question, world = self._example(promise, lost)
+            question, world = self._example(intent, lost)
             losses = self._losses(question, world)
             if not losses:
                 return
-            breaches = [loss for loss in losses if not loss.is_exempt(promise, self._grants)]
+            breaches = [loss for loss in losses if not loss.is_exempt(intent, self._grants)]
             loss = (breaches or losses)[0]
             if breaches:
                 loss.decision = self._experiments.culprit_of(loss, world)
-            violation = self._violation(promise, loss, world, _kind_of(promise, loss))
+            violation = self._violation(intent, loss, world, _kind_of(intent, loss))
             if breaches:
                 yield violation
             culprit = violation.problem.subject.id
             if culprit in culprits:
                 return
             culprits.add(culprit)
-            same_way = self._same_way(promise, loss)
+            same_way = self._same_way(intent, loss)
             lost -= same_way
             self._witnesses[question.destination, culprit] += 1
             if is_shared and self._witnesses[question.destination, culprit] >= _WITNESSES:
-                self._explained[id(promise.destinations)] |= same_way
+                self._explained[id(intent.destinations)] |= same_way
 
-    def _same_way(self, promise: Promise, loss: Loss) -> Connections:
+    def _same_way(self, intent: Intent, loss: Loss) -> Connections:
         """The connections that one lost example explains: all to its destination. With the outside, those of its detour, or else all."""
-        if not promise.is_with_outside:
+        if not intent.is_with_outside:
             endpoint = loss.question.destination
             return self._space.server.equal_to(endpoint.dialled or endpoint.address)
-        far_end = self._space.server if promise.source else self._space.client
+        far_end = self._space.server if intent.source else self._space.client
         return far_end.within(Prefix(loss.detour.destination)) if loss.detour else self._space.everything
 
-    def _example(self, promise: Promise, connections: Connections) -> tuple[Question, World]:
+    def _example(self, intent: Intent, connections: Connections) -> tuple[Question, World]:
         example = self._space.example(connections)
-        source = promise.source.endpoint() if promise.source else _outside(example.client)
-        destination = promise.destinations.get(example.server) or _outside(example.server)
+        source = intent.source.endpoint() if intent.source else _outside(example.client)
+        destination = intent.destinations.get(example.server) or _outside(example.server)
         world = World(agent_metadata=False, snat_port=example.snat_port, routed_upstream=True)
         return Question(source, destination, example.service), world
 
@@ -225,21 +225,21 @@ class Paths:
         blocked = (one for one in possible if one.verdict is Reachability.BLOCKED and one.request)
         return [Loss(self._topology, question, one, one.decision) for one in blocked if one.decision]
 
-    def _violation(self, promise: Promise, loss: Loss, world: World, kind: Kind) -> Violation:
-        problem = Problem.of(loss.decision, self._vms_of(promise, loss.question.destination))
+    def _violation(self, intent: Intent, loss: Loss, world: World, kind: Kind) -> Violation:
+        problem = Problem.of(loss.decision, self._vms_of(intent, loss.question.destination))
         text = f"{problem.text}, so {loss.effect}"
-        function: Function = "outside" if promise.is_with_outside else "connections"
+        function: Function = "outside" if intent.is_with_outside else "connections"
         # The audit names one end of a disabled link.
         port = self._topology.ports.get(problem.subject.id)
         example = trace_command(loss.question, world.snat_port)
         return Violation(replace(problem, kind=kind, text=text, function=function, example=example), [port.peer_id] if port else [])
 
-    def _vms_of(self, promise: Promise, destination: Endpoint | None = None) -> list[str]:
+    def _vms_of(self, intent: Intent, destination: Endpoint | None = None) -> list[str]:
         """The ports of the affected VMs: the receiver, or else the sender, or else the VMs behind a load balancer."""
-        endpoint = destination or promise.only_destination
+        endpoint = destination or intent.only_destination
         if endpoint and endpoint.port:
             return [endpoint.port]
-        return [promise.source.port_id] if promise.source else self._cloud.behind(promise.device)
+        return [intent.source.port_id] if intent.source else self._cloud.behind(intent.device)
 
     @cached_property
     def _cloud(self) -> Cloud:
@@ -250,9 +250,9 @@ def _outside(address: str) -> Endpoint:
     return outside() if address == outside().address else outside(address)
 
 
-def _kind_of(promise: Promise, loss: Loss) -> Kind:
+def _kind_of(intent: Intent, loss: Loss) -> Kind:
     """Lost fragments, and a lost part of the internet, are only a warning."""
-    return Kind.DEAD_END if loss.question.service.fragment or loss.detour else promise.kind
+    return Kind.DEAD_END if loss.question.service.fragment or loss.detour else intent.kind
 
 
 def _not_beyond_uplinks(topology: Topology) -> Iterator[str | None]:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What VMs and the hosts outside do: route, ask by ARP, take a frame, reply. reachability/round_trip.py does that for one packet."""
+"""What VMs and the hosts outside do: route, ask by ARP, take a frame, reply. traceroute/round_trip.py does that for one packet."""
 
 from __future__ import annotations
 

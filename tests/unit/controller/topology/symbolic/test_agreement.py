@@ -150,15 +150,15 @@ def test_the_sets_agree_with_the_simulator(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["5.6.0", "2015.06", "Eucalyptus"])
-def test_the_simulator_confirms_each_example_of_compare_and_of_the_promises(name):
+def test_the_simulator_confirms_each_example_of_compare_and_of_the_intents(name):
     original = CLOUDS[name]()
     for seed in range(1, SEEDS // 2):
         assert contradictions(original, random_cloud(name, original, seed)[0]) == [], f"seed {seed}"
 
 
 def contradictions(original, changed):
-    of_promises = [problem.text for problem in intent.problems(changed) if "internal error" in problem.text]
-    return of_promises + diff.changes(original, changed).contradicted
+    of_intents = [problem.text for problem in intent.problems(changed) if "internal error" in problem.text]
+    return of_intents + diff.changes(original, changed).contradicted
 
 
 def test_random_rules_have_every_condition():
