@@ -1,5 +1,5 @@
 #!/bin/sh
-# Build the release twice, which must give the same bytes; install the tarball as a user would, keep only what every installation has, and judge the demo's
+# Build the release twice, which must give the same bytes; install the tarball as a user would, keep only what every installation has, and diagnose the demo's
 # record with it: what is shipped must work without this working tree.
 #
 # The environment holds only ansible-core and meta/requirements.txt, so that a package which only the tests bring is missed here.
@@ -36,8 +36,8 @@ find "$installed" -mindepth 1 -maxdepth 1 \
 
 cp -R tests/inventories "$work/elsewhere/inventories"
 cd "$work/elsewhere"
-# judged NAME PLAYBOOK ARGUMENT…: run it; it must find causes, and every host must have answered: one whose cable is pulled in part.
-judged() {
+# expect_causes NAME PLAYBOOK ARGUMENT…: run it; it must find causes, and every host must have answered: one whose cable is pulled in part.
+expect_causes() {
     name=$1
     shift
     code=0
@@ -49,7 +49,7 @@ judged() {
     fi
 }
 
-judged troubleshoot midonet.diagnostics.troubleshoot -i inventories/demo
+expect_causes troubleshoot midonet.diagnostics.troubleshoot -i inventories/demo
 record=$(find "$PWD/records" -mindepth 1 -maxdepth 1 -type d)
-judged analyse midonet.diagnostics.analyse -e "midonet_record=$record"
-echo "artefact: $(basename "$tarball") installed and judged the demo fleet with $(ansible --version | sed -n 1p)"
+expect_causes analyse midonet.diagnostics.analyse -e "midonet_record=$record"
+echo "artefact: $(basename "$tarball") installed and diagnosed the demo fleet with $(ansible --version | sed -n 1p)"

@@ -1,5 +1,5 @@
 ---
-# Recorded fleets, judged without root: the healthy one must pass, the broken one must be named.
+# Recorded fleets, analysed without root: the healthy one must pass, the broken one must be named.
 driver:
   name: default
   options:

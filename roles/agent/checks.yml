@@ -9,7 +9,7 @@ checks:
     groups: [compute, gateway]
     subjects: facts.agent
     subject: {kind: host}
-    # agent.process.uptime judges that; which of the two a run finds is chance.
+    # agent.process.uptime checks that; which of the two a run finds is chance.
     skip_when: >-
       not running and known(watchdog) and watchdog and known(restarts_last_hour) and restarts_last_hour >= limit('agent_restarts_fail')
     skip_reason: the agent keeps restarting and was caught between restarts
@@ -699,7 +699,7 @@ checks:
     subject: {kind: port, name: interface, key: key}
     rests_on: [key]
     none_reason: no virtual port is bound to a host of the run
-    # vm.tap and underlay.link judge an interface that is missing or down.
+    # vm.tap and underlay.link report an interface that is missing or down.
     skip_when: not active_told or not interface_up
     skip_reason: the interface is not up, or this API version does not report whether ports are active
     fails_when: not active

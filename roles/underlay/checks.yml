@@ -2108,7 +2108,7 @@ checks:
     asserts: File systems that services write to have free space and inodes.
     subjects: fleet.used_filesystems
     subject: {kind: filesystem, name: mount}
-    # What only ZooKeeper or Cassandra write to is judged by their own checks, with their own thresholds and remedies.
+    # What only ZooKeeper or Cassandra write to is covered by their own checks, with their own thresholds and remedies.
     where: "'system' in used_for or 'log' in used_for or 'agent' in used_for"
     fails_when: filesystem.used_ratio >= limit('underlay_disk_fail_ratio') or filesystem.inodes_used_ratio >= limit('underlay_disk_fail_ratio')
     warns_when: filesystem.used_ratio >= limit('underlay_disk_warn_ratio') or filesystem.inodes_used_ratio >= limit('underlay_disk_warn_ratio')

@@ -85,7 +85,7 @@ def run_proof(advice: Advice, state: str) -> None:
         advice.output[state] = ran.stdout.replace("\r", "")
 
 
-def judge_proof(advice: Advice, patterns: tuple[str, ...]) -> None:
+def check_proof(advice: Advice, patterns: tuple[str, ...]) -> None:
     """A proof shows the fault if one of the fault's patterns is in its output on the faulty lab, and not on the healthy one."""
     if advice.proved:
         return

@@ -29,7 +29,7 @@ from xml.etree import ElementTree
 
 from faults import FaultError
 
-from lab.advice import Advice, confirm_cures, firewalls_restored, judge_proof, printed_for, run_proof, try_fixes
+from lab.advice import Advice, confirm_cures, firewalls_restored, check_proof, printed_for, run_proof, try_fixes
 from lab.commands import LabError
 from lab.controller import on_controller
 from lab.fault_file import Fault, Named, checks, every, load
@@ -100,7 +100,7 @@ def label(finding: dict[str, Any]) -> str:
     return str(Named(finding["check"], subject["host"], subject["name"], subject["peer"]))
 
 
-def judge(fault: Fault, diagnosis: dict[str, Any]) -> tuple[str, str]:
+def check_diagnosis(fault: Fault, diagnosis: dict[str, Any]) -> tuple[str, str]:
     """The verdict on a diagnosis, and why."""
     failed, warned = findings_of(diagnosis, "fail"), findings_of(diagnosis, "warn")
     if diagnosis["tool_errors"]:
@@ -197,7 +197,7 @@ def attempt(fleet: Fleet, fault: Fault, options: Options) -> Result:
         # A fix may have left nothing to undo.
         if failed and not any(one.fixed.startswith("cured") for one in result.advice):
             raise LabError(f"undo {'; '.join(failed)}")
-        _judge_advice(result, fault)
+        _check_advice(result, fault)
     except (LabError, subprocess.TimeoutExpired) as error:
         _spoil(result, error)
     clock.lap("recover")
@@ -208,7 +208,7 @@ def _diagnose(result: Result, fault: Fault | None, directory: Path) -> dict[str,
     diagnosis = troubleshoot(directory, bool(fault and fault.connectivity))
     result.named = sorted({label(one) for one in findings_of(diagnosis, "fail")})
     result.warned = sorted({label(one) for one in findings_of(diagnosis, "warn")})
-    result.verdict, result.why = judge(fault, diagnosis) if fault else _nothing(diagnosis)
+    result.verdict, result.why = check_diagnosis(fault, diagnosis) if fault else _nothing(diagnosis)
     return diagnosis
 
 
@@ -239,11 +239,11 @@ def objection(diagnosis: dict[str, Any], unfixed: list[dict[str, Any]]) -> str:
     return "" if named or outcome == "healthy" else f"is {outcome}"
 
 
-def _judge_advice(result: Result, fault: Fault) -> None:
+def _check_advice(result: Result, fault: Fault) -> None:
     """The lab is healthy again, so the proofs now show what they should not have shown before."""
     for one in result.advice:
         run_proof(one, "healthy")
-        judge_proof(one, fault.proof_shows)
+        check_proof(one, fault.proof_shows)
     if result.verdict in GOOD and any(one.is_wrong for one in result.advice):
         result.verdict = "BAD ADVICE"
 

@@ -1,6 +1,6 @@
 """Small changes to the evidence of a recorded or generated fleet, each with the verdict that it deserves. See README.md.
 
-Cases that are still judged wrongly stand in known_wrong.yml. One that comes right fails until it is taken out of that list.
+Cases that are still misdiagnosed are listed in known_wrong.yml. One that comes right fails until it is taken out of that list.
 """
 
 from __future__ import annotations

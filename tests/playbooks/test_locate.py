@@ -178,7 +178,7 @@ def test_an_inactive_port_is_not_probed(active):
     assert any(plan_guest_probes(topology, ports, ANY)) == active
 
 
-def test_a_guest_without_an_egress_rule_still_has_its_replies_judged(in_process):
+def test_a_guest_without_an_egress_rule_still_has_its_replies_checked(in_process):
     record = Record.open(real_records()["cloud-healthy"].unpack(in_process.path / "record"))
     vm = resolve_endpoint(topology_of(record), "db2")
     answers = [("0.0.0.0", "arp", vm["mac"]), ("192.0.2.200", "icmp", "accepted")]

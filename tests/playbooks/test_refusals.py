@@ -198,7 +198,7 @@ def test_a_fleet_of_which_no_host_can_be_asked_is_no_finding(ansible, playbook, 
 
 
 @pytest.mark.parametrize("more", [[], ["--tags", "overlay"]])
-def test_without_a_record_nothing_is_judged(ansible, more):
+def test_without_a_record_nothing_is_checked(ansible, more):
     ended = ansible.play("smoke", "--skip-tags", "always", *more)
     assert ended.code not in (0, 2), ended.output
     assert "no record was opened" in ended.output

@@ -42,13 +42,13 @@ def faulty_run(tmp_path_factory):
 
 
 @pytest.fixture
-def judged(tmp_path, faulty_run):
+def existing_record(tmp_path, faulty_run):
     shutil.copytree(faulty_run, tmp_path / "records")
 
 
 @pytest.mark.slow
 @pytest.mark.newest_only
-def test_judging_again_gives_the_same(in_process, judged):
+def test_analysing_again_gives_the_same_result(in_process, existing_record):
     (record,) = in_process.records()
     before = (record / "diagnosis.json").read_bytes()
     for name in DERIVED:
@@ -58,7 +58,7 @@ def test_judging_again_gives_the_same(in_process, judged):
     assert (record / "diagnosis.json").read_bytes() == before
 
 
-def test_nobody_has_to_read_to_the_end(ansible, judged):
+def test_nobody_has_to_read_to_the_end(ansible, existing_record):
     """`… | head -1`: the run goes on without its reader, and its exit code is the verdict."""
     (record,) = ansible.records()
     analyse = ("ansible-playbook", "midonet.diagnostics.analyse", "-vv", "-e", f"midonet_record={record}")
@@ -72,7 +72,7 @@ def test_nobody_has_to_read_to_the_end(ansible, judged):
 
 @pytest.mark.slow
 @pytest.mark.newest_only
-def test_a_threshold_given_anew_counts(in_process, judged):
+def test_a_threshold_given_anew_counts(in_process, existing_record):
     (record,) = in_process.records()
     ended = in_process.run(
         "ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_fail_on=never"
@@ -82,7 +82,7 @@ def test_a_threshold_given_anew_counts(in_process, judged):
 
 @pytest.mark.slow
 @pytest.mark.newest_only
-def test_a_record_to_give_away(in_process, judged):
+def test_a_record_to_give_away(in_process, existing_record):
     """Judged as before, without the names of hosts in its files; they can be translated back."""
     (record,) = in_process.records()
     ended = in_process.run(
@@ -101,7 +101,7 @@ def test_a_record_to_give_away(in_process, judged):
 
 
 @pytest.mark.representative
-def test_two_records(ansible, judged):
+def test_two_records(ansible, existing_record):
     """The same fleet a second time is no news; what broke since is, and ends with 2."""
     (record,) = ansible.records()
     later = record.parent / "later"
@@ -135,7 +135,7 @@ def test_the_printed_command_confirms_a_fix(in_process):
     assert "fixed: zk2: ZooKeeper's data disk /var/lib/zookeeper" in ended.output
 
 
-def test_slices_of_a_run(ansible, judged):
+def test_slices_of_a_run(ansible, existing_record):
     """Two halves of a record, one of them as an archive, give the diagnosis of the whole."""
     (record,) = ansible.records()
     halves = [ansible.path / name for name in ("first", "second")]
@@ -153,7 +153,7 @@ def test_slices_of_a_run(ansible, judged):
     assert mine == {**whole, "causes": [{**cause, "since": whole["times"]["started"]} for cause in whole["causes"]]}
 
 
-def test_the_screen_comes_again_after_the_recap(ansible, judged):
+def test_the_screen_comes_again_after_the_recap(ansible, existing_record):
     (record,) = ansible.records()
     ended = ansible.run(
         "ansible-playbook",
@@ -193,7 +193,7 @@ def test_a_host_in_two_groups_is_asked_once(ansible):
 
 
 @pytest.mark.newest_only
-def test_a_recorded_fleet(in_process, judged):
+def test_a_recorded_fleet(in_process, existing_record):
     (source,) = in_process.records()
     fleet = yaml.safe_load((in_process.path / "fleet.yml").read_text())
     fleet["all"]["vars"] = {"ansible_connection": "nosuch", "midonet_replay": str(source)}

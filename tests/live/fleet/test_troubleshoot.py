@@ -121,7 +121,7 @@ def test_the_verdict_and_every_host(first_run: TroubleshootRun) -> None:
 
 
 @pytest.mark.parametrize("host", HEALTHY)
-def test_a_healthy_host_is_fully_judged(first_run: TroubleshootRun, host: str) -> None:
+def test_a_healthy_host_is_fully_checked(first_run: TroubleshootRun, host: str) -> None:
     """Whatever is broken elsewhere: all that the host was asked was understood."""
     about = first_run.facts(host)["about"]
     unknown = {name: one["reason"] for name, one in about.items() if one["state"] in ("unknown", "partial") and name not in NOT_HERE}
@@ -202,7 +202,7 @@ def test_analyse_gives_the_same_diagnosis(first_run: TroubleshootRun, ansible: A
 
 
 @pytest.mark.parametrize("cut", ["evidence", "host", "manifest", "half"])
-def test_analyse_judges_what_is_left_of_a_record(first_run: TroubleshootRun, ansible: AnsibleRunner, cut: str) -> None:
+def test_analyse_checks_what_is_left_of_a_record(first_run: TroubleshootRun, ansible: AnsibleRunner, cut: str) -> None:
     copy = ansible.path / "copy"
     shutil.copytree(first_run.record, copy)
     if cut == "evidence":
@@ -238,9 +238,9 @@ def test_killed_half_way(first_run: TroubleshootRun, ansible: AnsibleRunner) -> 
     assert not (record / "diagnosis.json").exists()
     ended = analyse(ansible, record)
     assert ended.code == 2, ended.output
-    judged = json.loads((record / "diagnosis.json").read_text())
-    assert judged["coverage"]["hosts"]["total"] == len(STATES) and judged["tool_errors"] == []
-    assert judged["coverage"]["hosts"]["complete"] + judged["coverage"]["hosts"]["partial"] >= 1
+    diagnosis = json.loads((record / "diagnosis.json").read_text())
+    assert diagnosis["coverage"]["hosts"]["total"] == len(STATES) and diagnosis["tool_errors"] == []
+    assert diagnosis["coverage"]["hosts"]["complete"] + diagnosis["coverage"]["hosts"]["partial"] >= 1
     assert first_run.settles(DEADLINE_S + 5) == {}
     assert first_run.written() == {}
 

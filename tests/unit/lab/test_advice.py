@@ -32,7 +32,7 @@ def test_a_fix_is_a_command_after_the_word_run(remedy: str, fixes: list[Fix]) ->
 )
 def test_a_proof_shows_what_only_the_faulty_lab_has(faulty: str, healthy: str, proved: str) -> None:
     printed = Advice("a.b", "ansible …", "", output={"faulty": faulty, "healthy": healthy})
-    advice.judge_proof(printed, ("DOWN",))
+    advice.check_proof(printed, ("DOWN",))
     assert printed.proved == proved
 
 

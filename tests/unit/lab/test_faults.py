@@ -419,7 +419,7 @@ def diagnosis(*causes: list[dict[str, Any]], warnings: tuple[dict[str, Any], ...
 )  # fmt: skip
 def test_the_verdict(tmp_path: Path, wanted: dict[str, Any], told: dict[str, Any], verdict: str, why: str) -> None:
     fault = fault_file.read(written(tmp_path, good(**wanted)))
-    assert run_faults.judge(fault, told) == (verdict, why)
+    assert run_faults.check_diagnosis(fault, told) == (verdict, why)
 
 
 def test_a_named_finding_is_written_as_people_write_it() -> None:

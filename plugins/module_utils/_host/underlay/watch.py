@@ -79,7 +79,7 @@ class Series(TypedDict):
 
 
 # A reading is a run whose value is a state: "up", "unknown", or what was wrong.
-_Judged = Iterator[Tuple[str, str, Sequence[Run]]]  # kind, name and readings of each series
+_SeriesStates = Iterator[Tuple[str, str, Sequence[Run]]]  # kind, name and readings of each series
 
 COMMAND = "underlay.watch"
 TUNNEL_COMMAND = "connectivity.watch"
@@ -101,25 +101,25 @@ def build(evidence: Evidence) -> list[Series]:
     skew_s = (evidence.host.get("clock") or {}).get("skew_s") or 0
     all_series: list[Series] = []
     for (kind, name), its_runs in sorted(runs.items()):
-        all_series += [_series(*judged, skew_s) for judged in _JUDGES[kind](name, its_runs)]
+        all_series += [_series(*states, skew_s) for states in _EVALUATORS[kind](name, its_runs)]
     return all_series
 
 
-def _judge_path(address: str, runs: Sequence[Run]) -> _Judged:
+def _evaluate_path(address: str, runs: Sequence[Run]) -> _SeriesStates:
     yield "path", address, runs
 
 
-def _as_sampled(name: str, runs: Sequence[Run]) -> _Judged:
+def _as_sampled(name: str, runs: Sequence[Run]) -> _SeriesStates:
     yield runs[0].kind, name, runs
 
 
-def _judge_zookeeper(_name: str, runs: Sequence[Run]) -> _Judged:
+def _evaluate_zookeeper(_name: str, runs: Sequence[Run]) -> _SeriesStates:
     """Two series: "zookeeper" is bad while the server is silent, "quorum" while it answers without serving (it lost its peers)."""
     yield "zookeeper", "", [run._replace(value="up" if run.value == "not_serving" else run.value) for run in runs]
     yield "quorum", "", [run._replace(value="up" if run.value == "silent" else run.value) for run in runs]
 
 
-def _judge_links(_name: str, runs: Sequence[Run]) -> _Judged:
+def _evaluate_links(_name: str, runs: Sequence[Run]) -> _SeriesStates:
     """One series per interface, from words LINK=CARRIER/CARRIER_CHANGES. A changed count reveals a flap between two samples."""
     readings: dict[str, list[Run]] = {}
     last_value: dict[str, str] = {}
@@ -134,12 +134,12 @@ def _judge_links(_name: str, runs: Sequence[Run]) -> _Judged:
         yield "link", link, readings[link]
 
 
-def _judge_sessions(_name: str, runs: Sequence[Run]) -> _Judged:
+def _evaluate_sessions(_name: str, runs: Sequence[Run]) -> _SeriesStates:
     """One series for the connection to ZooKeeper. It is up while any connection lasts, so short-lived clients do not disturb it."""
     yield "session", "", _connection_readings(runs, None)
 
 
-def _judge_bgp(_name: str, runs: Sequence[Run]) -> _Judged:
+def _evaluate_bgp(_name: str, runs: Sequence[Run]) -> _SeriesStates:
     """One series per BGP peer with a connection that was seen in two samples. Attempts that a peer rejects are shorter."""
     sightings: dict[tuple[str, str], int] = {}
     for run in runs:
@@ -176,15 +176,15 @@ def _pairs(run: Run) -> Iterator[tuple[str, str]]:
         yield name, value
 
 
-_JUDGES = {
-    "ping": _judge_path,
-    "links": _judge_links,
+_EVALUATORS = {
+    "ping": _evaluate_path,
+    "links": _evaluate_links,
     "process": _as_sampled,
     "tunnel": _as_sampled,
     "full_size": _as_sampled,
-    "zookeeper": _judge_zookeeper,
-    "sessions": _judge_sessions,
-    "bgp": _judge_bgp,
+    "zookeeper": _evaluate_zookeeper,
+    "sessions": _evaluate_sessions,
+    "bgp": _evaluate_bgp,
 }
 
 

@@ -30,10 +30,10 @@ def test_the_result_ends_the_run_with_4():
 def test_crashes_are_remembered(tmp_path):
     assert errors.logged_internal_errors(str(tmp_path)) == []
     errors.log_internal_error(str(tmp_path), "collect for a", caught())
-    errors.log_internal_error(str(tmp_path), "judge\nfor b", caught())
+    errors.log_internal_error(str(tmp_path), "check\nfor b", caught())
     first, second = errors.logged_internal_errors(str(tmp_path))
     assert first.startswith("collect for a: ValueError: several lines")
-    assert second.startswith("judge for b: ")
+    assert second.startswith("check for b: ")
     assert "Traceback" in (tmp_path / errors.ERRORS).read_text()
     assert (tmp_path / errors.ERRORS).stat().st_mode & 0o077 == 0
 

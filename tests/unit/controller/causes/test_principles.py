@@ -314,7 +314,7 @@ def no_quorum() -> Finding:
     return finding("zookeeper.quorum", "fail", kind="ensemble")
 
 
-def test_what_could_explain_a_root_and_was_not_judged_makes_it_only_possible() -> None:
+def test_what_could_explain_a_root_and_was_not_checked_makes_it_only_possible() -> None:
     [sure] = name([alive(), agent("pass")], EDGES)
     [doubted] = name([alive(), agent("unknown")], EDGES)
     [elsewhere] = name([alive(), agent("unknown", "b")], EDGES)
@@ -329,14 +329,14 @@ def test_what_is_possible_comes_behind_what_is_certain() -> None:
     assert (certain.certainty, doubted.certainty) == ("direct evidence", "possible")
 
 
-def test_what_one_unjudged_thing_would_explain_is_one_card() -> None:
+def test_what_one_unchecked_subject_would_explain_is_one_card() -> None:
     link = finding("underlay.link.oper_up", "unknown", kind="link", host="b")
     [cause] = name([ping("a", "b"), connect("b", "zk1", status="fail"), link], EDGES)
     assert (cause.folded, len(cause.findings), cause.certainty) == ("suspect", 2, "possible")
     assert cause.description.endswith("(and 1 more)")
 
 
-def test_what_passed_clears_what_was_not_judged() -> None:
+def test_what_passed_clears_what_was_not_checked() -> None:
     dead = finding("underlay.link.oper_up", "unknown", kind="link", host="a")
     [doubted] = name([ping("a", "b"), dead], EDGES)
     [cleared] = name([ping("a", "b"), ping("a", "c", "pass"), dead], EDGES)

@@ -68,7 +68,7 @@ def test_a_root_has_failed_is_told_once_and_is_nobodys_symptom(findings: list[Fi
 
 
 @given(some_findings, some_findings)
-def test_what_was_not_judged_changes_no_root(findings: list[Finding], more: list[Finding]) -> None:
+def test_what_was_not_checked_changes_no_root(findings: list[Finding], more: list[Finding]) -> None:
     # A finding that names a host of which the check had not spoken tells something even when it is unknown: who is a member.
     spoken = {(one.check, one.subject.host) for one in findings}
     unknown = [replace(one, status="unknown", values={}) for one in more if (one.check, one.subject.host) in spoken]

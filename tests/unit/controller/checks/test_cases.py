@@ -19,7 +19,7 @@ CHECKS = {check.id: check for check in checks.load_checks(sorted(ROLES.glob("*/c
 LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
 
 
-def judge(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
+def evaluate(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
     return checks.evaluate([CHECKS[one] for one in ids], built, fleet_views(built), LIMITS)
 
 
@@ -36,7 +36,7 @@ def changed(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> l
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case['check']}-{case['expect']}-{case.get('note', '')}".rstrip("-"))
 def test_case(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> None:
-    found = judge([case["check"]], changed(case, healthy_facts))
+    found = evaluate([case["check"]], changed(case, healthy_facts))
     where = case.get("at", case["host"] if isinstance(case["host"], str) else "")
     of_host = [one for one in found if where in ("*", one.subject.host) and case.get("name", one.subject.name) == one.subject.name]
     statuses = {one.status for one in of_host}
@@ -52,7 +52,7 @@ def test_case(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) ->
 
 
 def test_a_healthy_fleet_passes(healthy_facts: dict[str, dict[str, Any]]) -> None:
-    found = judge(list(CHECKS), list(healthy_facts.values()))
+    found = evaluate(list(CHECKS), list(healthy_facts.values()))
     assert [
         (one.check, str(one.subject), one.status, one.message, one.reason) for one in found if one.status not in ("pass", "skipped")
     ] == []
@@ -61,19 +61,19 @@ def test_a_healthy_fleet_passes(healthy_facts: dict[str, dict[str, Any]]) -> Non
 
 
 def test_voters_outside_the_run_are_not_counted_as_down(healthy_facts: dict[str, dict[str, Any]]) -> None:
-    (finding,) = judge(["zookeeper.quorum"], [healthy_facts["z1"]])
+    (finding,) = evaluate(["zookeeper.quorum"], [healthy_facts["z1"]])
     assert finding.status == "unknown"
     assert "does not include 2 of the 3 voters" in finding.reason
 
 
 def test_a_warning_that_may_become_a_cause_has_the_values_of_its_proof(healthy_facts: dict[str, dict[str, Any]]) -> None:
     no_prefixes = {"host": ["g1", "g2"], "item": "bgp.summary", "replace": ["01:55:33        2", "01:55:33        0"]}
-    found = judge(["bgp.prefixes"], changed(no_prefixes, healthy_facts))
+    found = evaluate(["bgp.prefixes"], changed(no_prefixes, healthy_facts))
     assert [one.values["namespace"] for one in found if one.subject.host == "g1"] == ["bgp-14f2c21"]
 
 
 def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> None:
-    found = judge(list(CHECKS), list(healthy_facts.values()))
+    found = evaluate(list(CHECKS), list(healthy_facts.values()))
     assert {one.check for one in found if one.status == "pass" and not one.evidence} <= {"meta.host.answered"}
 
 
@@ -95,7 +95,7 @@ def test_every_check_has_its_three_cases() -> None:
 def test_a_silent_fleet_is_unknown_throughout() -> None:
     """Nothing passes without evidence, and nothing is blamed but the silence."""
     silent = [Answered({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
-    found = judge(list(CHECKS), silent)
+    found = evaluate(list(CHECKS), silent)
     assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}
     assert {one.check for one in found} == set(CHECKS)
 
@@ -106,6 +106,6 @@ def test_a_smoke_run_has_no_second_round() -> None:
         Answered({key: output for key, output in evidence.items() if key[1] == 1}, healthy.host(name))
         for name, evidence in healthy.fleet().items()
     ]
-    found = judge(list(CHECKS), first)
+    found = evaluate(list(CHECKS), first)
     odd = [(one.check, str(one.subject), one.status, one.reason) for one in found if one.status not in ("pass", "skipped")]
     assert odd == []

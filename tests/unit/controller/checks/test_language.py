@@ -265,7 +265,7 @@ def test_an_id_is_taken_once(tmp_path: Path) -> None:
         load(tmp_path, CHECK + CHECK.split("checks:\n", 1)[1])
 
 
-# --- judging
+# --- evaluation
 
 
 def host(name: str = "c1", links: Any = (), **more: Any) -> dict[str, Any]:
@@ -277,12 +277,12 @@ def link(**values: Any) -> dict[str, Any]:
     return {"name": "eth0", "up": True, "mtu": 1500, **values}
 
 
-def judge(tmp_path: Path, text: str, *hosts: Any, **options: Any) -> list[Any]:
+def evaluate(tmp_path: Path, text: str, *hosts: Any, **options: Any) -> list[Any]:
     return checks.evaluate(load(tmp_path, text), hosts, options.pop("fleet", {}), **options)
 
 
 def test_one_finding_per_subject(tmp_path: Path) -> None:
-    found = judge(tmp_path, CHECK, host(links=[link(), link(name="eth1", mtu=1400), link(name="eth2", mtu=None)]))
+    found = evaluate(tmp_path, CHECK, host(links=[link(), link(name="eth1", mtu=1400), link(name="eth2", mtu=None)]))
     found.sort(key=lambda one: one.subject)
     assert [(one.subject.name, one.status) for one in found] == [("eth0", "pass"), ("eth1", "fail"), ("eth2", "unknown")]
     assert found[0].message == "Links are wide."
@@ -294,60 +294,60 @@ def test_one_finding_per_subject(tmp_path: Path) -> None:
 
 def test_a_silent_subsystem_is_unknown(tmp_path: Path) -> None:
     about = {"links": {"state": "unknown", "reason": "ip was not found", "evidence": []}}
-    (found,) = judge(tmp_path, CHECK, host(links=None, about=about))
+    (found,) = evaluate(tmp_path, CHECK, host(links=None, about=about))
     assert (found.status, found.reason, found.subject) == ("unknown", "ip was not found", Subject("link", "c1"))
 
 
 def test_a_subsystem_that_the_host_has_not_is_skipped(tmp_path: Path) -> None:
     about = {"links": {"state": "not_applicable", "reason": "not a router", "evidence": []}}
-    (found,) = judge(tmp_path, CHECK, host(links=None, about=about))
+    (found,) = evaluate(tmp_path, CHECK, host(links=None, about=about))
     assert (found.status, found.reason) == ("skipped", "not a router")
 
 
 def test_no_subjects(tmp_path: Path) -> None:
-    (found,) = judge(tmp_path, CHECK, host(links=[]))
+    (found,) = evaluate(tmp_path, CHECK, host(links=[]))
     assert (found.status, found.reason) == ("skipped", "there is nothing to check")
 
 
 def test_groups_and_generations(tmp_path: Path) -> None:
-    assert judge(tmp_path, CHECK.replace("layer: underlay", "layer: underlay\n    groups: [api]"), host(links=[link()])) == []
+    assert evaluate(tmp_path, CHECK.replace("layer: underlay", "layer: underlay\n    groups: [api]"), host(links=[link()])) == []
     only_a = CHECK.replace("layer: underlay", "layer: underlay\n    generations: [A]")
-    (found,) = judge(tmp_path, only_a, host(links=[link()]))
+    (found,) = evaluate(tmp_path, only_a, host(links=[link()]))
     assert (found.status, found.reason) == ("skipped", "does not apply to generation v5")
     nobody = host(links=[link()])
     nobody["host"]["generation"] = None
-    assert [one.status for one in judge(tmp_path, only_a, nobody)] == ["unknown"]
+    assert [one.status for one in evaluate(tmp_path, only_a, nobody)] == ["unknown"]
 
 
 def test_where_that_is_unknown_leaves_a_subject(tmp_path: Path) -> None:
     text = CHECK.replace("layer: underlay", "layer: underlay\n    where: up")
-    found = judge(tmp_path, text, host(links=[link(up=False), link(up=None), link()]))
+    found = evaluate(tmp_path, text, host(links=[link(up=False), link(up=None), link()]))
     assert [one.status for one in found] == ["unknown", "pass"]
 
 
 def test_a_worse_condition_that_is_open_hides_no_warning_and_forbids_a_pass(tmp_path: Path) -> None:
     text = CHECK.replace("fails_when: mtu < 1500", "fails_when: delta.errors > 5\n    warns_when: mtu < 1500")
-    found = judge(tmp_path, text, host(links=[link(delta=None), link(delta=None, mtu=1400), link(delta={"errors": 0})]))
+    found = evaluate(tmp_path, text, host(links=[link(delta=None), link(delta=None, mtu=1400), link(delta={"errors": 0})]))
     assert [one.status for one in found] == ["unknown", "warn", "pass"]
 
 
 def test_skip_when(tmp_path: Path) -> None:
     text = CHECK.replace("layer: underlay", "layer: underlay\n    skip_when: not up\n    skip_reason: it is off")
-    found = judge(tmp_path, text, host(links=[link(up=False), link(up=None), link()]))
+    found = evaluate(tmp_path, text, host(links=[link(up=False), link(up=None), link()]))
     assert found[1].reason == "it is off"
     assert [one.status for one in found] == ["unknown", "skipped", "pass"]
 
 
 def test_a_check_that_breaks_leaves_the_others(tmp_path: Path) -> None:
-    found = judge(tmp_path, CHECK, host(links=[link(mtu="wide"), link(), 5]), host("c2", links=7))
+    found = evaluate(tmp_path, CHECK, host(links=[link(mtu="wide"), link(), 5]), host("c2", links=7))
     assert [one.status for one in found] == ["error", "unknown", "unknown", "pass"]
     assert "the check crashed: TypeError" in found[0].reason
 
 
 def test_thresholds(tmp_path: Path) -> None:
     text = "limits: {site_mtu: 1500}\n" + textwrap.dedent(CHECK).replace("mtu < 1500", "mtu < limit('site_mtu')")
-    assert [one.status for one in judge(tmp_path, text, host(links=[link(mtu=1400)]))] == ["fail"]
-    (found,) = judge(tmp_path, text, host(links=[link(mtu=1400)]), limits={"site_mtu": 1300})
+    assert [one.status for one in evaluate(tmp_path, text, host(links=[link(mtu=1400)]))] == ["fail"]
+    (found,) = evaluate(tmp_path, text, host(links=[link(mtu=1400)]), limits={"site_mtu": 1300})
     assert (found.status, found.values["limit.site_mtu"]) == ("pass", 1300)
 
 
@@ -381,11 +381,11 @@ def test_fleet_subjects(tmp_path: Path) -> None:
         "pairs": [{"host": "a", "peer": "b", "lost": 1, "reason": None}, {"host": "b", "peer": "a", "lost": None, "reason": "no ping"}],
         "about": {"pairs": {"state": "known", "reason": None, "evidence": ["underlay.ping"], "shared": [{"host": "api", "item": "x"}]}},
     }
-    found = judge(tmp_path, FLEET_CHECK, fleet=fleet)
+    found = evaluate(tmp_path, FLEET_CHECK, fleet=fleet)
     assert found[0].subject == Subject("pair", "a", "", "b")
     assert found[0].evidence == (Evidence("a", "underlay.ping"), Evidence("api", "x"))
     assert (found[1].status, found[1].reason) == ("unknown", "no ping")
-    (found,) = judge(tmp_path, FLEET_CHECK, fleet={"pairs": None, "about": {"pairs": {"state": "not_applicable", "reason": "one round"}}})
+    (found,) = evaluate(tmp_path, FLEET_CHECK, fleet={"pairs": None, "about": {"pairs": {"state": "not_applicable", "reason": "one round"}}})
     assert (found.status, found.reason) == ("skipped", "one round")
 
 
@@ -411,13 +411,13 @@ def test_a_fleet_check_knows_no_single_host(tmp_path: Path) -> None:
 )
 def test_waivers(tmp_path: Path, rule: dict[str, str], waived: bool) -> None:
     rules = load_waivers([{**rule, "reason": "old switch", "until": "2026-11-22"}])
-    found = judge(tmp_path, CHECK, host(links=[link(mtu=1400)]))
+    found = evaluate(tmp_path, CHECK, host(links=[link(mtu=1400)]))
     assert list(map(rules[0].covers, found)) == [waived]
 
 
 def test_a_passing_finding_needs_no_waiver(tmp_path: Path) -> None:
     rules = load_waivers([{"check": "*", "reason": "x", "until": "2020-01-01"}])
-    assert not any(map(rules[0].covers, judge(tmp_path, CHECK, host(links=[link()]))))
+    assert not any(map(rules[0].covers, evaluate(tmp_path, CHECK, host(links=[link()]))))
 
 
 @pytest.mark.parametrize(

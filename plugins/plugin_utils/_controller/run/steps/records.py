@@ -126,11 +126,11 @@ def reopen(run: RunState) -> None:
         return
     if directory != record.path:
         record = merging.copied(record, free_path(directory))
-    judged_by = structs.asdict(criteria)
+    stored_criteria = structs.asdict(criteria)
     if record.path.parent.resolve() != public.record_dir("").resolve():
         # The run after a fix must find this record beside its own.
-        judged_by["record_dir"] = short_path(record.path.parent)
-    record.update_manifest({"judged_by": judged_by})
+        stored_criteria["record_dir"] = short_path(record.path.parent)
+    record.update_manifest({"judged_by": stored_criteria})
     run.open(Record.open(record.path))  # without the problems of the criteria that were just replaced
 
 

@@ -543,7 +543,7 @@ def test_only_a_syn_ack_accepts_a_connection():
     assert reason(talk(pings(2)), Seen([one._replace(time=90) for one in syns(3, 5)] + answers(syns(3, 5), "A"))) is None
 
 
-def test_silence_is_judged_by_the_senders_clock_and_capture():
+def test_silence_is_evaluated_by_the_senders_clock_and_capture():
     assert locate(Seen(pings(1), 1), uncaptured=[*WIRES, "b_tap"], b_window=[200, 205]) is None
     assert locate(Seen([segment(1, "R", ports=(PROBE_ID, 80))]), probed=True, b_sent=5, full=["b_tap"]) is None
     assert [reason(Seen([])), reason(Seen([arp(1)] * 2, 1), b_outside=True)] == ["VM_SENDS_NOTHING", "ARP_UNANSWERED"]
