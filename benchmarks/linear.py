@@ -130,7 +130,7 @@ def places_in(line: str) -> list[int]:
     return [*ends[:: max(1, len(ends) // PLACES)], len(line)]
 
 
-def hurting(tool: str) -> Iterator[tuple[str, Make]]:
+def worst_case_inputs(tool: str) -> Iterator[tuple[str, Make]]:
     """Worst-case inputs by name."""
     for piece in PIECES:
         yield f"piece {piece!r}", repeated(piece)
@@ -187,7 +187,7 @@ def growth(cost: Callable[[Callable[[str], Any], str], float], parse: Callable[[
 def looked_at(name: tuple[str, str]) -> tuple[int, float, list[str]]:
     """Return the number of inputs, the worst growth measured, and any problems."""
     parse, wrong, worst, number = FUNCTIONS[name], [], 0.0, 0
-    for what, make in hurting(name[0]):
+    for what, make in worst_case_inputs(name[0]):
         number += 1
         if seconds(parse, make(SMALL)) > SLOW_S:
             ratio = growth(seconds, parse, make, SMALL, 3)

@@ -252,7 +252,7 @@ class Writer:
                 if self.random.random() < 0.4:
                     self.start_agent()
 
-    def account(self) -> list[Event]:
+    def logged_events(self) -> list[Event]:
         with self.lock:
             self.stat(CLOCK, reconnect=True)
             for marker in list(self.agents):
@@ -268,7 +268,7 @@ class Trial:
         self.servers, self.options, self.random = servers, options, random.Random(options.seed)
         self.members = {server.folder.name: Member(server.folder / "zoo.cfg", server.port) for server in servers}
         self.writer = Writer(servers, options)
-        self.events = self.writer.account()
+        self.events = self.writer.logged_events()
         self.counts: Counter[str] = Counter()
 
     def difference(self, nodes: dict[str, list[Any]], zxid: int) -> list[str]:
@@ -305,7 +305,7 @@ class Trial:
         if self.options.keep and verdict in ("WRONG", "refused within reach"):
             kept = shutil.copytree(self.servers[0].folder.parent, self.options.keep / str(self.counts.total()), dirs_exist_ok=True)
             (kept / "reading").write_text(reading.text)
-            (kept / "account.json").write_text(json.dumps({"errors": errors, "events": self.events}))
+            (kept / "events.json").write_text(json.dumps({"errors": errors, "events": self.events}))
 
     def some_time(self) -> int:
         return self.random.choice([event.time_ms for event in self.events if event.time_ms]) - self.random.randrange(2)
@@ -315,7 +315,7 @@ class Trial:
         python, floor = self.random.choice([sys.executable, *self.options.python]), self.writer.last_zxid
         self.writer.bursts.release(5)
         reading = read(self.members, times[0] / 1000 if times else None, python)
-        self.events = self.writer.account()
+        self.events = self.writer.logged_events()
         errors, detail = self.errors(reading, *times), f"{phase}, {times or 'now'}, {Path(python).name}"
         if not reading.refusal and reading.is_confirmed and reading.zxid < floor:
             errors.append(f"older than {floor:#x}, which was written before")
@@ -402,8 +402,8 @@ class Trial:
         deadline = time.monotonic() + PATIENCE_S
         while self.writer.agents and time.monotonic() < deadline:
             time.sleep(0.5)
-            self.writer.account()
-        self.events = self.writer.account()
+            self.writer.logged_events()
+        self.events = self.writer.logged_events()
         self.read_without_quorum()
         for damage in ("cut", "zeroed", "holed", "flipped", "removed") * (self.options.readings // 10):
             self.read_damaged(damage)

@@ -93,7 +93,7 @@ def test_only_a_waiver_for_that_port_accepts_its_loss(subject, is_green, tmp_pat
 
 
 def test_a_floating_ip_that_midonet_lacks_affects_its_vm_even_if_the_simulation_names_none(tmp_path, monkeypatch):
-    monkeypatch.setattr(Harm, "vms_hurt_by", lambda _self, _drift: [])
+    monkeypatch.setattr(Harm, "vms_affected_by", lambda _self, _drift: [])
     record = record_with(tmp_path, [nodes({"kind": "FloatingIp", "remove": True})])
     causes = diagnosed(record, **waived("*", check="topology.sync"))["causes"]
     assert PORT in [vm["port"] for cause in causes if cause["findings"][0]["check"] == "topology.sync" for vm in cause["impact"]["vms"]]
@@ -109,7 +109,7 @@ def test_a_host_that_nsdb_calls_otherwise_is_not_taken_for_empty(tmp_path):
 
 
 @pytest.mark.parametrize(("edits", "state"), [([OUT_OF_DATAPATH], "hurt"), ([STOPPED, no_tap(), INACTIVE], "not_running")])
-def test_only_a_running_vm_is_hurt_on_a_host_in_maintenance(edits, state, tmp_path):
+def test_only_a_running_vm_is_affected_on_a_host_in_maintenance(edits, state, tmp_path):
     diagnosis = diagnosed(record_with(tmp_path, edits), maintenance=["compute1"])
     assert diagnosis["vms"].keys() == {"fine", state} and diagnosis["vms"][state] == 1
     assert diagnosis["verdict"]["exceeded"] == (state == "hurt")
@@ -123,7 +123,7 @@ def test_a_vm_whose_port_is_bound_beyond_the_limit_is_unknown(tmp_path):
     assert "web1" in diagnosis["verdict"]["not_checked"][0]["text"]
 
 
-def test_a_vm_whose_port_is_bound_to_a_scrapped_host_is_hurt(tmp_path):
+def test_a_vm_whose_port_is_bound_to_a_scrapped_host_is_affected(tmp_path):
     diagnosis = diagnosed(record_with(tmp_path, [BOUND_TO_STRANGER, INACTIVE]))
     assert diagnosis["vms"]["hurt"] == 1
     assert "meta.inventory.matches" in [warning["check"] for warning in diagnosis["warnings"]]

@@ -403,7 +403,7 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses):
     waived_causes: Annotated[list[CauseEntry], "Waived causes and their symptoms. They do not affect the verdict."]
     unknown: Annotated[list[UnknownGroup], "What could not be checked, by reason."]
     notes: Annotated[list[Note], "Information about the whole fleet that is not a fault."]
-    vms: Annotated[dict[str, int], "Ports of VMs by state: fine, on_its_way, not_running, hurt, waived and unknown."]
+    vms: Annotated[dict[str, int], "Ports of VMs by state: fine, on_its_way, not_running, hurt (affected), waived and unknown."]
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
     history: Annotated[list[str], "Lines about the earlier runs: what became of their causes, and records that were passed over."]

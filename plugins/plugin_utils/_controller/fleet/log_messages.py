@@ -158,7 +158,7 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
         exception=group["exception"],
         age_s=group["age_s"],
         weight=_weight(group, meaning),
-        account=_account(host, service, group, meaning),
+        account=_summarize(host, service, group, meaning),
         remedy=None if is_refuted(fleet, host, meaning) else _remedy(group, meaning),
     )
 
@@ -206,7 +206,7 @@ def _weight(group: MessageGroup, meaning: Meaning) -> Weight:
     return "none" if is_remark else "context"
 
 
-def _account(host: Host, service: str, group: MessageGroup, meaning: Meaning) -> str:
+def _summarize(host: Host, service: str, group: MessageGroup, meaning: Meaning) -> str:
     values = {"writer": _SOURCES[service].writer, "n": group["count"], "age": duration(group["age_s"] or 0)}
     consequence = meaning.lost or meaning.risk
     if defect := meaning.defect:

@@ -47,13 +47,13 @@ class DiagnosedRun:
     def __init__(self, record: Record, diagnosis: Diagnosis) -> None:
         self.cloud = _Cloud(set(record.hosts()), set(diagnosis.get("zones", ())))
         self.since: dict[FindingKey, str] = {}  # when each failure's cause was first seen
-        self.hurt: dict[FindingKey, frozenset[str]] = {}  # the affected hosts; not VMs, because they come and go behind an old cause
+        self.affected_hosts: dict[FindingKey, frozenset[str]] = {}  # not VMs, because they come and go behind an old cause
         for cause in diagnosis["causes"]:
             keys = [entry_key(finding) for finding in findings_of(cause) if finding["status"] == "fail"]
             keys += map(entry_key, cause["findings"])
             since = datetime.fromisoformat(cause.get("since") or diagnosis["times"]["started"] or "").isoformat()
             self.since |= dict.fromkeys(keys, since)
-            self.hurt |= dict.fromkeys(keys, frozenset(cause["impact"]["hosts"]))
+            self.affected_hosts |= dict.fromkeys(keys, frozenset(cause["impact"]["hosts"]))
 
         self._seen_hosts = {"", *self.cloud.hosts} - absent_hosts(diagnosis.get("out_of_service", ()))
         self._set_aside = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
@@ -152,8 +152,8 @@ def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> 
     known = roots & before.since.keys()
     if not known:
         return cause
-    hurt_before = {before.hurt[root] for root in known}
-    has_spread = set(cause["impact"]["hosts"]).difference(*hurt_before)
+    affected_before = {before.affected_hosts[root] for root in known}
+    has_spread = set(cause["impact"]["hosts"]).difference(*affected_before)
     if has_spread:
         return {**cause, "is_new": True}
     return {**cause, "since": max(before.since[root] for root in known)} if known == roots else cause

@@ -88,5 +88,5 @@ def _is_settled(round_trip: RoundTrip) -> bool:
 
 def _has_fault(end: ResolvedEndpoint, problems: Collection[audit.Problem]) -> bool:
     """Whether any fault hurts this end. One that the simulated packet misses counts, because a trace also simulates real traffic."""
-    hurting = [problem for problem in problems if end["port"] in problem.vms]
-    return bool(end["troubles"]) or any(problem.kind in _FAULTS or problem.subject.id == end["port"] for problem in hurting)
+    affecting = [problem for problem in problems if end["port"] in problem.vms]
+    return bool(end["troubles"]) or any(problem.kind in _FAULTS or problem.subject.id == end["port"] for problem in affecting)

@@ -41,7 +41,7 @@ nova-ordinary-states:
 nova-host-in-maintenance:
   truth: >-
     healthy (troubleshoot; compute1 is off, without servers, disabled and forced down in Nova; web1 was evacuated to gw1. No server is
-    hurt)
+    affected)
   exit: 0
   vars: {midonet_maintenance: compute1}
   says: ["in maintenance: compute1"]

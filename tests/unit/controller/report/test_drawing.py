@@ -89,7 +89,7 @@ def test_a_long_ring_of_routers_is_drawn_in_pieces():
     assert page_of(drawing).count("link to r") == len(links)
 
 
-def test_the_report_draws_the_projects_that_are_hurt(tmp_path):
+def test_the_report_draws_the_projects_that_are_affected(tmp_path):
     case = json.loads((Path(cloud_cases.__file__).parent / "topology/default-route-for-other-sources/case.json").read_text())
     record = cloud_cases.write_record(case, tmp_path / "record")
     assert pipeline.render(record, pipeline.diagnose(record)) == []

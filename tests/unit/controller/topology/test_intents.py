@@ -257,7 +257,7 @@ def new_rule(group: str, port: int) -> dict[str, Any]:
         "interface removed",
     ],
 )
-def test_a_difference_from_neutron_is_a_fault_only_if_a_vm_is_hurt(case, status, words, tmp_path):
+def test_a_difference_from_neutron_is_a_fault_only_if_a_vm_is_affected(case, status, words, tmp_path):
     findings = pipeline.evaluate(cloud_cases.write_record(case, tmp_path), "topology")
     [finding] = [finding for finding in findings if finding.status in ("fail", "warn")]
     assert (finding.status, words in finding.message) == (status, True), finding.message

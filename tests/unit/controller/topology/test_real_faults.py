@@ -20,7 +20,7 @@ EVERY_VM = ["batch1", "idle1", "shop1", "shop2", "store1"]
 WITHOUT_FLOATING_IP = ["batch1", "idle1", "shop2", "store1"]
 
 
-def hurting(topology: Topology) -> list[audit.Problem]:
+def problems_affecting_vms(topology: Topology) -> list[audit.Problem]:
     return [problem for problem in audit.problems(topology) if problem.vms and problem.kind is not Kind.CHOICE]
 
 
@@ -35,7 +35,7 @@ def ask(topology: Topology, source: str, destination: str, port: int) -> tracero
 
 
 def test_the_healthy_cloud_has_no_problem():
-    assert hurting(recorded_cloud.topology("healthy", FOLDER)) == []
+    assert problems_affecting_vms(recorded_cloud.topology("healthy", FOLDER)) == []
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def test_the_healthy_cloud_has_no_problem():
 def test_a_fault_is_one_problem_and_decides_the_trace(variant, question, words, vms, fix):
     assert ask(recorded_cloud.topology("healthy", FOLDER), *question).verdict is Reachability.REACHES
     topology = recorded_cloud.topology(variant, FOLDER)
-    [problem] = hurting(topology)
+    [problem] = problems_affecting_vms(topology)
     assert (problem.kind, vm_names(topology, problem)) == (Kind.NOT_MADE, vms)
     assert words in problem.text
     assert fix in problem.fix
@@ -69,17 +69,17 @@ def test_a_wrong_gateway_is_found_without_the_dhcp_entries():
     assert "announces the gateway 10.20.2.254" in ask(topology, "batch1", "shop1", 80).summary
 
 
-def test_a_disabled_external_network_hurts_the_vms_behind_its_routers():
+def test_a_disabled_external_network_affects_the_vms_behind_its_routers():
     bodies = recorded_cloud.listings("healthy", FOLDER)
     next(bridge for bridge in bodies["/bridges"] if bridge["name"] == "public")["adminStateUp"] = False
     topology = recorded_cloud.topology_of(bodies)
-    assert [vm_names(topology, problem) for problem in hurting(topology)] == [EVERY_VM]
+    assert [vm_names(topology, problem) for problem in problems_affecting_vms(topology)] == [EVERY_VM]
 
 
 def test_a_filter_without_its_last_drop_is_too_open():
     bodies = recorded_cloud.listings("healthy", FOLDER)
     recorded_cloud.rules(bodies, "OS_PORT_4022b702-85e4-48ff-98d0-1073c52038b8_OUTBOUND").pop()
     topology = recorded_cloud.topology_of(bodies)
-    [problem] = hurting(topology)
+    [problem] = problems_affecting_vms(topology)
     assert (problem.kind, vm_names(topology, problem)) == (Kind.TOO_OPEN, ["store1"])
     assert ask(topology, "batch1", "store1", 23).verdict is Reachability.REACHES

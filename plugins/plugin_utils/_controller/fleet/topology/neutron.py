@@ -37,7 +37,7 @@ class NeutronDifference(Struct, kw_only=True):
     objects: Annotated[list[str], "UUIDs of all objects that differ in this way: several for the rules of one group."]
     difference: Annotated[str | None, "How it differs; empty for a list without differences, null for one that was not compared."] = None
     fix: Annotated[str, "What to do about it."]
-    in_use: Annotated[bool, "A running VM is hurt by it, or is open to more than was asked for."] = False
+    in_use: Annotated[bool, "A running VM is affected by it, or is open to more than was asked for."] = False
     vm_ports: Annotated[list[str], "UUIDs of the ports of those VMs."] = []
     vms: Annotated[str, "The first of them, as a phrase."] = ""
     reason: Annotated[str | None, "Why a list was not compared."] = None
@@ -165,17 +165,17 @@ class _Comparison:
             first = together[0]
             ports = [getattr(side, "port_id", None) or side.id for side in (first.in_neutron, first.in_midonet) if side]
             host = next(filter(None, map(self._vm_host, ports)), "")
-            vms = list(dict.fromkeys(vm for drift in together for vm in harm.vms_hurt_by(drift)))
+            vms = list(dict.fromkeys(vm for drift in together for vm in harm.vms_affected_by(drift)))
             text = UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
             entry = _entry(self._label(together), first.either.id, text, self._fixes.of(together), host)
-            assumed = sorted(set(filter(self._vm_host, ports))) if host and self._hurts_any_vm(first) else []
+            assumed = sorted(set(filter(self._vm_host, ports))) if host and self._affects_any_vm(first) else []
             entry.objects = [drift.either.id for drift in together]
             entry.vm_ports = vms or assumed
             entry.in_use = bool(entry.vm_ports)
             entry.vms = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
             yield entry
 
-    def _hurts_any_vm(self, drift: Drift) -> bool:
+    def _affects_any_vm(self, drift: Drift) -> bool:
         """Whether to assume that the port's VM is hurt. False if only filter fields differ and the rules are known to simulate them."""
         if drift.in_neutron is None or drift.in_midonet is None or not self._topology.rules.known:
             return True

@@ -48,7 +48,7 @@ class Harm:
             known = {problem.text for problem in intent.differences(topology)}
             self._faults = [fault for fault in self._faults if fault.text not in known]
 
-    def vms_hurt_by(self, drift: Drift) -> list[str]:
+    def vms_affected_by(self, drift: Drift) -> list[str]:
         """The port UUIDs of the VMs that this drift hurts, possibly with repetitions."""
         drifted = drift.either
         if getattr(drifted, "ether_type", None) == "ipv6":  # which is not simulated
@@ -57,9 +57,9 @@ class Harm:
         named = [fault for fault in self._faults if not ids.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
         # A port's change shows in its subnet or its groups too.
         shared = [fault for fault in self._faults if drifted.id in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
-        return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._behind_changed_routing(drift)]
+        return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._affected_by_changed_routing(drift)]
 
-    def _behind_changed_routing(self, drift: Drift) -> list[str]:
+    def _affected_by_changed_routing(self, drift: Drift) -> list[str]:
         """The VMs behind a router or an interface that only one side has, or behind a router whose route Neutron has withdrawn.
 
         The simulation cannot find them, because MidoNet's devices agree with its own, outdated copy.

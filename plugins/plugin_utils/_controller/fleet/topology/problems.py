@@ -27,7 +27,7 @@ Kind = Literal[
 class TopologyProblem(Struct, kw_only=True):
     kind: Annotated[
         Kind,
-        "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; drift: it differs, which hurts no VM; "
+        "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; drift: it differs, which affects no VM; "
         "broken: something else violates an intent; choice: a tenant's or the operator's own; "
         "leftover: addresses of deleted ports; not_computed: a whole intent could not be checked.",
     ]
@@ -36,7 +36,7 @@ class TopologyProblem(Struct, kw_only=True):
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."] = None
     function: Annotated[str, "The function that its VMs lose, such as outside; empty if they lose none."] = ""
     fix: Annotated[str, "What to do about it."] = ""
-    vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it hurts."] = []
+    vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it affects."] = []
     vms: Annotated[str, "The first of them, as a phrase."] = ""
     nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."] = ""
     changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."] = ""

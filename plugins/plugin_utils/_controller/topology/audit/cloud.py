@@ -92,7 +92,7 @@ class Cloud:
         """The UUIDs of the ports with a running VM on a bridge."""
         return [port.id for port in self._on_bridge.get(bridge or "", ())]
 
-    def behind(self, device: str) -> list[str]:
+    def affected_by(self, device: str) -> list[str]:
         """The VMs whose path to the outside leads through a bridge or router.
 
         Behind an external network lie the routers that have a gateway on it. Raises NotSimulated.
@@ -129,7 +129,7 @@ class Cloud:
 
     def using_snat(self, router: str) -> list[str]:
         """The VMs behind a router that have no floating IP. Raises NotSimulated."""
-        return [vm for vm in self.behind(router) if vm not in self.topology.neutron.floating_ips_by_port]
+        return [vm for vm in self.affected_by(router) if vm not in self.topology.neutron.floating_ips_by_port]
 
     @cached_property
     def wanted_gateways(self) -> dict[tuple[str | None, str | None], str | None]:

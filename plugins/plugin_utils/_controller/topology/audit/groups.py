@@ -31,7 +31,7 @@ def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
         subject, fix = lost_chain(topology, chain, needing[0])
         listed = names.listing(names.device(topology, device) for device in needing)
         text = f"{subject} has lost a chain, so an agent that starts now drops all packets of {listed} (chain {chain})"
-        vms = [vm for device in needing for vm in cloud.behind(device)]
+        vms = [vm for device in needing for vm in cloud.affected_by(device)]
         yield Problem(Kind.MISSING_CHAIN, subject, text, fix, vms)
 
 
@@ -69,7 +69,7 @@ def _depending_on(cloud: Cloud, group: str) -> list[str]:
     filters = {port.id: (port.in_filter, port.out_filter) for port in cloud.running}
     naming = [vm for vm, own in filters.items() if any(group in rule.condition.groups for rule in topology.rules_reached(own))]
     devices = [device for device in (*topology.bridges, *topology.routers) if group in topology.missing_groups(device)]
-    return list(dict.fromkeys([*naming, *(vm for device in devices for vm in cloud.behind(device))]))
+    return list(dict.fromkeys([*naming, *(vm for device in devices for vm in cloud.affected_by(device))]))
 
 
 def lost_chain(topology: Topology, chain: str, device: str) -> tuple[Named, str]:

@@ -124,5 +124,5 @@ def enabled(cloud: Cloud, wanted: NeutronPort | NeutronRouter | NeutronNetwork) 
     subject = names.port(topology, identity) if is_port else names.device(topology, identity)
     noun: admin_state.Noun = "network" if identity in topology.bridges else "router"
     fix = admin_state.reconcile(topology, "port" if is_port else noun, identity)
-    vms = cloud.among([identity]) if is_port else cloud.behind(identity)
+    vms = cloud.among([identity]) if is_port else cloud.affected_by(identity)
     yield Problem(Kind.TOO_OPEN, subject, f"{subject} is administratively down in Neutron, but up in MidoNet", fix, vms, nodes=[identity])

@@ -24,7 +24,7 @@ _METADATA = f"{METADATA_ADDRESS}/32"
 def disabled(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
     """A network that is down. Raises NotSimulated."""
     if bridge.admin_up is False:
-        yield Problem.of(drops.disabled_device(cloud.topology, bridge.id), cloud.behind(bridge.id), Kind.DISABLED)
+        yield Problem.of(drops.disabled_device(cloud.topology, bridge.id), cloud.affected_by(bridge.id), Kind.DISABLED)
 
 
 def missing_device(cloud: Cloud, device: str) -> Iterator[Problem]:
@@ -38,7 +38,7 @@ def missing_device(cloud: Cloud, device: str) -> Iterator[Problem]:
     listed = names.listing(names.port(topology, port.id) for port in ports)
     text = f"{subject} is gone from NSDB, while its ports are still there ({listed})"
     fix = "MidoNet does not leave ports behind. Find out who edited or restored ZooKeeper's data, and restore the node from a backup."
-    yield Problem(Kind.MISSING_CHAIN, subject, text, fix, cloud.behind(device))
+    yield Problem(Kind.MISSING_CHAIN, subject, text, fix, cloud.affected_by(device))
 
 
 def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:

@@ -34,14 +34,14 @@ def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
     topology = cloud.topology
     # The state of an edge router is checked with its gateways.
     if router.admin_up is False and router.id not in topology.uplinks:
-        yield Problem.of(drops.disabled_device(topology, router.id), cloud.behind(router.id), Kind.DISABLED)
+        yield Problem.of(drops.disabled_device(topology, router.id), cloud.affected_by(router.id), Kind.DISABLED)
     for port in router.ports.all():
         peer = port.peer
         down = [end for end in (peer, port) if peer and end and end.admin_up is False]
         if peer and down:
             is_gateway = peer.id == cloud.gateway_ports.get(router.id)
             cut_off = router.id if is_gateway else peer.device_id
-            yield Problem.of(drops.disabled_port(topology, down[0].id), cloud.behind(cut_off), Kind.DISABLED)
+            yield Problem.of(drops.disabled_port(topology, down[0].id), cloud.affected_by(cut_off), Kind.DISABLED)
 
 
 def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
@@ -49,7 +49,7 @@ def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
     topology = cloud.topology
     for chain in topology.reachable_chains(router.out_filters):
         if drops.is_disabled_firewall(topology, chain):
-            yield Problem.of(drops.disabled_firewall(topology, chain, router.id), cloud.behind(router.id), Kind.DISABLED)
+            yield Problem.of(drops.disabled_firewall(topology, chain, router.id), cloud.affected_by(router.id), Kind.DISABLED)
 
 
 def _router_side(topology: Topology, neutron_port: str | None, router: str) -> Port | None:
@@ -89,12 +89,12 @@ def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
         text = f"{interface} exists in Neutron, but is not linked in MidoNet"
         prefixes = [subnet.prefix for subnet in topology.neutron.subnets.values() if subnet.network_id == bridge]
         fix = _relink(topology, wanted, router) or _restore_interface(topology, wanted, addresses[0])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, prefixes, far_side=bridge)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(bridge), router, prefixes, far_side=bridge)
     elif not _has_route(topology.routers.resolve(router).routes.all(), port.network):
         text = f"{interface} has lost its route to {port.network}"
         fix = add_route(router, str(port.network), port.id)
         nodes = listed_in(topology, port.id)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(bridge), router, [port.network], nodes)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(bridge), router, [port.network], nodes)
 
 
 def _relink(topology: Topology, wanted: NeutronPort, router: str) -> str:
@@ -134,11 +134,11 @@ def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
 
     if port is None:
         fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
-        yield lacks("no port on the external network", fix, cloud.behind(router))
+        yield lacks("no port on the external network", fix, cloud.affected_by(router))
     elif not _has_route(made.routes.all(), _ANYWHERE):
         upstream = cloud.upstream_address(port)
         fix = add_route(router, _ANYWHERE, port.id, upstream) if upstream else "Add a default route via the external subnet's gateway."
-        yield lacks("no default route", fix, cloud.behind(router), listed_in(topology, port.id))
+        yield lacks("no default route", fix, cloud.affected_by(router), listed_in(topology, port.id))
     elif wanted.snat is False:
         yield _disabled_snat(cloud, router, port, neutron_port)
     elif wanted.snat and not _has_snat(_rules(topology, made.out_filters), port):
@@ -166,7 +166,7 @@ def default_next_hop(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
         other = topology.bridges.resolve(port.peer.device_id).router_port_with(route.gateway)
         if other and other.device_id not in topology.uplinks:
             text = f"{names.device(topology, wanted.id)} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
-            fix, vms = replace_route(route, port, upstream), cloud.behind(wanted.id)
+            fix, vms = replace_route(route, port, upstream), cloud.affected_by(wanted.id)
             yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, wanted.id, [_ANYWHERE], [route.id])
 
 
@@ -267,7 +267,7 @@ def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
             option = Command.of("--route", f"destination={route.destination},gateway={route.gateway}", router)
             text = f"the route of {subject} to {route.destination} via {route.gateway} exists in Neutron, but not in MidoNet"
             fix = remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
-            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.behind(router), router, [route.destination])
+            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(router), router, [route.destination])
 
 
 def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
@@ -361,7 +361,7 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
             kind, text, fix = Kind.DEAD_END, f"{subject} routes {names.route(route)}, {why}", _fix_dead_route(cloud, route)
         else:
             continue
-        yield Problem(kind, names.of_route(route), text, fix, cloud.behind(router), router, [route.destination], nodes=[route.id])
+        yield Problem(kind, names.of_route(route), text, fix, cloud.affected_by(router), router, [route.destination], nodes=[route.id])
 
 
 def _fix_dead_route(cloud: Cloud, route: Route) -> str:
@@ -402,4 +402,4 @@ def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
         pool = str(vip.pool_id)
         has_members = any(member.pool_id == pool for member in topology.pool_members.all())
         if has_members and not balancer.members_up(topology, pool):
-            yield Problem.of(drops.empty_pool(pool, f"{vip.address}:{vip.port}"), cloud.behind(router.id), Kind.DEAD_END)
+            yield Problem.of(drops.empty_pool(pool, f"{vip.address}:{vip.port}"), cloud.affected_by(router.id), Kind.DEAD_END)

@@ -114,7 +114,7 @@ def _dead_member(cloud: Cloud, router: Router, vip: Vip, address: str, why: str)
     text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {why}"
     fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
     subject = names.Named("pool member", member.id, address)
-    return Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(router.id), nodes=[member.id])
+    return Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(router.id), nodes=[member.id])
 
 
 def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
@@ -132,7 +132,7 @@ def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
         fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
         subject = names.Named("container", container.id, container.id)
         with suppress(NotSimulated):
-            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.behind(port.device_id))
+            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(port.device_id))
 
 
 def _unannounced(cloud: Cloud, guests: Guests, decider: Decider) -> Iterator[Problem]:
@@ -145,7 +145,7 @@ def _unannounced(cloud: Cloud, guests: Guests, decider: Decider) -> Iterator[Pro
             if network and announcements.is_missing(edge, address) and _edge_of(topology, vm) == edge:
                 missing[network].append(vm)
         if not announced and not missing:
-            missing[None] = cloud.behind(edge)
+            missing[None] = cloud.affected_by(edge)
         for network, vms in missing.items():
             yield replace(Problem.of(decider.explain_unannounced(edge, network), vms), kind=Kind.BROKEN, function="outside")
 
