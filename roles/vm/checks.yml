@@ -6,7 +6,7 @@ checks:
     subjects: fleet.transits
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, transit]
-    none_reason: no server is on its way
+    none_reason: no server is in a transitional state
     fails_when: is_stuck
     info_when: not is_stuck
     keeps: [server_id, is_presumed]
@@ -28,7 +28,7 @@ checks:
         - Leave its port as it is while Nova works on it. Search nova-compute's log for the server to see what it is waiting for.
       info: Leave its port as it is, and check again in a few minutes.
     report:
-      label: servers stuck on their way
+      label: servers stuck in a transitional state
       breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [connections]
       volatile: [seconds]

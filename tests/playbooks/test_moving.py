@@ -102,7 +102,7 @@ def test_multis_in_the_middle_of_the_reading(scene: Scene) -> None:
 
 
 @pytest.mark.slow
-def test_servers_that_are_on_their_way_for_the_whole_run(scene: Scene) -> None:
+def test_servers_in_a_transitional_state_for_the_whole_run(scene: Scene) -> None:
     cloud = scene.cloud
     advance(changes.boot(cloud, cloud.take()), to="scheduled")
     advance(changes.boot(cloud, cloud.take()), to="starting")

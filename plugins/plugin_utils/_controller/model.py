@@ -38,7 +38,7 @@ LAST_ERROR = "log"
 OBSTACLE = "obstacle"
 
 # Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transitional_states.py).
-TRANSIT = "transit"
+TRANSITIONAL_STATE = "transit"
 
 # Among the values of an unconfirmed finding (run/confirmation): "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
 CONFIRMATION = "second_look"
@@ -152,7 +152,7 @@ class Finding:
     @property
     def is_in_flux(self) -> bool:
         """Whether it is about a VM in transit (migrating, say), or is a suspected fault that a second look did not confirm."""
-        return TRANSIT in self.values or CONFIRMATION in self.values
+        return TRANSITIONAL_STATE in self.values or CONFIRMATION in self.values
 
     @property
     def is_unsettled(self) -> bool:

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import cast
 
-from ..model import CONFIRMATION, EVALUATED, LAYERS, STATUSES, TRANSIT, Cause, Finding, Message, Status, Subject, Symptom, Vm
+from ..model import CONFIRMATION, EVALUATED, LAYERS, STATUSES, TRANSITIONAL_STATE, Cause, Finding, Message, Status, Subject, Symptom, Vm
 from ..texts import t
 from ..texts.plain import hosts as host_list
 from ..texts.plain import natural, natural_order
@@ -157,11 +157,11 @@ def _in_flux(index: _FindingIndex) -> list[FindingEntry]:
 
 def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
     """Return at most one note: on the VMs in transition (migrating ones first), or else on the findings that did not last."""
-    transits = sorted((info for info in infos if TRANSIT in info.values), key=lambda info: info.values[TRANSIT] != "migrating")
-    servers = list({info.values.get("server_id") or info.subject.key: info.message for info in transits}.values())
+    transitional = sorted((info for info in infos if TRANSITIONAL_STATE in info.values), key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating")
+    servers = list({info.values.get("server_id") or info.subject.key: info.message for info in transitional}.values())
     if servers:
-        message = t("confirmation.on_their_way", servers="; ".join(servers[:_NOTES_PER_CHECK]), more=len(servers[_NOTES_PER_CHECK:]))
-        return [{"check": transits[0].check, "message": message, "remedy": ""}]
+        message = t("confirmation.transitional", servers="; ".join(servers[:_NOTES_PER_CHECK]), more=len(servers[_NOTES_PER_CHECK:]))
+        return [{"check": transitional[0].check, "message": message, "remedy": ""}]
     gone = [info for info in infos if CONFIRMATION in info.values]
     return [{"check": gone[0].check, "message": t("confirmation.changed", n=len(gone)), "remedy": ""}] if gone else []
 
@@ -371,7 +371,7 @@ def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence
     """Group the VMs by their VmState. A limited run leaves out those on other hosts, unless they are affected."""
     affected = {port for cause in causes for port in affected_ports(cause)}
     in_transition = {
-        info.subject.key for info in index.of("info") if TRANSIT in info.values or info.values.get(CONFIRMATION) == "overtaken"
+        info.subject.key for info in index.of("info") if TRANSITIONAL_STATE in info.values or info.values.get(CONFIRMATION) == "overtaken"
     }
     unchecked = _unchecked_ports(inputs, index.of("unknown"))
 

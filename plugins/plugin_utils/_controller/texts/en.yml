@@ -929,7 +929,7 @@ confirmation:
   idle_fix: run again while that traffic flows, or test the agent with midonet.diagnostics.connectivity
   again: Leave its port as it is, and check again in a few minutes.
   tunnel_fix: run midonet.diagnostics.connectivity with job slicing 1
-  on_their_way: ["On their way, which is no fault: {servers}; and {more} more", "On their way, which is no fault: {servers}"]
+  transitional: ["In a transitional state (not a fault): {servers}; and {more} more", "In a transitional state (not a fault): {servers}"]
   changed: "The cloud changed during the run: {n:difference} between readings did not last"
 
 flows:
@@ -1024,7 +1024,7 @@ move:
   limited: 'Whose move: {party}, unless this is intended'
   unknown: 'Whose move: not known yet'
   unconfirmed: 'Whose move: not known yet; no fault was found in the cloud'
-  in_flux: 'Whose move: nobody''s yet; the server is on its way'
+  in_flux: 'Whose move: nobody''s yet; the server is in a transitional state'
   nobody: 'Whose move: nobody''s, as far as the cloud can tell'
   no_server: ['It is no VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'

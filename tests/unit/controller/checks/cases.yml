@@ -850,7 +850,7 @@
 - {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: fail, says: "is not bound", nodes: [{kind: Port, id: 11f2c21f, set: {host_id: null, interface_name: null}}]}
 - {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: nobody is attached here, nodes: [*bound_to_c2],
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
-- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: the machine is on its way, nodes: [*bound_to_c2],
+- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: the machine is in a transitional state, nodes: [*bound_to_c2],
    and: [{host: c2, item: underlay.ip_link, replace: ["tap12f2c21f-6b", "tap11f2c21f-6b"]}]}
 - {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: unknown, note: nobody knows the other host, says: was not asked, nodes: [{kind: Port, id: 11f2c21f, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99}}]}
 - {check: topology.port.bound, host: c1, item: underlay.ip_link, expect: unknown}

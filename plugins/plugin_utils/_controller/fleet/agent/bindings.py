@@ -22,7 +22,7 @@ from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
 from .vms import Guests, shows_all_guests
-from .transitional_states import Transits
+from .transitional_states import TransitionalStates
 
 Purpose = Literal["vm", "container", "uplink"]
 Purposes = Mapping[NsdbBinding, Purpose]
@@ -72,21 +72,21 @@ _ONE_SLIP = 0.9
 
 
 @fleet_fact("bindings")
-def build_bindings(fleet: Fleet, purposes: Purposes, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Binding] | None]:
-    """Virtual ports bound to interfaces of hosts of the inventory, but for those in transits; null when no topology was read."""
+def build_bindings(fleet: Fleet, purposes: Purposes, guest_lookup: Guests, transitional_states: TransitionalStates) -> Built[Iterable[Binding] | None]:
+    """Virtual ports bound to interfaces of hosts of the inventory, except in a transitional state; null if no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
         return None, source
-    return _bindings(fleet, purposes, guest_lookup, transit_by_port), source
+    return _bindings(fleet, purposes, guest_lookup, transitional_states), source
 
 
 @fleet_fact("bound_ports")
-def build_bound_ports(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[BoundPort] | None]:
+def build_bound_ports(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[BoundPort] | None]:
     """The same bindings, compared with those of the whole cloud; null when no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
-    settled = (binding for binding in fleet.bindings if binding.host and binding.port not in transit_by_port)
+    settled = (binding for binding in fleet.bindings if binding.host and binding.port not in transitional_states)
     return map(_CloudBindings(fleet).compare, settled), source
 
 
@@ -98,9 +98,9 @@ def tap_name(port_id: str) -> str:
 # --- each binding against its host
 
 
-def _bindings(fleet: Fleet, purposes: Purposes, guests: Guests, transits: Transits) -> Iterator[Binding]:
+def _bindings(fleet: Fleet, purposes: Purposes, guests: Guests, transitional_states: TransitionalStates) -> Iterator[Binding]:
     for bound, purpose in purposes.items():
-        if bound.port in transits:
+        if bound.port in transitional_states:
             continue
         binding = _binding(fleet, bound, purpose)
         is_unattached = binding.link_exists is False or binding.carrier is False

@@ -25,7 +25,7 @@ from ..index import Fleet
 Activity = Literal["starting", "stopping", "moving", "waiting to migrate", "migrating"]
 
 
-class Transit(HostEntry, kw_only=True):
+class TransitionalState(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the tap; empty, like the host, if the port is not bound."]
     key: Annotated[str, "UUID of the virtual port."]
     server: Annotated[str, "The server, in words."]
@@ -36,7 +36,7 @@ class Transit(HostEntry, kw_only=True):
     is_stuck: Annotated[bool | None, "That is longer than Nova waits for a port to be plugged."] = None
 
 
-Transits = Mapping[str, Transit]  # by port
+TransitionalStates = Mapping[str, TransitionalState]  # by port
 _Guest = tuple[str | None, str | None]  # its state in libvirt, and the reason
 
 PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
@@ -49,16 +49,16 @@ _TASKS: dict[Activity, str] = {
 }
 
 
-@intermediate("transit_by_port")
-def transit_by_port(fleet: Fleet) -> Transits:
+@intermediate("transitional_states")
+def transitional_states(fleet: Fleet) -> TransitionalStates:
     """The ports whose VMs are starting, stopping or moving. Nova's task state overrides what the hosts show."""
-    return {transit.key: transit for transit in (*_shown_by_hosts(fleet), *_told_by_nova(fleet))}
+    return {state.key: state for state in (*_shown_by_hosts(fleet), *_told_by_nova(fleet))}
 
 
 @fleet_fact("transits")
-def build_transits(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[Transit]]:
-    """The ports of the servers that are on their way."""
-    return list(transit_by_port.values()), about(evidence=["underlay.ip_link"], shared=fleet.shared("topology.rest"))
+def build_transitional_states(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[TransitionalState]]:
+    """The ports of the servers that are in a transitional state."""
+    return list(transitional_states.values()), about(evidence=["underlay.ip_link"], shared=fleet.shared("topology.rest"))
 
 
 def has_just_migrated(topology: Topology, port: Port, host: Host) -> bool:
@@ -71,7 +71,7 @@ def activity_of(task: str) -> Activity | None:
     return next((activity for activity, pattern in _TASKS.items() if re.match(pattern, task)), None)
 
 
-def _told_by_nova(fleet: Fleet) -> Iterator[Transit]:
+def _told_by_nova(fleet: Fleet) -> Iterator[TransitionalState]:
     topology = fleet.topology
     for port in topology.ports.values():
         state = topology.directory.states.get(port.server or "")
@@ -80,14 +80,14 @@ def _told_by_nova(fleet: Fleet) -> Iterator[Transit]:
             continue
         has_left = bool(port.host_id and state.host) and short_name(names.host(topology, port.host_id)) != short_name(state.host)
         if activity != "migrating":
-            yield _transit(fleet, port, activity, state.unchanged_s)
+            yield _transitional_state(fleet, port, activity, state.unchanged_s)
         elif has_left:  # Nova keeps updating a server while its memory is copied. The outage began with the binding.
-            yield _transit(fleet, port, activity, _outage_s(fleet, port))
+            yield _transitional_state(fleet, port, activity, _outage_s(fleet, port))
         else:
-            yield _transit(fleet, port, "waiting to migrate", state.unchanged_s)
+            yield _transitional_state(fleet, port, "waiting to migrate", state.unchanged_s)
 
 
-def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
+def _shown_by_hosts(fleet: Fleet) -> Iterator[TransitionalState]:
     """The starts and migrations that taps and libvirt show."""
     topology = fleet.topology
     ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
@@ -100,8 +100,8 @@ def _shown_by_hosts(fleet: Fleet) -> Iterator[Transit]:
                 continue
             runs_elsewhere = attached[name] > bool(tap["carrier"])  # more taps of this name have a carrier than just this one
             if activity := _activity_on_host(topology, port, guests.get(name, (None, None)), tap["carrier"], runs_elsewhere):
-                transit = _transit(fleet, port, activity, _outage_s(fleet, port))
-                yield replace(transit, is_presumed=runs_elsewhere and not tap["carrier"])
+                state = _transitional_state(fleet, port, activity, _outage_s(fleet, port))
+                yield replace(state, is_presumed=runs_elsewhere and not tap["carrier"])
 
 
 def _activity_on_host(topology: Topology, port: Port, guest: _Guest, has_carrier: bool | None, runs_elsewhere: bool) -> Activity | None:
@@ -160,8 +160,8 @@ def _outage_s(fleet: Fleet, port: Port) -> int | None:
     return _binding_age_s(fleet.topology, port, min(qemu_ages_s, default=0))
 
 
-def _transit(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) -> Transit:
-    return Transit(
+def _transitional_state(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) -> TransitionalState:
+    return TransitionalState(
         host=fleet.member(port.host_id or ""),
         interface=port.interface or "",
         key=port.id,

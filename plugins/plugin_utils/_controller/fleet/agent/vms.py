@@ -15,7 +15,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
-from .transitional_states import PLUG_LIMIT_S, Transits, is_newly_bound, states_by_tap
+from .transitional_states import PLUG_LIMIT_S, TransitionalStates, is_newly_bound, states_by_tap
 
 
 class Guest(HostEntry, kw_only=True):
@@ -121,7 +121,7 @@ def guest_lookup(fleet: Fleet) -> Guests:
 
 
 @fleet_fact("guests")
-def build_guests(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[Guest] | None]:
+def build_guests(fleet: Fleet, guest_lookup: Guests, transitional_states: TransitionalStates) -> Built[Iterable[Guest] | None]:
     """The libvirt guest of each bound port that has one; null without libvirt or a topology."""
     evidence = ("vm.libvirt",)
     answered = [host for host in fleet.agents if host.links is not None or host.facts["libvirt"]]
@@ -129,19 +129,19 @@ def build_guests(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) 
         return None, about("not_applicable", "no host showed libvirt")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence)
-    return _guests(fleet, guest_lookup, transit_by_port), about(evidence=evidence)
+    return _guests(fleet, guest_lookup, transitional_states), about(evidence=evidence)
 
 
 @fleet_fact("vm_copies")
-def build_vm_copies(fleet: Fleet, guest_lookup: Guests, transit_by_port: Transits) -> Built[Iterable[VmCopy] | None]:
+def build_vm_copies(fleet: Fleet, guest_lookup: Guests, transitional_states: TransitionalStates) -> Built[Iterable[VmCopy] | None]:
     """Further copies of VMs that run where their ports are bound; null when no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "vm.libvirt", "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
-    return _copies(fleet, guest_lookup, transit_by_port), source
+    return _copies(fleet, guest_lookup, transitional_states), source
 
 
-def _copies(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[VmCopy]:
+def _copies(fleet: Fleet, guests: Guests, transitional_states: TransitionalStates) -> Iterator[VmCopy]:
     for bound_host, tap, port_id, _host_id in fleet.bindings:
         port = fleet.topology.ports.get(port_id)
         if port is None or not tap.endswith(port_id[:11]):
@@ -151,7 +151,7 @@ def _copies(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[VmCopy
             continue
         for host in sorted(hosts - {bound_host}):
             name = names.port(fleet.topology, port_id).name
-            is_migrating = port_id in transits or _may_be_migrating(fleet, port, bound_host, host)
+            is_migrating = port_id in transitional_states or _may_be_migrating(fleet, port, bound_host, host)
             yield VmCopy(host=host, interface=tap, key=port_id, server=name, bound_host=bound_host, is_migrating=is_migrating)
 
 
@@ -166,10 +166,10 @@ def _may_be_migrating(fleet: Fleet, port: Port, *hosts: str) -> bool:
     return reasons[0] in ("migrated", None) and is_newly_bound(fleet.topology, port)
 
 
-def _guests(fleet: Fleet, guests: Guests, transits: Transits) -> Iterator[Guest]:
+def _guests(fleet: Fleet, guests: Guests, transitional_states: TransitionalStates) -> Iterator[Guest]:
     for binding in fleet.bindings:
         host = fleet.by_name.get(binding.host)
-        if host is None or binding.port in transits:
+        if host is None or binding.port in transitional_states:
             continue
         state = guests.of(binding)
         if state is not None:

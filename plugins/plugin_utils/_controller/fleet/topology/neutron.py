@@ -20,7 +20,7 @@ from ...topology.explain.api_repairs import collecting_offers
 from ...topology.explain.remedies import remedy
 from ...topology.model import NeutronAnswer, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
 from ..agent.bindings import tap_name
-from ..agent.transitional_states import Transits, has_just_migrated
+from ..agent.transitional_states import TransitionalStates, has_just_migrated
 from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet
@@ -56,7 +56,7 @@ _MOST_NAMED_VMS = 5
 
 
 @fleet_fact("neutron_differences")
-def build_neutron_differences(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[NeutronDifference] | None]:
+def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[NeutronDifference] | None]:
     """One entry for each object in which Neutron and MidoNet differ, and for each list without one; null when Neutron was not asked."""
     answers = fleet.topology.neutron_answers
     if not _has_neutron(fleet.topology):
@@ -71,7 +71,7 @@ def build_neutron_differences(fleet: Fleet, transit_by_port: Transits) -> Built[
         return None, about("unknown", reason, (), evidence)
     # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
     topology = dataclasses.replace(fleet.topology, neutron=answer.copy)
-    return _Comparison(fleet, answer, topology, transit_by_port).differences(), about("known", "", (), evidence)
+    return _Comparison(fleet, answer, topology, transitional_states).differences(), about("known", "", (), evidence)
 
 
 @fleet_fact("neutron_service")
@@ -111,14 +111,14 @@ def _lists_networks_and_ports(side: NeutronObjects) -> bool:
 class _Comparison:
     """Neutron against MidoNet's copy, limited to the objects that both must have."""
 
-    def __init__(self, fleet: Fleet, answer: NeutronAnswer, topology: Topology, transits: Transits) -> None:
+    def __init__(self, fleet: Fleet, answer: NeutronAnswer, topology: Topology, transitional_states: TransitionalStates) -> None:
         neutron = answer.objects
         malformed = (objects.malformed for objects in answer.copy.catalogs.values())
         self._left_out = set(answer.changing).union(*malformed)
         for side in (neutron, answer.copy):  # NSDB keeps a rule inside its group
             self._left_out |= _ids_referring_to(side.security_group_rules.values(), "group", self._left_out)
         self._fleet = fleet
-        self._transits = transits
+        self._transitional_states = transitional_states
         self._neutron = neutron
         self._topology = topology
         self._copy = topology.neutron
@@ -250,7 +250,7 @@ class _Comparison:
         outside_inventory = _hosts_outside_inventory(fleet)
         for port in ports:
             vm_host = self._vm_host(port.id)
-            if not vm_host or port.id in self._transits:
+            if not vm_host or port.id in self._transitional_states:
                 continue
             name = f"port {port.name or port.id}"
             if nsdb_ports.lacks(port.id):

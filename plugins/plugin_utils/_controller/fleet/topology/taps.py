@@ -12,7 +12,7 @@ from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
 from ...topology.model import NeutronPort, Port, group_by
 from ..agent.bindings import tap_name
-from ..agent.transitional_states import Transits
+from ..agent.transitional_states import TransitionalStates
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -43,14 +43,14 @@ class VmPort(HostEntry, kw_only=True):
 
 
 @fleet_fact("taps")
-def build_taps(fleet: Fleet, transit_by_port: Transits) -> Built[Iterable[Tap] | None]:
+def build_taps(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[Tap] | None]:
     """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
     interfaces; null when no topology was read.
     """
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
-    settled = (tap for tap in _taps(fleet) if tap.key not in transit_by_port)
+    settled = (tap for tap in _taps(fleet) if tap.key not in transitional_states)
     return settled, source
 
 

@@ -13,7 +13,7 @@ from typing import Annotated, Literal, NamedTuple
 from .....module_utils._host.underlay.links import Growth, Link
 from ..agent.vms import condition_behind
 from ..agent.processing import has_stopped
-from ..agent.transitional_states import Transits
+from ..agent.transitional_states import TransitionalStates
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -64,20 +64,20 @@ _FRESH_METRICS_S = 300
 
 
 @fleet_fact("discards")
-def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses], transit_by_port: Transits) -> Built[Iterable[DiscardCounter]]:
+def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses], transitional_states: TransitionalStates) -> Built[Iterable[DiscardCounter]]:
     """Counters of discarded packets that grew; one entry for each host without any."""
     counters = []
-    taps_in_transit = {transit.interface for transit in transit_by_port.values()}
+    transitional_taps = {state.interface for state in transitional_states.values()}
     for host in fleet.hosts:
-        counters.extend(_counters_of(host, link_uses.get(host.name, {}), taps_in_transit))
+        counters.extend(_counters_of(host, link_uses.get(host.name, {}), transitional_taps))
     return counters, about(evidence=_EVIDENCE)
 
 
-def _counters_of(host: Host, link_uses: LinkUses, taps_in_transit: Collection[str]) -> list[DiscardCounter]:
+def _counters_of(host: Host, link_uses: LinkUses, transitional_taps: Collection[str]) -> list[DiscardCounter]:
     growths = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
     # The tap of a guest that does not run drops everything, and vm.guest.state says why.
     growths = [growth for growth in growths if condition_behind(host, growth.link) in ("running", "unknown")]
-    growths = [growth for growth in growths if growth.link not in taps_in_transit]
+    growths = [growth for growth in growths if growth.link not in transitional_taps]
     if growths:
         return [_counter(host, growth) for growth in growths]
     if host.stack["discards"] is not None:

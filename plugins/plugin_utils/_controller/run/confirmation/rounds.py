@@ -26,7 +26,7 @@ from ...fleet.overlay.tunnels import is_in_datapath
 from ...fleet.providers import redundancy_groups
 from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
-from ...model import AFFECTED_PORTS, CONFIRMATION, TRANSIT, UUID, Finding, Vm
+from ...model import AFFECTED_PORTS, CONFIRMATION, TRANSITIONAL_STATE, UUID, Finding, Vm
 from ...record.findings import CheckResults, LatestState
 from ...record.record import CONFIRMATION_ROUNDS, Record
 from ...texts import t
@@ -367,7 +367,7 @@ class Confirmation:
             problem = self._build_problem(findings, this_round.topology)
             may_be_old = had_gap and problem.kind == "object"
             counts = is_problem if may_be_old else _is_failure
-            is_known = any(counts(finding) or TRANSIT in finding.values for finding in known.get(topic, ()))
+            is_known = any(counts(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(topic, ()))
             if is_known or not any(map(counts, findings)):
                 continue
             is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not ends_quiet_run
@@ -376,7 +376,7 @@ class Confirmation:
 
     def _update_vms(self, this_round: ConfirmationRound) -> None:
         """Note the VMs that this pass shows to work, and those that it leaves in doubt although no check fails."""
-        decided = {finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSIT in finding.values}
+        decided = {finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSITIONAL_STATE in finding.values}
         for vm in this_round.vms.values():
             port = this_round.topology.ports.get(vm.port)
             if port is None or vm.host not in this_round.facts.renewed or vm.port in decided:
