@@ -116,6 +116,6 @@ STARTS = ("pipe", "spawned", "started")
 
 def watchdog(generation, when, *events, **words):
     """Lines of the agent's watchdog; `when` is a datetime or time.localtime(), each event one of WATCHDOG."""
-    stamp = f"{when:%Y-%m-%d %H:%M:%S}" if hasattr(when, "year") else time.strftime("%Y-%m-%d %H:%M:%S", when)
+    timestamp = f"{when:%Y-%m-%d %H:%M:%S}" if hasattr(when, "year") else time.strftime("%Y-%m-%d %H:%M:%S", when)
     texts = (WATCHDOG[generation].get(event) for event in events)
-    return "".join(f"[wdog] {stamp} {text.format(**words)}\n" for text in texts if text)
+    return "".join(f"[wdog] {timestamp} {text.format(**words)}\n" for text in texts if text)

@@ -92,6 +92,6 @@ def test_rules_are_loaded_again_only_after_a_change(tmp_path: Path) -> None:
     rules = Rules.of(record)
     assert Rules.of(record) is rules
     record.write_answer("api1", ["api"], 1, "complete", "", [])
-    assert Rules.of(record).stamp != rules.stamp
+    assert Rules.of(record).findings_key != rules.findings_key
     record.assume({"maintenance": ["api1"]})
     assert Rules.of(record).is_in_maintenance("api1")

@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.facts im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import causes, fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, Evaluator
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.cache import Derived
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.cache import Cache
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import (
     host_facts,
@@ -84,9 +84,9 @@ def roots(diagnosis: dict) -> list[tuple[str, str]]:
 def test_stored_findings_keep_bytes_that_are_not_utf_8(record: Record) -> None:
     evaluated = pipeline.evaluate(record, "underlay")
     evaluated.findings["underlay.resource.disk"][0].values["device"] = "/dev/caf\udce9"
-    Derived(record, "underlay", type(evaluated), "stamp").write(evaluated)
-    assert Derived(record, "underlay", type(evaluated), "stamp").read() == evaluated
-    assert Derived(record, "underlay", type(evaluated), "another stamp").read() is None
+    Cache(record, "underlay", type(evaluated), "key").write(evaluated)
+    assert Cache(record, "underlay", type(evaluated), "key").read() == evaluated
+    assert Cache(record, "underlay", type(evaluated), "another key").read() is None
 
 
 @pytest.fixture(scope="module")

@@ -119,7 +119,7 @@ _MAX_LENGTH = 4096
 _MAX_EVENTS = 2000
 
 
-class _StampedText(NamedTuple):
+class _TimestampedText(NamedTuple):
     """A kernel message with the timestamps that were printed before it."""
 
     text: str
@@ -185,21 +185,21 @@ class _Reader:
             return False
         return True
 
-    def _add_event(self, message: _StampedText) -> None:
+    def _add_event(self, message: _TimestampedText) -> None:
         meaning = signature(message.text)
         if meaning is not None:
             self.events.append(self._event(message, *meaning))
         elif self._is_recent(message) and not _HARMLESS.search(message.text):
             self.unlisted.append(self._event(message, _UNLISTED, None))
 
-    def _event(self, message: _StampedText, name: str, subject: str | None) -> Message:
+    def _event(self, message: _TimestampedText, name: str, subject: str | None) -> Message:
         text = message.text.strip()[:300]
         return Message(signature=name, subject=subject, epoch_s=self._epoch_s(message), message=text)
 
-    def _is_recent(self, message: _StampedText) -> bool:
+    def _is_recent(self, message: _TimestampedText) -> bool:
         return self.now is not None and is_in_last_hour(self._epoch_s(message), self.now.epoch_s)
 
-    def _epoch_s(self, message: _StampedText) -> float | None:
+    def _epoch_s(self, message: _TimestampedText) -> float | None:
         if message.epoch_s is not None:
             return message.epoch_s
         if message.uptime_s is None or self.now is None or self._uptime_s is None:
@@ -208,7 +208,7 @@ class _Reader:
         return round(boot_s + message.uptime_s, 3)
 
 
-def _split_timestamps(line: str, now: logtime.Now | None) -> _StampedText | None:
+def _split_timestamps(line: str, now: logtime.Now | None) -> _TimestampedText | None:
     """Split a line into its timestamps and its text. None if it starts with neither a timestamp nor a log level."""
     epoch_s: float | None = None
     uptime_s: float | None = None
@@ -225,7 +225,7 @@ def _split_timestamps(line: str, now: logtime.Now | None) -> _StampedText | None
             offset = _skip(_SENDER, line, offset)
     if offset == 0:
         return None
-    return _StampedText(line[offset : offset + _MAX_LENGTH], uptime_s, epoch_s)
+    return _TimestampedText(line[offset : offset + _MAX_LENGTH], uptime_s, epoch_s)
 
 
 def _skip(pattern: re.Pattern[str], line: str, offset: int) -> int:

@@ -21,14 +21,14 @@ from .record import JSON_CAP, Record, RecordError
 T = TypeVar("T")
 
 
-class Derived(Generic[T]):
+class Cache(Generic[T]):
     """One result of a record. No method raises for a missing, damaged or unwritable file."""
 
-    def __init__(self, record: Record, name: str, value_type: type[T], stamp: str) -> None:
+    def __init__(self, record: Record, name: str, value_type: type[T], key: str) -> None:
         self._record = record
         self._file = f"{safe_name(name)}.json"
         self._type = value_type
-        self._stamp = stamp
+        self._key = key
 
     def read(self) -> T | None:
         """What write() kept with this stamp; None if there is nothing, or if the file was changed."""
@@ -60,5 +60,5 @@ class Derived(Generic[T]):
 
     def _head(self, body: str) -> str:
         """The first line of a file: a hash of the stamp, of the file's name and of the rest."""
-        digest = hashlib.sha256(f"{self._stamp}{self._file}{body}".encode()).hexdigest()
+        digest = hashlib.sha256(f"{self._key}{self._file}{body}".encode()).hexdigest()
         return f'{{"stamp": "{digest}",'

@@ -52,14 +52,14 @@ class Directory:
             if handle is not None:
                 os.close(self._held.pop(directory))
 
-    def stamps(self, *directory: str) -> dict[str, str]:
+    def cache_keys(self, *directory: str) -> dict[str, str]:
         """The size and time of each file in a directory, for detecting changes without reading them.
 
         This uses ctime, which archives and copies cannot set, so findings shipped with a record are never trusted.
         """
         try:
             with self._opened(directory) as handle:
-                return {name: _stamp(handle, name) for name in _names(handle)}
+                return {name: _cache_key(handle, name) for name in _names(handle)}
         except OSError:
             return {}
 
@@ -105,7 +105,7 @@ def _names(directory: int) -> list[str]:
     return sorted([name for name in os.listdir(directory) if not name.startswith(".")])
 
 
-def _stamp(directory: int, name: str) -> str:
+def _cache_key(directory: int, name: str) -> str:
     status = os.lstat(name, dir_fd=directory)
     return f"{status.st_size}-{status.st_ctime_ns}"
 

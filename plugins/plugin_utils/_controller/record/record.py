@@ -120,15 +120,15 @@ class Record:
         self._problems: dict[str, None] = {}
         self._memos: dict[str, tuple[object, Any]] = {}
 
-    def memo(self, name: str, stamp: object, build: Callable[[], T]) -> T:
+    def memo(self, name: str, key: object, build: Callable[[], T]) -> T:
         """The result of `build`, which stays in memory with this object for as long as the stamp is the same."""
-        if not self.has_memo(name, stamp):
+        if not self.has_memo(name, key):
             self._memos.pop(name, None)  # it may be large
-            self._memos[name] = stamp, build()
+            self._memos[name] = key, build()
         return cast(T, self._memos[name][1])
 
-    def has_memo(self, name: str, stamp: object) -> bool:
-        return name in self._memos and self._memos[name][0] == stamp
+    def has_memo(self, name: str, key: object) -> bool:
+        return name in self._memos and self._memos[name][0] == key
 
     # ---- making one
 
@@ -370,14 +370,14 @@ class Record:
         """When the host's last answer was written, in seconds since 1970. Raises OSError if there is none."""
         return (self.path / "hosts" / self.directory(host) / "host.json").stat().st_mtime
 
-    def stamp(self, name: str) -> str:
+    def cache_key(self, name: str) -> str:
         """A cheap fingerprint of a host's evidence, from file sizes and times. It differs between copies of a record."""
-        stamps = self.files.stamps("hosts", self.directory(name))
-        return " ".join(f"{file}:{stamp}" for file, stamp in stamps.items() if is_answer_file(file))
+        keys = self.files.cache_keys("hosts", self.directory(name))
+        return " ".join(f"{file}:{key}" for file, key in keys.items() if is_answer_file(file))
 
-    def stamp_beside(self, name: str, command_id: str) -> str | None:
+    def evidence_cache_key(self, name: str, command_id: str) -> str | None:
         """Return the fingerprint of the file that holds this command; None if the host has no such file."""
-        return self.files.stamps("hosts", self.directory(name)).get(evidence_file_of(command_id))
+        return self.files.cache_keys("hosts", self.directory(name)).get(evidence_file_of(command_id))
 
     # ---- files
 

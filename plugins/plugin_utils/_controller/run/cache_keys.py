@@ -22,7 +22,7 @@ def code_version() -> str:
     return digest.hexdigest()[:16]
 
 
-def stamp_of_facts(record: Record) -> str:
+def facts_key(record: Record) -> str:
     """Changes when the evidence does, or the code that reads it."""
     digest = hashlib.sha256(code_version().encode())
     digest.update(to_json([record.run.hosts, record.run.nova]).encode())
@@ -30,11 +30,11 @@ def stamp_of_facts(record: Record) -> str:
     digest.update(to_json([problem for problem in record.problems if problem.startswith("manifest.json")]).encode())
     with record.files.holding("hosts"):
         for host in record.hosts():
-            digest.update(f"\n{host!r} {record.stamp(host)}".encode("utf-8", "surrogatepass"))
+            digest.update(f"\n{host!r} {record.cache_key(host)}".encode("utf-8", "surrogatepass"))
     return digest.hexdigest()
 
 
-def stamp_of_findings(inputs: object) -> str:
+def findings_key(inputs: object) -> str:
     """Changes when these inputs do, or the code that makes findings of them."""
     text = json.dumps([code_version(), inputs], sort_keys=True, default=str)
     return hashlib.sha256(text.encode()).hexdigest()

@@ -14,7 +14,7 @@ from ..diagnosis.entries import FindingKey, entry_key, finding_key, symptoms_of
 from ..diagnosis.title import title_and_details
 from ..diagnosis.types import Diagnosis
 from ..model import Cause, Finding, Vm
-from ..record.cache import Derived
+from ..record.cache import Cache
 from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
@@ -23,7 +23,7 @@ from .diagnosis_input import gather_input, with_suppression
 from .facts import LoadedFacts
 from .results import findings_of
 from .rules import Rules, checks_of_trace, roles_of
-from .cache_keys import stamp_of_findings
+from .cache_keys import findings_key
 
 _MOST_AT_ONCE = 5
 
@@ -40,7 +40,7 @@ class EarlyCauses:
         self._record = record
         self._say = say
         # In the record, because Ctrl-C ends Ansible's private directory.
-        self._shown = Derived(record, "shown", list[_Shown], stamp_of_findings(record.path.resolve()))
+        self._shown = Cache(record, "shown", list[_Shown], findings_key(record.path.resolve()))
 
     def show_conclusive(self, facts: LoadedFacts, rules: Rules) -> None:
         """Show what round 2 cannot change. Only the conclusive checks are evaluated, and those that could explain or confirm them."""

@@ -21,7 +21,7 @@ from ..fleet.providers import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
-from ..record.cache import Derived
+from ..record.cache import Cache
 from ..record.record import Record
 from ..report import timeline
 from ..texts import t
@@ -56,10 +56,10 @@ class HostOverview(msgspec.Struct):
     @classmethod
     def of(cls, record: Record, rules: Rules) -> HostOverview:
         """The overview that is kept in the record, or a new one if that is outdated or damaged."""
-        return Derived(record, "hosts", cls, rules.stamp_of_facts).or_else(lambda: LoadedFacts(record).overview)
+        return Cache(record, "hosts", cls, rules.facts_key).or_else(lambda: LoadedFacts(record).overview)
 
     def save(self, record: Record, rules: Rules) -> None:
-        Derived(record, "hosts", HostOverview, rules.stamp_of_facts).write(self)
+        Cache(record, "hosts", HostOverview, rules.facts_key).write(self)
 
     @property
     def labels(self) -> dict[str, dict[str, str]]:

@@ -54,7 +54,7 @@ def _reader_key(record: Record, host: str) -> object:
     entry = record.host(host)
     failure = (entry.state, entry.reason) if entry.state in NO_ANSWER else None
     api_failure = why_unanswered(Evidence(record.outputs_beside(host, _API_PROBE), {}), _API_PROBE)
-    return record.stamp_beside(host, _SNAPSHOT_COMMAND), entry.groups, failure, api_failure
+    return record.evidence_cache_key(host, _SNAPSHOT_COMMAND), entry.groups, failure, api_failure
 
 
 def _may_have_read_topology(record: Record, host: str) -> bool:
@@ -91,7 +91,7 @@ def _cached_facts(record: Record, hosts: Sequence[str]) -> list[facts.HostFacts]
 
 
 def _facts_key(record: Record, host: str) -> tuple[str, object]:
-    return f"facts of {host}", (record.stamp(host), record.planned(host))
+    return f"facts of {host}", (record.cache_key(host), record.planned(host))
 
 
 def _read_answer(record: Record, host: str, skip: Collection[str] = ()) -> tuple[Any, dict[str, Any]]:

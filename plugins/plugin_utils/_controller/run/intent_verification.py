@@ -14,7 +14,7 @@ from multiprocessing.connection import Connection
 import msgspec
 
 from ..fleet.topology.problems import TopologyProblem, verify
-from ..record.cache import Derived
+from ..record.cache import Cache
 from ..record.record import Record
 from ..topology import progress
 from ..topology.model import Topology
@@ -39,10 +39,10 @@ def is_verified(record: Record) -> bool:
     return _cache(record, record).read() is not None
 
 
-def _cache(snapshot: Record, run: Record) -> Derived[list[TopologyProblem]]:
+def _cache(snapshot: Record, run: Record) -> Cache[list[TopologyProblem]]:
     # No threshold or waiver changes the result, but the run's names of VMs do.
-    inputs = [(cache_keys.stamp_of_facts(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
-    return Derived(snapshot, "promises", list[TopologyProblem], cache_keys.stamp_of_findings(inputs))
+    inputs = [(cache_keys.facts_key(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
+    return Cache(snapshot, "promises", list[TopologyProblem], cache_keys.findings_key(inputs))
 
 
 class Verification:

@@ -16,7 +16,7 @@ from ..diagnosis.commands import with_login
 from ..diagnosis.containers import remedy_for
 from ..diagnosis.entries import FindingKey, finding_key
 from ..model import Finding, QuietCount, Status
-from ..record.cache import Derived
+from ..record.cache import Cache
 from ..record.findings import CheckResults, QuietSubject
 from ..record.record import Record
 from ..report.pictures import checks_drawn
@@ -84,7 +84,7 @@ def keep_results(confirmation: Confirmation, record: Record, rules: Rules) -> di
     """Conclude the review, and keep its results in the record if that can be written."""
     results = _concluded(confirmation, record, rules)
     for role, role_results in results.items():
-        Derived(record, role, CheckResults, rules.stamp).write(role_results)
+        Cache(record, role, CheckResults, rules.findings_key).write(role_results)
     return results
 
 
@@ -121,7 +121,7 @@ def _stored_results(record: Record, roles: Sequence[str], rules: Rules, every: b
     """The results that are kept in the record; None unless all of them are up to date."""
     stored = {}
     for role in roles:
-        results = Derived(record, role, CheckResults, rules.stamp).read()
+        results = Cache(record, role, CheckResults, rules.findings_key).read()
         if results is None or (every and not results.every):
             return None
         stored[role] = results

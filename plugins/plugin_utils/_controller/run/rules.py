@@ -44,7 +44,7 @@ class Rules:
 
     maintenance     patterns of the hosts that the operator has taken out of service, here or in Nova
     stamp           changes when a rule or the facts do
-    stamp_of_facts  changes when the facts do
+    facts_key  changes when the facts do
     """
 
     checks: Sequence[Check]
@@ -54,25 +54,25 @@ class Rules:
     waivers: Sequence[WaiverRule]
     maintenance: Sequence[str]
     today: datetime.date
-    stamp: str
-    stamp_of_facts: str
+    findings_key: str
+    facts_key: str
 
     @classmethod
     def of(cls, record: Record) -> Rules:
         """Return the rules of a record. Raises FileError if its own checks or waivers are wrong."""
-        stamp_of_facts = cache_keys.stamp_of_facts(record)
-        confirmations = [(cache_keys.stamp_of_facts(round_record), round_record.run.lookup) for round_record in record.confirmation_rounds()]
-        key = stamp_of_facts, confirmations, to_json(record.run)
-        return record.memo("rules", key, lambda: cls._load(record, stamp_of_facts, confirmations))
+        facts_key = cache_keys.facts_key(record)
+        confirmations = [(cache_keys.facts_key(round_record), round_record.run.lookup) for round_record in record.confirmation_rounds()]
+        key = facts_key, confirmations, to_json(record.run)
+        return record.memo("rules", key, lambda: cls._load(record, facts_key, confirmations))
 
     @classmethod
-    def _load(cls, record: Record, stamp_of_facts: str, confirmations: object) -> Rules:
+    def _load(cls, record: Record, facts_key: str, confirmations: object) -> Rules:
         run = record.run
         limits = limits_of(record)
         today = day_of(record)
         maintenance = [*run.maintenance, *sorted(set(run.nova.disabled).intersection(record.hosts()))]
         inputs = (
-            stamp_of_facts,
+            facts_key,
             run.lookup,
             confirmations,
             [path.read_text("utf-8") for path in _check_files()],
@@ -93,8 +93,8 @@ class Rules:
             waivers=load_waivers(run.waivers),
             maintenance=maintenance,
             today=today,
-            stamp=cache_keys.stamp_of_findings(inputs),
-            stamp_of_facts=stamp_of_facts,
+            findings_key=cache_keys.findings_key(inputs),
+            facts_key=facts_key,
         )
 
     def is_in_maintenance(self, host: str) -> bool:

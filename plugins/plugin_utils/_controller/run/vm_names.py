@@ -11,7 +11,7 @@ from ....module_utils._host.evidence import Outputs
 from ....module_utils._host.facts import SUBSYSTEMS, build_subsystem
 from ..inventory.nova_vms import Server
 from ..model import Vm
-from ..record.cache import Derived
+from ..record.cache import Cache
 from ..record.manifest import Lookup
 from ..record.record import Record, to_json
 from ..topology.explain import names
@@ -44,9 +44,9 @@ def directory_of_lookup(lookup: Lookup) -> Directory:
 def directory_of(record: Record) -> Directory:
     """All names in a record. What was looked up comes first, because Nova's names are newer than libvirt's."""
     with record.files.holding("hosts"):
-        stamps = {host: stamp for host in record.hosts() if (stamp := record.stamp_beside(host, LIBVIRT_COMMAND))}
-        in_libvirt = record.memo("libvirt", stamps, lambda: list(_owners_in_libvirt(record, stamps)))
-    directory = record.memo("names", (stamps, to_json(record.run.lookup)), lambda: directory_of_lookup(record.run.lookup))
+        keys = {host: key for host in record.hosts() if (key := record.evidence_cache_key(host, LIBVIRT_COMMAND))}
+        in_libvirt = record.memo("libvirt", keys, lambda: list(_owners_in_libvirt(record, keys)))
+    directory = record.memo("names", (keys, to_json(record.run.lookup)), lambda: directory_of_lookup(record.run.lookup))
     directory.add(in_libvirt)
     return directory
 
@@ -72,9 +72,9 @@ def owner_of(server: Server) -> Owner:
     return Owner(server["id"], server["name"], server["project_id"], server["project"])
 
 
-def late_names(record: Record) -> Derived[list[Owner]]:
+def late_names(record: Record) -> Cache[list[Owner]]:
     """What Nova told after the diagnosis. It is kept apart from the manifest, so that it outdates no finding."""
-    return Derived(record, "names", list[Owner], stamp="")
+    return Cache(record, "names", list[Owner], key="")
 
 
 def with_late_names(vms: Iterable[Vm], record: Record) -> list[Vm]:

@@ -177,6 +177,6 @@ def value_text(value: object, path: str = "") -> str:
     return plain(term(value) if path == "state" else value) or t("word.none")
 
 
-def moment(stamp: object) -> str:
+def moment(timestamp: object) -> str:
     """An ISO 8601 time to the minute: "2026-11-22 03:14 UTC"."""
-    return re.sub(r"T(\d\d:\d\d)[\d:.]*(?:Z|\+00:00)$", r" \1 UTC", plain(stamp)) if stamp else t("word.unknown")
+    return re.sub(r"T(\d\d:\d\d)[\d:.]*(?:Z|\+00:00)$", r" \1 UTC", plain(timestamp)) if timestamp else t("word.unknown")

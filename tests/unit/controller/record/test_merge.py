@@ -203,12 +203,12 @@ def test_notes_about_a_record_have_no_escape_codes() -> None:
     assert errors.one_line("c1\x1b[2J\nis twice") == "c1?[2J is twice"
 
 
-def test_a_record_cannot_choose_the_stamp_of_its_findings(tmp_path) -> None:
-    stamps = set()
+def test_a_record_cannot_choose_the_cache_key_of_its_findings(tmp_path) -> None:
+    keys = set()
     record = made(tmp_path / "a", {"c1": ("complete", "one")})
     for _time in range(2):
         time.sleep(0.02)
         for file in (record.path / "hosts" / "c1").iterdir():
             os.utime(file, (0, 0))
-        stamps.add(record.stamp("c1"))
-    assert len(stamps) == 2
+        keys.add(record.cache_key("c1"))
+    assert len(keys) == 2
