@@ -22,7 +22,7 @@ from itertools import cycle, islice
 from pathlib import Path
 from typing import NamedTuple
 
-from reading import MEASURED_PYTHON, ROOT, cloud
+from nsdb_client import MEASURED_PYTHON, ROOT, cloud
 
 # isort: split
 import zookeeper_server
@@ -98,7 +98,7 @@ def main() -> int:
         # The other commit may read other fields.
         differing = [kind for kind in expected.listed if tree.nodes[kind] != expected.nodes[kind]]
         if tree.listed != expected.listed:
-            raise SystemExit(f"{label}: the number of nodes differs from the client's reading")
+            raise SystemExit(f"{label}: the number of nodes differs from the client's snapshot")
         ratio, in_history = cost.processor_s / client.processor_s, tree.history["zxid"] - tree.history["after"]
         print(f"{label:20}{cost.processor_s:5.1f} s {cost.peak_mb:4.0f} MB  {ratio:.2f} of the time, {in_history:,} zxids of history")
         print(f"{'':20}classes with other fields than the client's: {', '.join(differing) or 'none'}")

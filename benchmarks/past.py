@@ -37,7 +37,7 @@ sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "testbed")]
 
 from formats import nsdb, nsdb_legacy  # noqa: E402
 from formats.nsdb import Node  # noqa: E402
-from zookeeper_reading import Member, Reading, read, read_copy  # noqa: E402
+from nsdb_from_files import Member, NsdbSnapshot, read, read_copy  # noqa: E402
 from zookeeper_server import CREATE, DEBIAN_CLASSPATH, DELETE, EXISTS, SET_DATA, Session, Write, _packed, _sized  # noqa: E402
 
 KINDS = runpy.run_path(str(ROOT / "roles/topology/files/nsdb_kinds.py"))
@@ -277,17 +277,17 @@ class Trial:
         given = Counter(text_of(kind, node) for kind in self.writer.kinds for node in nodes.get(kind, ()))
         return sorted([f"{text} is lacking" for text in written - given] + [f"{text} is extra" for text in given - written])
 
-    def errors(self, reading: Reading, *times: int) -> list[str]:
+    def errors(self, nsdb: NsdbSnapshot, *times: int) -> list[str]:
         """Of the present, of these times and of the oldest. A session that ended between two multis may count from either."""
-        errors = ["a secret"] * (SECRET in reading.text + reading.refusal)
-        if reading.refusal:
+        errors = ["a secret"] * (SECRET in nsdb.text + nsdb.refusal)
+        if nsdb.refusal:
             return errors
-        errors += self.difference(reading.nodes, reading.zxid)
-        events = [event for event in self.events if event.zxid <= reading.zxid]
-        for time_ms in filter(None, (*times, reading.oldest_ms)):
-            if (nodes := reading.at(time_ms)) is not None:
+        errors += self.difference(nsdb.nodes, nsdb.zxid)
+        events = [event for event in self.events if event.zxid <= nsdb.zxid]
+        for time_ms in filter(None, (*times, nsdb.oldest_ms)):
+            if (nodes := nsdb.at(time_ms)) is not None:
                 first = max((event.zxid for event in events if event.time_ms and event.time_ms <= time_ms), default=0)
-                end = min((event.zxid for event in events if event.time_ms and event.zxid > first), default=reading.zxid + 1)
+                end = min((event.zxid for event in events if event.time_ms and event.zxid > first), default=nsdb.zxid + 1)
                 zxids = [first, *(event.zxid for event in events if first < event.zxid < end)]
                 errors += [f"at {time_ms} ({first:#x}): {one}" for one in min((self.difference(nodes, zxid) for zxid in zxids), key=len)]
         return errors
@@ -297,14 +297,14 @@ class Trial:
         start = max((zxid_in_name(file) for file in folder.glob("data/*/snapshot.*") if file.stat().st_mtime * 1000 <= time_ms), default=0)
         return {event.zxid for event in self.events if start < event.zxid <= zxid} <= set(logged_zxids(folder))
 
-    def note(self, subject: str, verdict: str, detail: str, reading: Reading, errors: list[str]) -> None:
+    def note(self, subject: str, verdict: str, detail: str, nsdb: NsdbSnapshot, errors: list[str]) -> None:
         verdict = "WRONG" if errors else verdict
         self.counts[f"{subject}: {verdict}"] += 1
-        outcome = reading.refusal or f"member {reading.host} at {reading.zxid:#x}, back to {reading.oldest_ms}"
+        outcome = nsdb.refusal or f"member {nsdb.host} at {nsdb.zxid:#x}, back to {nsdb.oldest_ms}"
         print(f"{self.counts.total()} {subject}: {verdict}; {detail}; {outcome}", *errors[:4], sep="\n    ", flush=True)
         if self.options.keep and verdict in ("WRONG", "refused within reach"):
             kept = shutil.copytree(self.servers[0].folder.parent, self.options.keep / str(self.counts.total()), dirs_exist_ok=True)
-            (kept / "reading").write_text(reading.text)
+            (kept / "topology.nsdb").write_text(nsdb.text)
             (kept / "events.json").write_text(json.dumps({"errors": errors, "events": self.events}))
 
     def some_time(self) -> int:
@@ -314,17 +314,17 @@ class Trial:
         times = [self.some_time()] if self.random.random() < 0.65 else []
         python, floor = self.random.choice([sys.executable, *self.options.python]), self.writer.last_zxid
         self.writer.bursts.release(5)
-        reading = read(self.members, times[0] / 1000 if times else None, python)
+        nsdb = read(self.members, times[0] / 1000 if times else None, python)
         self.events = self.writer.logged_events()
-        errors, detail = self.errors(reading, *times), f"{phase}, {times or 'now'}, {Path(python).name}"
-        if not reading.refusal and reading.is_confirmed and reading.zxid < floor:
+        errors, detail = self.errors(nsdb, *times), f"{phase}, {times or 'now'}, {Path(python).name}"
+        if not nsdb.refusal and nsdb.is_confirmed and nsdb.zxid < floor:
             errors.append(f"older than {floor:#x}, which was written before")
-        if reading.refusal or (times and reading.at(times[0]) is None):
+        if nsdb.refusal or (times and nsdb.at(times[0]) is None):
             able = [one.folder.name for one in self.servers if one.mode() and (not times or self.reaches(one.folder, times[0], floor))]
             verdict, detail = "refused within reach" if able else "refused out of reach", f"{detail}, in reach of {able}"
         else:
-            verdict = "equal" if reading.is_confirmed else "equal, unconfirmed"
-        self.note("reading", verdict, detail, reading, errors)
+            verdict = "equal" if nsdb.is_confirmed else "equal, unconfirmed"
+        self.note("read", verdict, detail, nsdb, errors)
 
     def phases(self) -> Iterator[str]:
         yield "young"
@@ -357,11 +357,11 @@ class Trial:
             client.multi([Write(SET_DATA, CLOCK)])
         wait_for(self.servers, to_serve=False)
         for detail in ("leader alone", "all dead")[not followers :]:
-            reading = read(self.members, time.time() - 3600)
-            errors = self.errors(reading, self.some_time())
-            if not reading.refusal and (reading.is_confirmed or reading.zxid < self.events[-1].zxid):
+            nsdb = read(self.members, time.time() - 3600)
+            errors = self.errors(nsdb, self.some_time())
+            if not nsdb.refusal and (nsdb.is_confirmed or nsdb.zxid < self.events[-1].zxid):
                 errors.append("confirmed, or not the furthest")
-            self.note("no quorum", "refused" if reading.refusal else "equal, unconfirmed", detail, reading, errors)
+            self.note("no quorum", "refused" if nsdb.refusal else "equal, unconfirmed", detail, nsdb, errors)
             leader.kill()
 
     def read_damaged(self, damage: str) -> None:
@@ -381,12 +381,12 @@ class Trial:
         if damage == "removed":
             file.unlink()
         committed = self.events[-1].zxid if self.random.random() < 0.7 else None
-        reading = read_copy(configure(copy, []), committed, time.time() - 3600, crossings)
-        errors = self.errors(reading, *(self.some_time() for _ in range(4)))
-        if not reading.refusal and reading.is_confirmed and reading.zxid != committed:
+        nsdb = read_copy(configure(copy, []), committed, time.time() - 3600, crossings)
+        errors = self.errors(nsdb, *(self.some_time() for _ in range(4)))
+        if not nsdb.refusal and nsdb.is_confirmed and nsdb.zxid != committed:
             errors.append("confirmed at another zxid")
-        verdict = "refused" if reading.refusal else "equal" if reading.zxid >= self.events[-1].zxid else "earlier, marked"
-        self.note("copy", verdict, f"{file.name} {damage} at {offset}, committed {committed}", reading, errors)
+        verdict = "refused" if nsdb.refusal else "equal" if nsdb.zxid >= self.events[-1].zxid else "earlier, marked"
+        self.note("copy", verdict, f"{file.name} {damage} at {offset}, committed {committed}", nsdb, errors)
         shutil.rmtree(copy)
 
     def run(self) -> None:
@@ -394,7 +394,7 @@ class Trial:
             writing = pool.submit(self.writer.run)
             try:
                 for number, phase in enumerate(self.phases()):
-                    for _ in range(number, self.options.readings, 5):
+                    for _ in range(number, self.options.reads, 5):
                         self.read_once(phase)
             finally:
                 self.writer.done.set()
@@ -405,7 +405,7 @@ class Trial:
             self.writer.logged_events()
         self.events = self.writer.logged_events()
         self.read_without_quorum()
-        for damage in ("cut", "zeroed", "holed", "flipped", "removed") * (self.options.readings // 10):
+        for damage in ("cut", "zeroed", "holed", "flipped", "removed") * (self.options.reads // 10):
             self.read_damaged(damage)
 
 
@@ -413,10 +413,10 @@ def main() -> bool:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--classpath", default=DEBIAN_CLASSPATH)
     parser.add_argument("--members", type=int, choices=(1, 3), default=1)
-    parser.add_argument("--readings", type=int, default=50)
+    parser.add_argument("--reads", type=int, default=50)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--port", type=int, default=21800, help="the first of nine")
-    parser.add_argument("--python", action="append", default=[], help="another interpreter, for some of the readings")
+    parser.add_argument("--python", action="append", default=[], help="another interpreter, for some of the reads")
     parser.add_argument("--legacy", action="store_true", help="write the tree of MidoNet 2015.06")
     parser.add_argument("--containers", action="store_true", help="also write container nodes, which 3.4 lacks")
     parser.add_argument("--gz", action="store_true", help="compress the snapshots, which 3.4 cannot")
@@ -436,8 +436,8 @@ def main() -> bool:
         trial.run()
     counts = trial.counts
     print(f"written: {dict(trial.writer.counts)}", *(f"{count:5} {name}" for name, count in sorted(counts.items())), sep="\n")
-    within_reach = options.readings - counts["reading: refused out of reach"]
-    return not any("WRONG" in name for name in counts) and counts["reading: refused within reach"] * 20 <= within_reach
+    within_reach = options.reads - counts["read: refused out of reach"]
+    return not any("WRONG" in name for name in counts) and counts["read: refused within reach"] * 20 <= within_reach
 
 
 if __name__ == "__main__":

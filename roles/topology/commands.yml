@@ -26,7 +26,7 @@ commands:
     label: the topology from ZooKeeper's files
     describes: >-
       The same from a ZooKeeper server's snapshot and transaction log, with the former value of what changed in the last hour. Needs
-      Python, and access to dataDir. A confirmed reading is kept as topology.nsdb.
+      Python, and access to dataDir. A confirmed topology snapshot is kept as topology.nsdb.
     groups: [zookeeper]
     cost: heavy
     # run/nsdb_files.py sets NSDB_REQUEST.

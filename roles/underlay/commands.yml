@@ -67,7 +67,7 @@ commands:
     redact: table
 
   - id: underlay.clock
-    label: the clock reading
+    label: the current time
     describes: The wall clock in seconds since the epoch, and the time zone.
     command: date '+%s %z %Z'
     priority: normal
@@ -123,7 +123,7 @@ commands:
     redact: table
 
   - id: underlay.resources
-    label: the reading of memory and sysctls
+    label: the sample of memory and sysctls
     describes: Memory, tracked connections, network sysctls, proxy ARP and bonds, and swap usage per process.
     script: resources.sh
     cap: 524288

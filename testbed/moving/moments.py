@@ -14,11 +14,11 @@ from typing import BinaryIO
 from moving.calls import Call, serving
 from moving.hosts import NSDB_COMMAND
 
-BEFORE_READING = "after round 1, before NSDB is read"
-WHILE_READING = "after the ports and chains were read, before the rules"
+BEFORE_SNAPSHOT = "after round 1, before NSDB is read"
+DURING_SNAPSHOT = "after the ports and chains were read, before the rules"
 # The reader makes further passes while it meets changes.
 WHILE_LISTING = tuple(f"in pass {number}, after the ports were listed, before the floating IPs" for number in (1, 2, 3, 4))
-AFTER_READING = "after NSDB was read, before any other call"
+AFTER_SNAPSHOT = "after NSDB was read, before any other call"
 BEFORE_ROUND_2 = "before any host's round 2"
 AFTER_ROUND_2 = "before the first call to a host that has answered round 2"
 
@@ -45,10 +45,10 @@ class Moments:
         """A listener for calls.received()."""
         with self._lock:
             if self._has_read:
-                self._reach(AFTER_READING)
+                self._reach(AFTER_SNAPSHOT)
             if NSDB_COMMAND in call.commands:
                 self._has_read = True
-                self._reach(BEFORE_READING)
+                self._reach(BEFORE_SNAPSHOT)
             if call.host in self._past_round_2:
                 self._reach(AFTER_ROUND_2)
             if call.round == 2:
@@ -67,7 +67,7 @@ class Moments:
         if operation == _GET_CHILDREN and b"/models/FloatingIp" in request:
             self._reach(next(self._listings, ""))
         if b"/models/Rule/" in request:
-            self._reach(WHILE_READING)
+            self._reach(DURING_SNAPSHOT)
 
     def _reach(self, moment: str) -> None:
         for action in self.waiting.pop(moment, []):

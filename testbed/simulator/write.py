@@ -423,7 +423,7 @@ def _nsdb(world: World, host: Host, api: Api) -> Said:
         return nsdb.unreachable(known)
     server = min(owners, key=lambda server: owners[server] == world.leader)
     mode = _mode(world, fleet.hosts[owners[server]])
-    return nsdb.reading(nsdb.tree(api.things, fleet.generation), server, mode)
+    return nsdb.snapshot(nsdb.tree(api.things, fleet.generation), server, mode)
 
 
 def _bgp(world: World, host: Host) -> Answers:

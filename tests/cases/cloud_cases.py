@@ -23,15 +23,15 @@ _NEUTRON_LISTS = ("networks", "subnets", "ports", "routers", "floating_ips", "se
 def write_record(case: Mapping[str, Any], path: Path) -> Record:
     midonet = listings(case)
     neutron = _neutron(midonet, case["neutron"]) if "neutron" in case else {}
-    return real_neutron.write_record(real_neutron.Cloud(midonet, neutron), path, reading(midonet))
+    return real_neutron.write_record(real_neutron.Cloud(midonet, neutron), path, snapshot(midonet))
 
 
-def reading(midonet: Listings) -> list[Output]:
+def snapshot(midonet: Listings) -> list[Output]:
     """A reading of the NSDB that is behind these answers. An address group whose list is not found does not exist."""
     gone = {path.split("/")[2] for path, body in midonet.items() if body == recorded_cloud.NOT_FOUND}
     found = {path: body for path, body in midonet.items() if body != recorded_cloud.NOT_FOUND}
     found["/ip_addr_groups"] = [group for group in found["/ip_addr_groups"] if group["id"] not in gone]
-    return recorded_cloud.reading_of(nsdb.tree(nsdb.things_of(found)))
+    return recorded_cloud.snapshot_of(nsdb.tree(nsdb.things_of(found)))
 
 
 def listings(case: Mapping[str, Any]) -> Listings:

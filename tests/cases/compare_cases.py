@@ -31,9 +31,9 @@ def cloud(*edits: Mapping[str, Any]) -> Topology:
             nodes[kind] = [node for node in nodes[kind] if not key.items() <= node.items()]
         for kind, node in edit["add"]:
             nodes[kind].append(node)
-    reading = json.loads(header)
-    reading["listed"] = {kind: len(nodes[kind]) for kind in reading["listed"]}
-    text = "".join(f"### {kind}\n{json.dumps(body)}\n" for kind, body in {"reading": reading, **nodes}.items())
+    summary = json.loads(header)
+    summary["listed"] = {kind: len(nodes[kind]) for kind in summary["listed"]}
+    text = "".join(f"### {kind}\n{json.dumps(body)}\n" for kind, body in {"reading": summary, **nodes}.items())
     return recorded_cloud.from_outputs([Output("topology.nsdb", state="ok", exit_code=0, stdout=text)])
 
 

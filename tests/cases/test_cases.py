@@ -307,7 +307,7 @@ def _wrong_words(expect: dict[str, Any], said: str) -> list[str]:
 def _traced(case: dict[str, Any]) -> list[str]:
     """What the virtual topology has to say in a trace."""
     asked = case["trace"]
-    topology = recorded_cloud.from_outputs(cloud_cases.reading(cloud_cases.listings(case)))
+    topology = recorded_cloud.from_outputs(cloud_cases.snapshot(cloud_cases.listings(case)))
     answer = real_neutron.ask(topology, asked["from"], asked["to"], asked["service"])
     said = f"{answer.summary}. {answer.round_trip.decision.fix if answer.round_trip.decision else ''}"
     wrong = _wrong_words(case["expect"], said)

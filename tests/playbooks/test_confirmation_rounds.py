@@ -14,8 +14,8 @@ NOT_YET = [no_tap(), NO_DOMAIN]
 GUARD = [{"hosts": "all", "gather_facts": False, "roles": [{"role": "midonet.diagnostics.vm", "vm_fail_on": "fail"}]}]
 
 
-def replay(ansible: AnsibleRunner, *readings: list[Edit], name: str = "nova-healthy") -> None:
-    record = record_with(ansible.path, *readings, name=name)
+def replay(ansible: AnsibleRunner, *snapshots: list[Edit], name: str = "nova-healthy") -> None:
+    record = record_with(ansible.path, *snapshots, name=name)
     groups = {"compute": ["compute1", "gw1"], "gateway": ["gw1"], "zookeeper": [READER], "api": [READER]}
     children = {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in groups.items()}
     variables = {"midonet_replay": str(record.path), "ansible_connection": "local"}

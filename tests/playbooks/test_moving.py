@@ -14,7 +14,7 @@ import zookeeper_server
 from moving import calls, changes, hosts, planted
 from moving.changes import advance
 from moving.cloud import Cloud
-from moving.moments import AFTER_READING, AFTER_ROUND_2, BEFORE_READING, BEFORE_ROUND_2, WHILE_LISTING, WHILE_READING, Moments
+from moving.moments import AFTER_SNAPSHOT, AFTER_ROUND_2, BEFORE_SNAPSHOT, BEFORE_ROUND_2, WHILE_LISTING, DURING_SNAPSHOT, Moments
 from simulator import generate, tenants
 
 from .runner import AnsibleRunner
@@ -84,20 +84,20 @@ def test_servers_that_change_after_their_hosts_have_answered(scene: Scene) -> No
     cloud = scene.cloud
     scene.plant("failed-migration", "new-vm-outside-datapath", "inactive-after-restart")
     for change in (changes.boot, changes.stop, changes.migrate):
-        scene.at(BEFORE_READING, change(cloud, cloud.take()))
+        scene.at(BEFORE_SNAPSHOT, change(cloud, cloud.take()))
     scene.assert_only_the_faults_are_causes()
 
 
 @pytest.mark.slow
-def test_multis_in_the_middle_of_the_reading(scene: Scene) -> None:
+def test_multis_in_the_middle_of_the_snapshot(scene: Scene) -> None:
     cloud = scene.cloud
     floating_ips_of = partial(tenants.floating_ips_of, cloud.fleet)
     scene.plant("new-floating-ip-without-nat", "wrong-rule-in-busy-group")
-    for moment in (WHILE_READING, *WHILE_LISTING):
+    for moment in (DURING_SNAPSHOT, *WHILE_LISTING):
         scene.at(moment, changes.toggle_floating_ip(cloud, cloud.take(floating_ips_of)))
         scene.at(moment, changes.toggle_floating_ip(cloud, cloud.take(lambda port: not floating_ips_of(port))))
         scene.at(moment, changes.boot(cloud, cloud.take()), to="scheduled")
-    scene.at(WHILE_READING, changes.open_and_close(cloud, cloud.take()), to="open")
+    scene.at(DURING_SNAPSHOT, changes.open_and_close(cloud, cloud.take()), to="open")
     scene.assert_only_the_faults_are_causes()
 
 
@@ -117,9 +117,9 @@ def test_a_cloud_that_changes_at_every_moment_is_healthy(scene: Scene) -> None:
     cloud = scene.cloud
     for change, stage in ((changes.boot, "bound"), (changes.migrate, "bound"), (changes.delete, "unbound")):
         steps = change(cloud, cloud.take())
-        scene.at(BEFORE_READING, steps, to=stage)
+        scene.at(BEFORE_SNAPSHOT, steps, to=stage)
         scene.at(BEFORE_ROUND_2, steps)
-    scene.at(AFTER_READING, changes.toggle_floating_ip(cloud, cloud.take()))
+    scene.at(AFTER_SNAPSHOT, changes.toggle_floating_ip(cloud, cloud.take()))
     scene.at(AFTER_ROUND_2, changes.migrate(cloud, cloud.take()))
     scene.at(AFTER_ROUND_2, changes.delete(cloud, cloud.take()))
     scene.assert_only_the_faults_are_causes()

@@ -23,7 +23,7 @@ ROLE = """
 """
 
 
-def reading(gateway_id: str) -> str:
+def snapshot(gateway_id: str) -> str:
     """A disabled router with a port on that gateway."""
     nodes = {
         "Router": [{"at": [ROUTER], "name": "only-in-nsdb", "port_ids": [PORT]}],
@@ -40,7 +40,7 @@ def cloud(tmp_path) -> tuple[str, ...]:
     """The arguments with which a run replays that cloud."""
     record = Record.open(shutil.copytree(ROOT / "tests/inventories/demo-healthy", tmp_path / "cloud"))
     record.add_evidence("api1", [Output(NSDB, state="failed", exit_code=69, stderr="no Python\n")])
-    record.add_evidence("zk1", [Output(NSDB, state="ok", exit_code=0, stdout=reading(facts_of(record, "gw1")["agent"]["host_id"]))])
+    record.add_evidence("zk1", [Output(NSDB, state="ok", exit_code=0, stdout=snapshot(facts_of(record, "gw1")["agent"]["host_id"]))])
     return ("-i", str(ROOT / "tests/inventories/demo"), "-e", f"midonet_replay={record.path}")
 
 

@@ -25,7 +25,7 @@ from simulator.printers import nsdb
 
 def read(tree: nsdb.Tree, names: Iterable[str] = ()) -> Topology:
     """The part for these names, or else the whole."""
-    stdout, stderr, exit_code = nsdb.reading(tree, names=names)
+    stdout, stderr, exit_code = nsdb.snapshot(tree, names=names)
     assert exit_code == 0, stderr
     return recorded_cloud.from_outputs(recorded_nsdb.redacted(Output("topology.nsdb", exit_code=0, stdout=stdout)))
 

@@ -88,7 +88,7 @@ def neutron_lists(listings: Listings) -> str:
     return program["listing"](SimpleNamespace(network=NeutronStandIn(listings)))
 
 
-def write_record(listings: Cloud, path: Path, reading: list[Output] | None = None, generation: str = "v5") -> Record:
+def write_record(listings: Cloud, path: Path, snapshot: list[Output] | None = None, generation: str = "v5") -> Record:
     """The topology is the API's, unless a reading of NSDB is given."""
     hosts = listings.midonet["/hosts"]
     groups = {host["name"]: ["gateway" if host["name"].startswith("gw") else "compute"] for host in hosts} | {"api1": ["api"]}
@@ -96,7 +96,7 @@ def write_record(listings: Cloud, path: Path, reading: list[Output] | None = Non
     for host in hosts:
         outputs = _host_outputs(listings, host["id"])
         record.write_answer(host["name"], groups[host["name"]], 1, "complete", "", outputs, generation=generation)
-    topology = reading or recorded_cloud.outputs_of(listings.midonet)
+    topology = snapshot or recorded_cloud.outputs_of(listings.midonet)
     record.write_answer("api1", ["api"], 1, "complete", "", topology, generation=generation)
     if not listings.neutron:
         return record

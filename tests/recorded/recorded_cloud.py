@@ -57,10 +57,10 @@ def outputs_of(bodies: Listings) -> list[Output]:
     return list(Pseudonymiser(b"key").scrub_all(outputs, COMMANDS, 30))
 
 
-def reading_of(tree: nsdb.Tree) -> list[Output]:
+def snapshot_of(tree: nsdb.Tree) -> list[Output]:
     """The redacted output of a host that read these nodes, a day after the last of them was written."""
     written_s = max(node["mtime"] for node in tree.values()) / 1000
-    text, complaint, code = nsdb.reading(tree, now_s=written_s + 86400)
+    text, complaint, code = nsdb.snapshot(tree, now_s=written_s + 86400)
     assert code == 0, complaint
     return list(Pseudonymiser(b"key").scrub_all([Output("topology.nsdb", exit_code=0, stdout=text)], COMMANDS, 30))
 

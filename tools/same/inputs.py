@@ -78,7 +78,7 @@ def _write_real_tree(name: str, target: Path) -> None:
         tree, cloud = recording["tree"], real_neutron.Cloud(recording["api"], {})
     else:
         tree, cloud = recording, real_neutron.cloud()
-    real_neutron.write_record(cloud, target, recorded_cloud.reading_of(tree), "legacy" if name.startswith("2015") else "v5")
+    real_neutron.write_record(cloud, target, recorded_cloud.snapshot_of(tree), "legacy" if name.startswith("2015") else "v5")
 
 
 def _unpack(archive: Path, target: Path) -> None:

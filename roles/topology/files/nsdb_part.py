@@ -29,8 +29,8 @@ def name_to_search(name):
     return address if place == "any" else place
 
 
-class PartReading(object):
-    """It has the methods of WholeReading, but another server must begin again."""
+class PartialSnapshot(object):
+    """It has the methods of FullSnapshot, but another server must begin again."""
 
     def __init__(self, journal, tree, names, with_copies):
         self.with_copies = with_copies

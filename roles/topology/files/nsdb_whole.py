@@ -74,7 +74,7 @@ def fingerprint(text):
     return hash(text) & 0xFFFFFFFF
 
 
-class WholeReading(object):
+class FullSnapshot(object):
     """It outlasts a connection, so another server can finish it."""
 
     def __init__(self, journal, tree):
@@ -122,9 +122,9 @@ class WholeReading(object):
                 self.list_related_tables(tree)
             self.read_nodes(tree)
             # Without a listing, even a pass that meets no write can come upon an earlier one, and lack the objects that it created.
-            is_snapshot = lists_all and tree.zookeeper.zxid == start_zxid
+            is_consistent_snapshot = lists_all and tree.zookeeper.zxid == start_zxid
             # The first pass cannot tell what was created after it had listed.
-            if is_snapshot or (number and not self.changing):
+            if is_consistent_snapshot or (number and not self.changing):
                 self.changing = set()
                 return
             self.overlaps_writes = self.overlaps_writes or bool(self.changing)

@@ -26,10 +26,10 @@ import sys
 import time
 
 from nsdb_output import INCOMPLETE, NEEDS_MORE_TIME, Journal, give_up
-from nsdb_part import PartReading
+from nsdb_part import PartialSnapshot
 from nsdb_servers import by_preference, why_unfit
 from nsdb_tree import Tree
-from nsdb_whole import NeedsMoreTime, WholeReading
+from nsdb_whole import NeedsMoreTime, FullSnapshot
 from zookeeper_client import ZooKeeper, setting
 from zookeeper_config import ONLY_TLS, own_config
 
@@ -46,29 +46,29 @@ class Reader(object):
         self.names = names
         self.with_copies = with_copies
         self.journal = Journal()
-        self.reading = None
+        self.snapshot = None
 
     def read_from(self, server):
         """Raises EnvironmentError or struct.error if the server fails, and ValueError if another would not help."""
         with contextlib.closing(ZooKeeper(server.address, self.deadline)) as zookeeper:
             tree = Tree(zookeeper, self.generation)
             self.generation = tree.generation
-            self.reading = self.reading_for(tree)
+            self.snapshot = self.snapshot_for(tree)
             # If the output is cut, this first header shows how much is missing.
-            self.journal.add_header(server, tree, self.reading.summary())
+            self.journal.add_header(server, tree, self.snapshot.summary())
             try:
-                self.reading.read(tree)
+                self.snapshot.read(tree)
                 self.journal.add_changes(tree)
             finally:
-                self.journal.add_header(server, tree, self.reading.summary())
+                self.journal.add_header(server, tree, self.snapshot.summary())
 
-    def reading_for(self, tree):
+    def snapshot_for(self, tree):
         """The reading that this server begins or goes on with."""
         if not self.names or tree.generation != "v5":
-            return self.reading or WholeReading(self.journal, tree)
-        if self.reading:
-            self.reading.withdraw()
-        return PartReading(self.journal, tree, self.names, self.with_copies)
+            return self.snapshot or FullSnapshot(self.journal, tree)
+        if self.snapshot:
+            self.snapshot.withdraw()
+        return PartialSnapshot(self.journal, tree, self.names, self.with_copies)
 
 
 def main(seconds, own_server="", generation="-", *question):

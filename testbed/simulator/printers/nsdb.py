@@ -55,7 +55,7 @@ def tree(things: Mapping[str, Any], generation: str = "v5") -> Tree:
     return {path: {"base64": base64.b64encode(node.data).decode(), **written} for path, node in nodes.items()}
 
 
-def reading(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = ()) -> Said:
+def snapshot(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = ()) -> Said:
     """Standard output, standard error and exit code of the reader, before any redaction. With names, it reads only their part."""
     with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()) as complaint:
         code = _run_reader(_Session(nodes), server, mode, now_s, names)

@@ -20,7 +20,7 @@ from pathlib import Path
 
 import pytest
 from moving import calls
-from moving.moments import BEFORE_READING, BEFORE_ROUND_2, Moments
+from moving.moments import BEFORE_SNAPSHOT, BEFORE_ROUND_2, Moments
 
 ROOT = Path(__file__).resolve().parents[3]
 # A name of its own: other labs of this machine are left alone.
@@ -92,8 +92,8 @@ def test_vms_that_change_during_a_run_are_no_cause_but_one_outside_the_datapath_
     on_host("compute2", "/opt/lab/vm boot 103; /opt/lab/vm boot 104; /opt/lab/plug out tap00000104-00")
     moments = Moments()
     for moment, host, line in (
-        (BEFORE_READING, "compute1", "/opt/lab/vm boot 105; /opt/lab/vm stop 101"),
-        (BEFORE_READING, "compute2", "/opt/lab/vm arrive 102; /opt/lab/vm delete 103"),
+        (BEFORE_SNAPSHOT, "compute1", "/opt/lab/vm boot 105; /opt/lab/vm stop 101"),
+        (BEFORE_SNAPSHOT, "compute2", "/opt/lab/vm arrive 102; /opt/lab/vm delete 103"),
         (BEFORE_ROUND_2, "compute1", "/opt/lab/vm leave 102"),
         (BEFORE_ROUND_2, "api1", "/opt/lab/nsdb groups 10.0.0.105 in:tcp/22 out:any; /opt/lab/nsdb unfloat 10.0.0.102"),
     ):

@@ -64,8 +64,8 @@ def test_fields_and_defaults(write):
 
 
 def test_select(write):
-    reading, changing = load_commands([write(GOOD)])
-    assert select([reading, changing], ["gateway"], params={"servers": ["a"]}) == [reading]
+    read_only, changing = load_commands([write(GOOD)])
+    assert select([read_only, changing], ["gateway"], params={"servers": ["a"]}) == [read_only]
     items = load_commands([write(GOOD.replace("effect: changes", "effect: reads"))])
 
     def names(*arguments, **more):

@@ -60,13 +60,13 @@ CASES = {
     "a port fails in the last round of a quiet cloud": ([TORN, WRONG_NAT], [], [], [UNBOUND], "incomplete"),
     "VMs keep stopping after their host's output": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE], "healthy"),
     "host and NSDB agree that it is cut off": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE, edits.OUT_OF_DATAPATH], "incomplete"),
-    "a torn reading": ([TORN, WRONG_NAT], [], "healthy"),
+    "a torn snapshot": ([TORN, WRONG_NAT], [], "healthy"),
     "a wrong NAT rule in a busy cloud": ([TORN, WRONG_NAT], [TORN, WRONG_NAT], "topology.translation"),
-    "a gap that the next reading fills": (GAP, [], "healthy"),
-    "two readings have a gap each": (GAP, GAP, [], "healthy"),
+    "a gap that the next snapshot fills": (GAP, [], "healthy"),
+    "two snapshots have a gap each": (GAP, GAP, [], "healthy"),
     "a table was newer than the ports": ([TORN, ENTRY_WITHOUT_PORT], [], "healthy"),
     "a fault behind a gap": (GAP, [WRONG_NAT], [WRONG_NAT], "topology.translation"),
-    "a reading with a gap clears nothing": ([TORN, WRONG_NAT], GAP, "incomplete"),
+    "a snapshot with a gap clears nothing": ([TORN, WRONG_NAT], GAP, "incomplete"),
     "packets were misled while the cloud changed": ([MISLED], [], "healthy"),
     "misled packets pause in a still cloud": ([MISLED], [LONG_STILL], "overlay.tunnel.destination"),
     "Neutron was ahead": ([OTHER_MAC], [], "healthy"),
@@ -77,7 +77,7 @@ CASES = {
     "Nova migrates it": ([ON_GW1], [ON_GW1, written(20), in_nova("MIGRATING", "migrating")], "healthy"),
     "Nova's updates do not hide a long copy": ([ON_GW1], *[[ON_GW1, written(400), in_nova("MIGRATING", "migrating")]] * 2, "vm.transit"),
     "a failed migration": ([UNBOUND], [UNBOUND, in_nova("ACTIVE")], "topology.port.bound"),
-    "a snapshot excuses nothing": ([UNBOUND], [UNBOUND, in_nova("ACTIVE", "image_uploading")], "topology.port.bound"),
+    "a VM snapshot excuses nothing": ([UNBOUND], [UNBOUND, in_nova("ACTIVE", "image_uploading")], "topology.port.bound"),
     "a tap waits for its guest": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(100)], "healthy"),
     "its guest never came": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
     "a new guest has crashed": ([edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
@@ -106,8 +106,8 @@ def next_round_of(record: Record):
 
 @pytest.mark.parametrize("name", CASES)
 def test_what_counts(name, tmp_path):
-    *readings, expected = CASES[name]
-    assert result_of(record_with(tmp_path, *readings)) == expected
+    *snapshots, expected = CASES[name]
+    assert result_of(record_with(tmp_path, *snapshots)) == expected
 
 
 @pytest.mark.parametrize(

@@ -91,8 +91,8 @@ def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, word
     [redacted] = redact(answer, common.commands(), HostOptions(host_deadline=600)).outputs
     assert words in (redacted.stdout or redacted.stderr)
     assert TOKEN not in repr(output)
-    reading = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
-    [listing] = recorded_cloud.from_outputs([reading, redacted]).neutron_answers
+    snapshot = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
+    [listing] = recorded_cloud.from_outputs([snapshot, redacted]).neutron_answers
     assert listing.is_outage == (failing == "/v2.0/ports")
 
 

@@ -48,7 +48,7 @@ def run_round(record: Record, confirmation: Confirmation, world: simulate.World,
     reader = record.hosts_in("api")[0]
     hosts = {host: record.planned(host) for host in (*plan.hosts, reader)}
     round_record = Record.create(record.path / "looks" / str(confirmation.rounds_done + 1), {"hosts": hosts})
-    text = nsdb.reading(nsdb.tree(topology.api(world).things), names=plan.part)[0]
+    text = nsdb.snapshot(nsdb.tree(topology.api(world).things), names=plan.part)[0]
     round_record.write_answer(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
     for host, (outputs, _of_round_2) in write.answers(world, tries_nsdb=False):
         if host in plan.hosts:

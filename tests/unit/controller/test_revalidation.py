@@ -150,8 +150,8 @@ CONFIRMATION_CASES = {
 
 @pytest.mark.parametrize("name", CONFIRMATION_CASES)
 def test_a_disagreement_counts_only_if_it_stays(name, tmp_path):
-    *readings, outcome = CONFIRMATION_CASES[name]
-    diagnosis = pipeline.diagnose(record_with(tmp_path, *readings, name=STALE))
+    *snapshots, outcome = CONFIRMATION_CASES[name]
+    diagnosis = pipeline.diagnose(record_with(tmp_path, *snapshots, name=STALE))
     assert (diagnosis["verdict"]["outcome"], diagnosis["tool_errors"]) == (outcome, [])
 
 

@@ -62,7 +62,7 @@ def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, sc
 
 
 @pytest.mark.parametrize(
-    ("readings", "order", "result"),
+    ("snapshots", "order", "result"),
     [
         ([[edits.OUT_OF_DATAPATH]] * 2, "confirming found verifying", "overlay.datapath.bound_ports"),
         ([[edits.OUT_OF_DATAPATH]], "found verifying", "overlay.datapath.bound_ports"),
@@ -72,8 +72,8 @@ def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, sc
         ([[*NOT_YET, TORN, WRONG_NAT], []], "confirming verifying verifying", "healthy"),
     ],
 )
-def test_a_vm_is_looked_at_before_the_intents_and_the_verdict_waits_for_them(readings, order, result, tmp_path, screen):
-    assert result_of(run_live(record_with(tmp_path, *readings), screen)) == result
+def test_a_vm_is_looked_at_before_the_intents_and_the_verdict_waits_for_them(snapshots, order, result, tmp_path, screen):
+    assert result_of(run_live(record_with(tmp_path, *snapshots), screen)) == result
     assert first_words(screen) == order
 
 

@@ -58,7 +58,7 @@ def answers(generation: Generation, from_nsdb: bool) -> dict[str, str]:
     api = Api(generation, things.of(load("demo", generation).topology(), State(generation)))
     asked = {"api.http": servers.api_http(True, generation)[0]}
     if from_nsdb:
-        return asked | {"topology.rest": rest.brief_lists(api), "topology.nsdb": nsdb.reading(nsdb.tree(api.things, generation))[0]}
+        return asked | {"topology.rest": rest.brief_lists(api), "topology.nsdb": nsdb.snapshot(nsdb.tree(api.things, generation))[0]}
     return asked | {
         "topology.rest": rest.lists(api),
         "topology.host_bindings": rest.host_bindings(api),

@@ -73,7 +73,7 @@ class PathFlows(TypedDict):
     """Flows between two virtual machines, in both directions."""
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
-    window: Annotated[list[float], "Times of the two readings of the counters by the host's clock, in seconds since 1970."]
+    window: Annotated[list[float], "Times of the two samples of the counters by the host's clock, in seconds since 1970."]
     counters: Annotated[list[Counters], "Packet counters of the interfaces."]
     flows: Annotated[list[PathFlow] | None, "Flows between the VMs, in both directions; null if they could not be read."]
     unread: Annotated[str, "Why the flows could not be read; empty if they were, or were left alone."]
@@ -148,13 +148,13 @@ def build(evidence: Evidence) -> PathFlows:
 # Counters and totals
 
 
-def _counters_only(readings: list[Section]) -> PathFlows:
-    headers = [_COUNTERS_HEADER.match(reading.name) for reading in readings]
+def _counters_only(samples: list[Section]) -> PathFlows:
+    headers = [_COUNTERS_HEADER.match(sample.name) for sample in samples]
     window = [float(header[1]) for header in headers if header]
     return PathFlows(
         seconds=round(window[1] - window[0], 3) if len(window) == 2 else 0.0,
         window=window,
-        counters=_counter_growth(*readings) if len(readings) == 2 else [],
+        counters=_counter_growth(*samples) if len(samples) == 2 else [],
         flows=None,
         unread="",
         ports=[],
@@ -174,10 +174,10 @@ def _counter_growth(first: Section, second: Section) -> list[Counters]:
     return counters
 
 
-def _counters_by_link(reading: str) -> dict[str, dict[str, int]]:
+def _counters_by_link(sample: str) -> dict[str, dict[str, int]]:
     """The counters by interface and name. Lines with the same interface and counter are added up."""
     links: dict[str, dict[str, int]] = {}
-    for link, name, count in _COUNTER_LINE.findall(reading):
+    for link, name, count in _COUNTER_LINE.findall(sample):
         counters = links.setdefault(link, dict.fromkeys(_COUNTER_NAMES, 0))
         counters[name] += int(count)
     return links

@@ -33,7 +33,7 @@ LAST_WRITE = re.compile(r"### modified ([0-9]{1,12}), last entry ([0-9]{1,2}):([
 # A time of day cannot tell UTC-11 from UTC+13, so the less populous zones at the date line are left out.
 _UTC_OFFSETS_S = [int(hours * _HOUR_S) for hours in (*range(-10, 14), -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 9.5, 10.5)]
 _WRITE_DELAY_S = 10  # between an entry's timestamp and the modification of its file
-_READING_TIME_S = 60  # the clock is read before the log, so an entry can appear to be this far in the future
+_COLLECTION_TIME_S = 60  # the clock is read before the log, so an entry can appear to be this far in the future
 
 
 class Now(NamedTuple):
@@ -107,7 +107,7 @@ def estimate_utc_offset_s(newest_s: float, modified_s: int | None, clock: Now, h
 
 def is_in_future(time_s: float | None, clock: Now | None) -> bool:
     """Tell whether a time is later than the reading of the log."""
-    return time_s is not None and clock is not None and time_s > clock.epoch_s + _READING_TIME_S
+    return time_s is not None and clock is not None and time_s > clock.epoch_s + _COLLECTION_TIME_S
 
 
 def hour_of_day(hour: int, am_or_pm: str) -> int:

@@ -163,27 +163,27 @@ _SOURCE_STATES: dict[str, SourceState] = {
 @subsystem("clock", [_DATE, _TIME_DAEMON])
 def build(evidence: Evidence) -> Clock:
     """Combine `date`, the time daemon and the controller's own measurement. Any one of them is enough."""
-    reading = evidence.read_optional(_DATE, parse_date, empty_is_known=False)
+    wall_clock = evidence.read_optional(_DATE, parse_date, empty_is_known=False)
     try:
         status, listed_sources = _ask_daemons(evidence)
     except Missing as missing:
         evidence.note_gap(str(missing))
         status, listed_sources = blank(SyncStatus), None
     measured: Mapping[str, Any] = evidence.host.get("clock") or {}
-    if reading is None and status["synced"] is None and measured.get("skew_s") is None:
+    if wall_clock is None and status["synced"] is None and measured.get("skew_s") is None:
         raise Missing(evidence.describe_gaps() or "no command reported the time")
-    reading = reading or blank(WallClock)
+    wall_clock = wall_clock or blank(WallClock)
     sources = convert_each(_source, listed_sources)
     # A conflict only counts if it stops the daemon from selecting a source.
     disagreeing = _falsetickers(sources) if status["synced"] is False else []
     return Clock(
-        **reading,
+        **wall_clock,
         **status,
         daemon_stopped=status["daemon"] is None and not status["synced"] and _runs_no_daemon(evidence),
         sources=sources,
         disagreeing=None if sources is None else [source["name"] for source in disagreeing],
         disagree_s=_spread_s(disagreeing),
-        skew_s=_skew_s(evidence, measured.get("skew_s"), reading["epoch_s"]),
+        skew_s=_skew_s(evidence, measured.get("skew_s"), wall_clock["epoch_s"]),
         skew_error_s=measured.get("skew_error_s"),
     )
 

@@ -113,15 +113,15 @@ def parse_ip_route(text: str) -> Parsed[list[ListedRoute]]:
         words = line.text.split()
         if line.text[0].isspace() and words[0] in _DETAILS:
             continue
-        reading = table.add(words)
-        if reading.route is None:
+        parsed = table.add(words)
+        if parsed.route is None:
             scan.reject(line)
-        elif reading.unknown_word is not None:
-            scan.reject(line, column=line.text.index(reading.unknown_word) + 1)
+        elif parsed.unknown_word is not None:
+            scan.reject(line, column=line.text.index(parsed.unknown_word) + 1)
     return scan.result(table.routes, understood=bool(table.routes))
 
 
-class _Reading(NamedTuple):
+class _ParsedRoute(NamedTuple):
     """The route on a line, or None if the line is invalid, and the first word that is not known."""
 
     route: ListedRoute | None
@@ -136,37 +136,37 @@ class _Table:
         self._parent: ListedRoute | None = None  # the route that "nexthop" lines belong to
         self._has_next_hops = False
 
-    def add(self, words: list[str]) -> _Reading:
+    def add(self, words: list[str]) -> _ParsedRoute:
         """Add the route or next hop on one line."""
         if words[0] == "nexthop":
             return self._add_next_hop(words[1:])
-        reading = _read_route(words)
-        self._parent = reading.route
+        parsed = _read_route(words)
+        self._parent = parsed.route
         self._has_next_hops = False
-        if reading.route is not None:
-            self.routes.append(reading.route)
-        return reading
+        if parsed.route is not None:
+            self.routes.append(parsed.route)
+        return parsed
 
-    def _add_next_hop(self, words: list[str]) -> _Reading:
+    def _add_next_hop(self, words: list[str]) -> _ParsedRoute:
         if self._parent is None:
-            return _Reading(None)
-        reading = _read_attributes({**self._parent, "multipath": True}, words)
-        if reading.route is not None:
+            return _ParsedRoute(None)
+        parsed = _read_attributes({**self._parent, "multipath": True}, words)
+        if parsed.route is not None:
             if not self._has_next_hops:
                 # The route's own line has no gateway and no interface: its next hops stand for it.
                 self.routes.pop()
-            self.routes.append(reading.route)
+            self.routes.append(parsed.route)
         self._has_next_hops = True
-        return reading
+        return parsed
 
 
-def _read_route(words: list[str]) -> _Reading:
+def _read_route(words: list[str]) -> _ParsedRoute:
     route_type = "unicast"
     if words[0] in _TYPES:
         route_type, *words = words
     destination = _destination(words[0]) if words else None
     if destination is None:
-        return _Reading(None)
+        return _ParsedRoute(None)
     return _read_attributes(_new_route(destination, route_type), words[1:])
 
 
@@ -187,7 +187,7 @@ def _destination(word: str) -> str | None:
     return f"{word}/{host_length}"
 
 
-def _read_attributes(route: ListedRoute, words: list[str]) -> _Reading:
+def _read_attributes(route: ListedRoute, words: list[str]) -> _ParsedRoute:
     """Fill in a route from words like "via 10.0.0.1 dev eth0 metric 100"."""
     values: dict[str, str] = {}
     unknown_word: str | None = None
@@ -208,14 +208,14 @@ def _read_attributes(route: ListedRoute, words: list[str]) -> _Reading:
         elif values or route["linkdown"] or route["dead"]:
             unknown_word = unknown_word or word
         else:
-            return _Reading(None)
+            return _ParsedRoute(None)
     route["gateway"] = values.get("via", route["gateway"])
     route["link"] = values.get("dev", route["link"])
     route["source"] = values.get("src", route["source"])
     route["table"] = values.get("table", route["table"])
     if "metric" in values:
         route["metric"] = maybe_integer(values["metric"])
-    return _Reading(route, unknown_word)
+    return _ParsedRoute(route, unknown_word)
 
 
 def _skip_encapsulation(words: list[str], index: int) -> int:

@@ -121,22 +121,22 @@ def _evaluate_zookeeper(_name: str, runs: Sequence[Run]) -> _SeriesStates:
 
 def _evaluate_links(_name: str, runs: Sequence[Run]) -> _SeriesStates:
     """One series per interface, from words LINK=CARRIER/CARRIER_CHANGES. A changed count reveals a flap between two samples."""
-    readings: dict[str, list[Run]] = {}
+    spans: dict[str, list[Run]] = {}
     last_value: dict[str, str] = {}
     for run in runs:
         for link, value in _pairs(run):
             has_carrier = value.startswith("1/")
             earlier = last_value.get(link, value)
             flapped_unseen = has_carrier and earlier.startswith("1/") and earlier != value
-            readings.setdefault(link, []).extend(_readings(run, has_carrier, flapped_unseen))
+            spans.setdefault(link, []).extend(_state_spans(run, has_carrier, flapped_unseen))
             last_value[link] = value
-    for link in sorted(readings):
-        yield "link", link, readings[link]
+    for link in sorted(spans):
+        yield "link", link, spans[link]
 
 
 def _evaluate_sessions(_name: str, runs: Sequence[Run]) -> _SeriesStates:
     """One series for the connection to ZooKeeper. It is up while any connection lasts, so short-lived clients do not disturb it."""
-    yield "session", "", _connection_readings(runs, None)
+    yield "session", "", _connection_spans(runs, None)
 
 
 def _evaluate_bgp(_name: str, runs: Sequence[Run]) -> _SeriesStates:
@@ -146,22 +146,22 @@ def _evaluate_bgp(_name: str, runs: Sequence[Run]) -> _SeriesStates:
         for connection in _pairs(run):
             sightings[connection] = sightings.get(connection, 0) + run.samples
     for peer in sorted({address for (address, _port), samples in sightings.items() if samples > 1}):
-        yield "bgp", peer, _connection_readings(runs, peer)
+        yield "bgp", peer, _connection_spans(runs, peer)
 
 
-def _connection_readings(runs: Sequence[Run], peer: str | None) -> list[Run]:
+def _connection_spans(runs: Sequence[Run], peer: str | None) -> list[Run]:
     """Readings that are down without a connection, or when all connections were replaced. peer: the remote address, or None for any."""
-    readings: list[Run] = []
+    spans: list[Run] = []
     earlier: frozenset[tuple[str, str]] = frozenset()
     for run in runs:
         connections = frozenset(pair for pair in _pairs(run) if peer in (None, pair[0]))
         was_replaced = bool(earlier) and earlier.isdisjoint(connections)
-        readings += _readings(run, bool(connections), was_replaced)
+        spans += _state_spans(run, bool(connections), was_replaced)
         earlier = connections
-    return readings
+    return spans
 
 
-def _readings(run: Run, is_up: bool, was_interrupted: bool) -> list[Run]:
+def _state_spans(run: Run, is_up: bool, was_interrupted: bool) -> list[Run]:
     """A run as readings. An interruption that began and ended since the last sample counts as one bad sample without a duration."""
     if not is_up:
         return [run._replace(value="down")]
@@ -188,25 +188,25 @@ _EVALUATORS = {
 }
 
 
-def _series(kind: str, name: str, readings: Sequence[Run], skew_s: float) -> Series:
+def _series(kind: str, name: str, spans: Sequence[Run], skew_s: float) -> Series:
     """Merge consecutive bad readings into episodes, and convert times to the controller's clock."""
-    known = [reading for reading in readings if reading.value != "unknown"]
+    known = [span for span in spans if span.value != "unknown"]
     episodes: list[Episode] = []
     was_bad = False
-    for reading in known:
-        is_bad = reading.value != "up"
+    for span in known:
+        is_bad = span.value != "up"
         if is_bad and not was_bad:
-            episodes.append(Episode(start_s=round(reading.start - skew_s, 2), end_s=0, samples=0, state=reading.value))
+            episodes.append(Episode(start_s=round(span.start - skew_s, 2), end_s=0, samples=0, state=span.value))
         if is_bad:
-            episodes[-1]["end_s"] = round(reading.end - skew_s, 2)
-            episodes[-1]["samples"] += reading.samples
+            episodes[-1]["end_s"] = round(span.end - skew_s, 2)
+            episodes[-1]["samples"] += span.samples
         was_bad = is_bad
     return Series(
         kind=kind,
         name=name,
-        start_s=round(readings[0].start - skew_s, 2),
-        end_s=round(readings[-1].end - skew_s, 2),
-        samples=sum(reading.samples for reading in known),
+        start_s=round(spans[0].start - skew_s, 2),
+        end_s=round(spans[-1].end - skew_s, 2),
+        samples=sum(span.samples for span in known),
         bad_samples=sum(episode["samples"] for episode in episodes),
         episodes=episodes,
     )

@@ -167,7 +167,7 @@ class ActionModule(FleetAction):
         answer = replace(answer, skipped=(*answer.skipped, *skipped))
         try:
             if job.replaces_earlier:
-                self._record.forget_answer(host.name, keep=readers.READING)
+                self._record.forget_answer(host.name, keep=readers.SNAPSHOT_COMMANDS)
             host.save(self._record, job.number, answer)
         except RecordError as error:
             return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))

@@ -51,9 +51,9 @@ def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callabl
     reader = next(command for command in commands if command.id == count.item)
     patient = replace(reader, timeout_s=reader.timeout_s + more_s, cap_bytes=reader.cap_bytes + more_bytes)
     with _showing_progress(objects, say):
-        reading = call([patient], deadline_s + more_s)
+        retry = call([patient], deadline_s + more_s)
     others = [output for output in answer.outputs if output is not count]
-    return replace(answer if reading.complete else reading, outputs=[*others, *_unpacked(reading).outputs])
+    return replace(answer if retry.complete else retry, outputs=[*others, *_unpacked(retry).outputs])
 
 
 def time_to_redact_s(outputs: Iterable[Output], deadline_s: float) -> float:

@@ -51,14 +51,14 @@ class TopologyReader:
                 case _:
                     self._read_files(host, source, progress)
             if replayed:
-                self._replay_beside_reading(host, progress)
+                self._replay_beside_snapshot(host, progress)
 
         if progress.reader and (lists := listing.take()):
             record.add_evidence(progress.reader, [lists])
             progress.reading_s += lists.duration_ms / 1000
         progress.save(record)
 
-    def _replay_beside_reading(self, host: TaskHost, progress: readers.Progress) -> None:
+    def _replay_beside_snapshot(self, host: TaskHost, progress: readers.Progress) -> None:
         """Take over Neutron's lists, which are kept with the reader, and a reading without a quorum."""
         record = self._record
         progress.is_replayed = True
@@ -126,7 +126,7 @@ class TopologyReader:
         if host.options.replay:
             answer = host.run(as_client)
             if any("history" in nsdb_journal.header_of(output) for output in answer.outputs):
-                self._keep_reading(host, source, answer, progress)
+                self._store_snapshot(host, source, answer, progress)
         elif source == "root":
             for output in host.run([preceded_by("nsdb_question=+root", as_client[0])]).outputs:
                 progress.ensemble.add_root(output)
@@ -145,8 +145,8 @@ class TopologyReader:
         elif accepts == "unconfirmed":
             host.add_to_round_1(self._record, answer)
         else:
-            self._keep_reading(host, accepts, replace(answer, outputs=(replace(output, item=readers.NSDB_COMMAND),)), progress)
+            self._store_snapshot(host, accepts, replace(answer, outputs=(replace(output, item=readers.NSDB_COMMAND),)), progress)
 
-    def _keep_reading(self, host: TaskHost, source: readers.Source, answer: HostAnswer, progress: readers.Progress) -> None:
+    def _store_snapshot(self, host: TaskHost, source: readers.Source, answer: HostAnswer, progress: readers.Progress) -> None:
         progress.add(host.name, "nsdb", host.add_to_round_1(self._record, answer), succeeded=True)
         progress.of_files = readers.Attempt(host=host.name, source=source)

@@ -33,7 +33,7 @@ NSDB_COMMAND = "topology.nsdb"
 FILES_COMMAND = "topology.nsdb_files"
 NEUTRON_COMMAND = "topology.neutron"
 # Neutron's lists can only be compared with the topology that was read right after them.
-READING = (NSDB_COMMAND, FILES_COMMAND, NEUTRON_COMMAND)
+SNAPSHOT_COMMANDS = (NSDB_COMMAND, FILES_COMMAND, NEUTRON_COMMAND)
 # Every API host runs a brief form of this in round 1, which tests the API itself.
 LISTING_COMMAND = "topology.rest"
 API_LISTS = ("api.http", LISTING_COMMAND)
@@ -131,7 +131,7 @@ def plan(record: Record, available: Collection[str], asked_again: Collection[str
     api_readers = [attempt["host"] for attempt in attempts if attempt["source"] == "api"]
     progress = Progress(wants_neutron=wants_neutron(record), ensemble=Ensemble(len(record.hosts_in("zookeeper"))))
     if asked_again is not None and attempts:
-        _forget_reading(record, (*READING, *API_DETAILS) if api_readers else READING)
+        _forget_snapshot(record, (*SNAPSHOT_COMMANDS, *API_DETAILS) if api_readers else SNAPSHOT_COMMANDS)
         progress.outdated = [host for host in api_readers if host not in asked_again]
     progress.save(record)
     return attempts
@@ -197,7 +197,7 @@ def _in_turn(candidates: Mapping[str, list[str]]) -> list[str]:
     return list(dict.fromkeys(hosts))
 
 
-def _forget_reading(record: Record, command_ids: Collection[str]) -> None:
+def _forget_snapshot(record: Record, command_ids: Collection[str]) -> None:
     """Drop an earlier reading, which would otherwise be preferred to a new one from another host."""
     for host in record.hosts():
         record.forget_outputs(host, command_ids)

@@ -35,11 +35,11 @@ def find(facts: LoadedFacts, name: str, uuid: str) -> tuple[str, list[Request]]:
         for fault, fix in faults:
             if offer.command in fix:
                 return fault, offer.requests
-    _require_whole_reading(facts.record, fleet)
+    _require_complete_snapshot(facts.record, fleet)
     return "", []
 
 
-def _require_whole_reading(record: Record, fleet: FleetFacts) -> None:
+def _require_complete_snapshot(record: Record, fleet: FleetFacts) -> None:
     gaps = [one.reason for one in (fleet["topology_coverage"], *fleet["neutron_differences"]) if one and one.reason]
     gaps += [f"{host} did not answer" for host in record.hosts_in("compute") if record.failed_to_answer(host)]
     if gaps:

@@ -120,7 +120,7 @@ progress:
   error: "{n:check} crashed"
   pass: "{n} passed"
   nothing: nothing to check
-  confirming: ["{n:difference} between readings; asking NSDB and {hosts} again", "{n:difference} between readings; asking NSDB again"]
+  confirming: ["{n:difference} between sources; asking NSDB and {hosts} again", "{n:difference} between sources; asking NSDB again"]
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
   looking_up: looking up {names}
@@ -930,7 +930,7 @@ confirmation:
   again: Leave its port as it is, and check again in a few minutes.
   tunnel_fix: run midonet.diagnostics.connectivity with job slicing 1
   transitional: ["In a transitional state (not a fault): {servers}; and {more} more", "In a transitional state (not a fault): {servers}"]
-  changed: "The cloud changed during the run: {n:difference} between readings did not last"
+  changed: "The cloud changed during the run: {n:difference} between sources did not last"
 
 flows:
   drops: it drops {packet}
@@ -1274,7 +1274,7 @@ past:
     - "the past is not known: {why}"
     - the past is not known, because no ZooKeeper server's files were read. That needs such a host in the run, and usually --become
   beyond_files: the topology at {when} is not known. The oldest possible time is {oldest}, and the newest {newest}
-  beyond_reading: the topology at {when} is not known. {reach}, but this reading holds only the changes from {oldest} to {newest}
+  beyond_snapshot: the topology at {when} is not known. {reach}, but this topology snapshot holds only the changes from {oldest} to {newest}
   source: From {since} to {until}, the changes come from ZooKeeper's log on {host}. Before that, only each object's last write is known.
   last_known: NSDB could not be read, so the affected VMs are taken from ZooKeeper's files on {host}, as of {until}. That state is unconfirmed
   fix: Until {time}, {former}.

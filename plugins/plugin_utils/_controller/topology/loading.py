@@ -76,7 +76,7 @@ def nsdb_failure(output: Output | None) -> str:
     if output is None:
         return ""
     if output.truncated:
-        return "the reading is larger than its limit"
+        return "the topology snapshot is larger than its limit"
     if output.state == "timeout":
         return "time ran out"
     return first_line(output.stderr or output.reason or "") or "the reader gave no reason"
@@ -87,14 +87,14 @@ def _worth(attempt: _Attempt) -> tuple[int, ...]:
     topology = attempt.topology
     if topology is None:
         return ()
-    reading = topology.origin.reading
+    snapshot_info = topology.origin.reading
     has_no_gap = attempt.about["state"] == "known"
     return (
         topology.ports.was_read,  # most API hosts are asked only for hosts and tunnel zones, and have no gap in those
         has_no_gap,
-        has_no_gap and reading is not None,  # all of NSDB is more than all that the API gives
+        has_no_gap and snapshot_info is not None,  # all of NSDB is more than all that the API gives
         RULES in attempt.about["evidence"],  # the API host that stood in for NSDB
-        reading.nodes - reading.unread if reading else 0,
+        snapshot_info.nodes - snapshot_info.unread if snapshot_info else 0,
     )
 
 

@@ -139,7 +139,7 @@ def test_skipped_commands_are_not_run(run):
     assert run.asked == [("a1", FROM_THE_API - {"topology.rules"})]
 
 
-def test_a_new_reading_replaces_that_of_another_host(run):
+def test_a_new_snapshot_replaces_that_of_another_host(run):
     run.round_1()
     run.fail_nsdb("a1")
     run.read()
@@ -162,10 +162,10 @@ def test_the_role_of_a_database_needs_no_topology(run):
     assert readers.plan(run.record, HOSTS) == []
 
 
-def test_a_host_that_is_asked_again_keeps_its_reading(run):
+def test_a_host_that_is_asked_again_keeps_its_snapshot(run):
     run.round_1()
     run.read()
-    run.record.forget_answer("a1", keep=readers.READING)
+    run.record.forget_answer("a1", keep=readers.SNAPSHOT_COMMANDS)
     assert list(run.record.outputs("a1")) == [(NSDB, 1), (NEUTRON, 1)]
 
 
@@ -176,7 +176,7 @@ def test_a_run_that_waits_reads_again_only_for_what_rests_on_the_topology(run, e
     assert waiting.waits_for_topology(run.record, diagnosis) is reads_again
 
 
-def test_a_run_that_waits_pauses_longer_after_a_long_reading(run):
+def test_a_run_that_waits_pauses_longer_after_a_slow_snapshot(run):
     run.round_1()
     run.read()
     assert waiting.pause_s(100, 0, readers.Progress.of(run.record).reading_s) == 18

@@ -88,10 +88,10 @@ class Broken:
             if other != host and host in healthy.AGENTS:
                 self.lose_pings(other, host)
         if host in healthy.AGENTS:
-            reading = self.evidence["a1"]["topology.nsdb", 1]
+            snapshot = self.evidence["a1"]["topology.nsdb", 1]
             host_id = healthy.evidence(host)["agent.host_id", 1].stdout.partition("host_uuid=")[2].strip()
-            not_alive = nsdb_edits.edited(reading.stdout, [{"kind": "HostAlive", "id": host_id, "remove": True}])
-            self.evidence["a1"]["topology.nsdb", 1] = replace(reading, stdout=not_alive)
+            not_alive = nsdb_edits.edited(snapshot.stdout, [{"kind": "HostAlive", "id": host_id, "remove": True}])
+            self.evidence["a1"]["topology.nsdb", 1] = replace(snapshot, stdout=not_alive)
 
     def findings(self) -> list[Finding]:
         hosts = [self._facts(host) for host in self.evidence]

@@ -60,7 +60,7 @@ def test_a_cloud_without_neutron_is_not_told_that_it_was_not_compared() -> None:
 
 
 def test_a_copy_that_was_written_between_the_listings_is_changing() -> None:
-    reading = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
+    snapshot = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
     for seconds, is_changing in ((-1, False), (10**10, True)):
-        topology = recorded_cloud.from_outputs([reading, Output("topology.neutron", stdout=f"### seconds\n{seconds}\n### changing\n")])
+        topology = recorded_cloud.from_outputs([snapshot, Output("topology.neutron", stdout=f"### seconds\n{seconds}\n### changing\n")])
         assert {port in topology.neutron_answers[0].changing for port in topology.neutron.ports} == {is_changing}

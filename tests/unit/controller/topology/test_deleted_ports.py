@@ -126,8 +126,8 @@ def test_an_entry_with_a_port_is_no_leftover():
 
 
 def test_nsdb_names_the_ports_of_real_members():
-    reading = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
-    groups = recorded_cloud.from_outputs(recorded_nsdb.redacted(reading)).address_groups.values()
+    snapshot = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
+    groups = recorded_cloud.from_outputs(recorded_nsdb.redacted(snapshot)).address_groups.values()
     assert any(group.claimed for group in groups)
     assert all(group.claimed == group.member_set for group in groups)
 

@@ -199,7 +199,7 @@ def read(server, source, edit=str):
         texts = {"topology.rest": rest.lists(server), "topology.rules": rest.rules(server), "topology.subnets": rest.subnets(server)}
     else:
         names = [server.things["dhcp_hosts"][0]["ipAddr"]] if source == "part" else []
-        texts = {"topology.nsdb": nsdb.reading(nsdb.tree(server.things, server.generation), names=names)[0]}
+        texts = {"topology.nsdb": nsdb.snapshot(nsdb.tree(server.things, server.generation), names=names)[0]}
     outputs = [Output(command, exit_code=0, stdout=edit(text)) for command, text in texts.items()]
     return recorded_cloud.from_outputs(list(Pseudonymiser(b"key").scrub_all(outputs, recorded_cloud.COMMANDS, 30)))
 

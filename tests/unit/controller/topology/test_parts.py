@@ -69,7 +69,7 @@ def test_a_part_refuses_other_names(tree):
 
 def test_a_record_of_a_part_passes_no_check_of_the_whole_cloud(tree, tmp_path):
     record = Record.create(tmp_path / "record", {"hosts": {"api1": {"groups": ["api"]}}})
-    output = Output("topology.nsdb", exit_code=0, stdout=nsdb.reading(tree, names=OUTWARDS.names)[0])
+    output = Output("topology.nsdb", exit_code=0, stdout=nsdb.snapshot(tree, names=OUTWARDS.names)[0])
     record.write_answer("api1", ["api"], 1, "complete", "", [output])
     counts = pipeline.evaluate(record, "topology").counts
     of_the_cloud = ("sg.chains", "translation", "promises", "disabled", "dead_ends", "coverage", "nodes", "test.left")

@@ -26,7 +26,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
 from real_records import real_records
 
-READING = lzma.decompress((recorded_cloud.RECORDED.parent / "past/ten-cuts.nsdb.txt.xz").read_bytes()).decode()
+SNAPSHOT = lzma.decompress((recorded_cloud.RECORDED.parent / "past/ten-cuts.nsdb.txt.xz").read_bytes()).decode()
 # By time: whether it went through Neutron, and the value that it took away or added.
 CUTS = {
     "16:28:09": (True, "before: security_groups db-locked"),
@@ -46,7 +46,7 @@ def at(clock: str) -> Since:
     return Since(since_s=datetime.fromisoformat(f"2026-12-31T{clock}+00:00").timestamp())
 
 
-def cloud(text: str = READING):
+def cloud(text: str = SNAPSHOT):
     return recorded_cloud.from_outputs([Output("topology.nsdb", exit_code=0, stdout=text)])
 
 
@@ -85,14 +85,14 @@ def test_a_host_that_died_and_came_back_is_no_change(past, record):
 
 
 def test_a_cloud_that_loses_its_only_uplink_can_be_compared(past):
-    without_uplink = cloud(re.sub(r'"host_id":"[^"]+","interface_name":"eth1",', "", READING))
+    without_uplink = cloud(re.sub(r'"host_id":"[^"]+","interface_name":"eth1",', "", SNAPSHOT))
     found = diff.changes(past.now, without_uplink)
     assert not without_uplink.uplinks and not found.contradicted
     assert "uplink eth1" in found.changes[0].cause.edit.text
 
 
 @pytest.mark.parametrize("since", [at("16:28:02"), at("18:00:00"), Since(ago_s=86400)])
-def test_a_time_outside_the_reading_is_refused(past, since):
+def test_a_time_outside_the_snapshot_is_refused(past, since):
     with pytest.raises(OutOfReach, match=r"reach back to 16:14:\d\d UTC.*from 16:28:03"):
         Past(past.now, since)
 
@@ -102,7 +102,7 @@ def test_a_time_outside_the_reading_is_refused(past, since):
     [(r"(### history\n).*\n", r"\1"), (r'"time":\d{13}', '"time":-1'), (r'"kept":\{"', '"kept":{"x'), (r'"until": \d', '"until": 9999999')],
 )
 def test_a_damaged_history_is_never_no_change(pattern, replacement):
-    topology = cloud(re.sub(pattern, replacement, READING, count=1))
+    topology = cloud(re.sub(pattern, replacement, SNAPSHOT, count=1))
     assert topology.ports.is_whole
     with pytest.raises(OutOfReach):
         Past(topology, at("16:35:00"))
@@ -150,7 +150,7 @@ def test_the_forms_of_midonet_since():
 
 
 def test_a_change_is_not_blamed_for_the_address_in_its_ports_name():
-    topology = cloud(READING.replace('"name":"web1"', '"name":""'))
+    topology = cloud(SNAPSHOT.replace('"name":"web1"', '"name":""'))
     port = next(port.id for port in topology.neutron.ports.values() if port.addresses == ["10.0.1.11"])
     bridge = topology.ports[port].device_id
 

@@ -27,23 +27,23 @@ TREES = ["5.6.0-every-kind", "2015.06-every-kind"]
 
 
 @cache
-def reading(name: str):
+def snapshot(name: str):
     recording = recorded_nsdb.recording(name)
-    return recorded_cloud.reading_of(recording.get("tree", recording))[0]
+    return recorded_cloud.snapshot_of(recording.get("tree", recording))[0]
 
 
 def each_kind(name: str) -> Iterator[tuple[str, int, list[dict]]]:
     """The kind, the number and the nodes of the first line of each section."""
-    lines = reading(name).stdout.split("\n")
+    lines = snapshot(name).stdout.split("\n")
     for number, line in enumerate(lines):
         if line.startswith("[") and lines[number - 1].startswith("### "):
             yield lines[number - 1][4:], number, json.loads(line)
 
 
 def with_line(name: str, number: int, nodes: list[dict]) -> Topology:
-    lines = reading(name).stdout.split("\n")
+    lines = snapshot(name).stdout.split("\n")
     lines[number] = json.dumps(nodes)
-    return recorded_cloud.from_outputs([replace(reading(name), stdout="\n".join(lines))])
+    return recorded_cloud.from_outputs([replace(snapshot(name), stdout="\n".join(lines))])
 
 
 def problems(topology: Topology) -> set[tuple[str, str]]:
@@ -53,7 +53,7 @@ def problems(topology: Topology) -> set[tuple[str, str]]:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TREES)
 def test_a_malformed_node_of_any_kind_is_named_and_causes_no_other_problem(name):
-    known = problems(recorded_cloud.from_outputs([reading(name)]))
+    known = problems(recorded_cloud.from_outputs([snapshot(name)]))
     for kind, number, (first, *rest) in each_kind(name):
         topology = with_line(name, number, [{"at": first["at"], "malformed": True}, *rest])
         assert topology.all_broken() == [BrokenObject(kind, first["at"][0])]
@@ -149,8 +149,8 @@ def test_a_nat_target_has_only_real_ports():
         decode(model.NatTarget, "api", {"addressFrom": "10.0.0.1", "portTo": 65536})
 
 
-def test_of_two_cut_readings_the_longer_one_is_used():
-    whole = reading(TREES[0])
+def test_of_two_cut_snapshots_the_longer_one_is_used():
+    whole = snapshot(TREES[0])
     cuts = {"api1": "### Network", "api2": "### Rule\n"}
     outputs = {host: replace(whole, stdout=whole.stdout.partition(cut)[0], truncated=True) for host, cut in cuts.items()}
     topology = loading.load(({(output.item, 1): output}, {"name": host, "groups": ["api"]}) for host, output in outputs.items())

@@ -44,7 +44,7 @@ def test_a_container_that_its_host_does_not_report_is_stopped(tree):
     assert vpn_in(tree)["status"] == "stopped"
 
 
-def test_a_reading_of_an_older_release_is_still_whole(tree):
+def test_a_snapshot_of_an_older_release_is_still_whole(tree):
     output = recorded_nsdb.output_of(tree)
     older = re.sub(r'### (ServiceContainer|ContainerStatus)\n.*\n|"(ServiceContainer|ContainerStatus)": 3, ', "", output.stdout)
     topology = recorded_cloud.from_outputs(recorded_nsdb.redacted(dataclasses.replace(output, stdout=older)))

@@ -15,12 +15,12 @@ from types import SimpleNamespace
 import pytest
 import recorded_cloud
 import recorded_nsdb
-import zookeeper_reading
+import nsdb_from_files
 import zookeeper_server
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from formats.nsdb import Node
-from zookeeper_reading import Member, read, read_copy
+from nsdb_from_files import Member, read, read_copy
 from zookeeper_server import CREATE, DELETE, SET_DATA, Write
 
 pytestmark = pytest.mark.skipif(not zookeeper_server.is_installed(), reason="needs Java and Debian's ZooKeeper")
@@ -69,7 +69,7 @@ def server(request, tmp_path_factory):
             with pytest.raises(RuntimeError):
                 session.multi([Write(DELETE, second), Write(DELETE, "/missing")])
         member = Member(directory / "zoo.cfg", session.port)
-        yield SimpleNamespace(member=member, states=states, now=states[-1][1], reading=read({"zk1": member}))
+        yield SimpleNamespace(member=member, states=states, now=states[-1][1], nsdb=read({"zk1": member}))
 
 
 @pytest.fixture
@@ -93,26 +93,26 @@ def rewrite_log(log: Path, edit) -> None:
     log.write_bytes(data[:16] + b"".join(struct.pack(">qi", zlib.adler32(body), len(body)) + body + b"B" for body in edit(bodies)))
 
 
-def test_the_present_and_each_past_equal_the_clients_reading(server):
-    assert server.reading.is_confirmed
-    assert canonical(server.reading.nodes) == canonical(server.now)
-    assert nsdb_nodes.parse(server.reading.text).data.nodes["changes"] == server.now["changes"]
+def test_the_present_and_each_past_equal_the_clients_snapshot(server):
+    assert server.nsdb.is_confirmed
+    assert canonical(server.nsdb.nodes) == canonical(server.now)
+    assert nsdb_nodes.parse(server.nsdb.text).data.nodes["changes"] == server.now["changes"]
     for time_ms, nodes in server.states:
-        assert canonical(server.reading.at(time_ms)) == canonical(nodes)
+        assert canonical(server.nsdb.at(time_ms)) == canonical(nodes)
 
 
 def test_no_secret_leaves_the_host_and_the_former_value_does(server):
-    assert "planted" not in server.reading.text
-    deletion = events.timeline(recorded_cloud.from_outputs([server.reading.output]))[0]
+    assert "planted" not in server.nsdb.text
+    deletion = events.timeline(recorded_cloud.from_outputs([server.nsdb.output]))[0]
     assert "64501, password true" in deletion.former
 
 
 def test_the_past_begins_when_the_snapshot_was_finished(server, copy):
     time_ms, nodes = server.states[2]
     os.utime(copy.snapshot, ns=(0, time_ms * 10**6 + 500_000))
-    reading = read_copy(copy.config, server.reading.zxid)
-    assert reading.at(server.states[1][0]) is None
-    assert canonical(reading.at(time_ms)) == canonical(nodes)
+    nsdb = read_copy(copy.config, server.nsdb.zxid)
+    assert nsdb.at(server.states[1][0]) is None
+    assert canonical(nsdb.at(time_ms)) == canonical(nodes)
 
 
 @pytest.mark.parametrize(
@@ -128,12 +128,12 @@ def test_the_past_begins_when_the_snapshot_was_finished(server, copy):
 )
 def test_damaged_files_are_refused_whole(server, copy, damage, reason):
     damage(copy)
-    reading = read_copy(copy.config, server.reading.zxid)
-    assert reason in reading.refusal and not reading.text
+    nsdb = read_copy(copy.config, server.nsdb.zxid)
+    assert reason in nsdb.refusal and not nsdb.text
 
 
 def test_a_change_of_epoch_needs_confirmation(server, copy):
-    last, first = server.reading.zxid, (2 << 32) + 1
+    last, first = server.nsdb.zxid, (2 << 32) + 1
     new_session = struct.pack(">qiqqii", 7, 0, first, 0, -10, 30000)
     rewrite_log(copy.log, lambda bodies: [*(body for body in bodies if int.from_bytes(body[12:20], "big") <= last), new_session])
     assert "not confirmed" in read_copy(copy.config, first, crossings=[(last + 1, first)]).refusal
@@ -146,19 +146,19 @@ def test_files_that_the_server_does_not_write_are_refused(server, copy):
 
 def test_without_a_quorum_the_member_that_is_furthest_on_gives_an_unconfirmed_state(server, copy):
     os.truncate(copy.log, 500)
-    reading = read({"behind": Member(copy.config, 1), "ahead": Member(server.member.config, 1)})
-    assert (reading.host, reading.is_confirmed) == ("ahead", False)
-    assert canonical(reading.nodes) == canonical(server.now)
+    nsdb = read({"behind": Member(copy.config, 1), "ahead": Member(server.member.config, 1)})
+    assert (nsdb.host, nsdb.is_confirmed) == ("ahead", False)
+    assert canonical(nsdb.nodes) == canonical(server.now)
 
 
 def test_a_member_that_runs_standalone_confirms_nothing(server, copy):
-    reading = read({"alone": server.member, "other": Member(copy.config, 1)})
-    assert (reading.host, reading.is_confirmed) == ("alone", False)
+    nsdb = read({"alone": server.member, "other": Member(copy.config, 1)})
+    assert (nsdb.host, nsdb.is_confirmed) == ("alone", False)
 
 
 def test_the_last_hour_is_by_zookeepers_clock(server, monkeypatch):
     two_hours_ahead = "import time\ntime.time = lambda now=time.time: now() + 7200\n"
-    program = zookeeper_reading.read_program(zookeeper_reading.READER).replace("import time\n", two_hours_ahead, 1)
-    monkeypatch.setattr(zookeeper_reading, "read_program", lambda _path: program)
+    program = nsdb_from_files.read_program(nsdb_from_files.READER).replace("import time\n", two_hours_ahead, 1)
+    monkeypatch.setattr(nsdb_from_files, "read_program", lambda _path: program)
     time_ms, nodes = server.states[0]
     assert canonical(read({"zk1": server.member}).at(time_ms)) == canonical(nodes)

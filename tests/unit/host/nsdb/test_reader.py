@@ -32,7 +32,7 @@ def topology_from(output):
     return recorded_cloud.from_outputs(recorded_nsdb.redacted(output))
 
 
-def without_reading(output) -> str:
+def without_header(output) -> str:
     return output.stdout.split("\n", 2)[2]
 
 
@@ -115,7 +115,7 @@ def test_another_server_finishes_what_one_began(tree):
         follower.before = hang_up
         output = read(follower, leader)
     assert output.exit_code == 0
-    assert without_reading(output) == without_reading(recorded_nsdb.output_of(tree))
+    assert without_header(output) == without_header(recorded_nsdb.output_of(tree))
 
 
 @pytest.mark.slow
@@ -143,7 +143,7 @@ def test_a_throttled_request_is_repeated(tree):
     errors = iter([None] * 100 + [THROTTLED] * 2)
     with served(tree) as server:
         server.before = lambda _path: next(errors, None)
-        assert without_reading(read(server)) == without_reading(recorded_nsdb.output_of(tree))
+        assert without_header(read(server)) == without_header(recorded_nsdb.output_of(tree))
 
 
 @pytest.mark.slow
@@ -177,7 +177,7 @@ def test_a_condition_of_a_later_release_is_not_taken_for_none(tree):
     assert topology_from(output).rules_by_id[rule.id].condition.unknown_fields == ("later_match",)
 
 
-def test_a_rule_that_is_deleted_during_the_reading_is_not_broken(tree):
+def test_a_rule_that_is_deleted_during_the_snapshot_is_not_broken(tree):
     rule = recorded_nsdb.topology_of(tree).rules.all()[0]
     rule_path, chain_path = f"{MODELS}/Rule/{rule.id}", f"{MODELS}/Chain/{rule.chain_id}"
 

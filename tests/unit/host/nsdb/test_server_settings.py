@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 import recorded_cloud
 import recorded_nsdb
-import zookeeper_reading
+import nsdb_from_files
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
-from zookeeper_reading import Member, read, read_copy
+from nsdb_from_files import Member, read, read_copy
 
 RECORDED = recorded_cloud.RECORDED.parent / "zookeeper-3.10"
 LAST_ZXID = 0x200000070
@@ -28,7 +28,7 @@ OBSERVER_ID = 4
 
 @pytest.fixture
 def server(monkeypatch):
-    monkeypatch.setattr(zookeeper_reading, "read_program", lambda path: read_program(path).replace("time.sleep(0.2)", "pass"))
+    monkeypatch.setattr(nsdb_from_files, "read_program", lambda path: read_program(path).replace("time.sleep(0.2)", "pass"))
     with recorded_nsdb.served({}) as server:
         server.zxid = LAST_ZXID
         yield server
@@ -52,10 +52,10 @@ def test_local_sessions_and_compressed_snapshots_have_a_past(server, tmp_path):
     members = {f"zk{number}": unpack(tmp_path / str(number), server, number) for number in (1, 2)}
     from_gz, from_snappy = read({"zk1": members["zk1"]}, since_s=1), read(members, since_s=1)
     assert from_snappy.oldest_ms < from_gz.oldest_ms and from_snappy.nodes == from_gz.nodes
-    for reading in (from_gz, from_snappy):
-        assert reading.is_confirmed and reading.zxid == LAST_ZXID
-        assert {router["admin_state_up"] for router in reading.nodes["Router"]} == {False}
-        assert {router["admin_state_up"] for router in reading.at(reading.oldest_ms)["Router"]} == {True}
+    for nsdb in (from_gz, from_snappy):
+        assert nsdb.is_confirmed and nsdb.zxid == LAST_ZXID
+        assert {router["admin_state_up"] for router in nsdb.nodes["Router"]} == {False}
+        assert {router["admin_state_up"] for router in nsdb.at(nsdb.oldest_ms)["Router"]} == {True}
 
 
 @pytest.mark.parametrize(
@@ -86,8 +86,8 @@ def test_a_damaged_compressed_snapshot_is_refused(server, tmp_path, name, damage
     member = unpack(tmp_path, server)
     snapshot = tmp_path / "data/version-2" / name
     snapshot.write_bytes(damage(snapshot.read_bytes()))
-    reading = read_copy(member.config, int(name.split(".")[1], 16) + 5)
-    assert name in reading.refusal and "damaged" in reading.refusal and not reading.text
+    nsdb = read_copy(member.config, int(name.split(".")[1], 16) + 5)
+    assert name in nsdb.refusal and "damaged" in nsdb.refusal and not nsdb.text
 
 
 @pytest.mark.parametrize(("ids", "is_confirmed"), [((1, OBSERVER_ID), False), ((OBSERVER_ID, 1), False), ((1, 2), True)])
@@ -107,8 +107,8 @@ def test_local_sessions_with_required_sasl_are_named(server, tmp_path):
 def test_an_observer_without_a_log_confirms_nothing(server, tmp_path):
     server.mode = "observer"
     member = unpack(tmp_path, server, OBSERVER_ID, "syncEnabled=false")
-    reading = read({"zk4": member})
-    assert not reading.is_confirmed and "syncEnabled=false" in shown(reading.failure)
+    nsdb = read({"zk4": member})
+    assert not nsdb.is_confirmed and "syncEnabled=false" in shown(nsdb.failure)
 
 
 def test_an_acl_is_a_reason_and_not_an_empty_cloud(server):
@@ -122,8 +122,8 @@ def test_an_acl_is_a_reason_and_not_an_empty_cloud(server):
 def test_a_server_with_only_tls_is_named(server, tmp_path, setting, reason):
     config = unpack(tmp_path, server).config
     config.write_text((RECORDED / "tls-only.cfg").read_text() + f"dataDir={tmp_path}/data\ndataLogDir={tmp_path}/txlog\n{setting}\n")
-    reading = read({"zk1": Member(config, 1)})
-    assert not reading.is_confirmed and reason in shown(reading.failure)
+    nsdb = read({"zk1": Member(config, 1)})
+    assert not nsdb.is_confirmed and reason in shown(nsdb.failure)
     assert reason in run(recorded_nsdb.READER, "60 127.0.0.1:1", config).stderr
 
 

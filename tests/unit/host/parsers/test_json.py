@@ -78,7 +78,7 @@ def _values(text: str) -> Iterator[tuple[str, int, str]]:
         at += 1
 
 
-def test_the_reading_of_its_own() -> None:
+def test_the_reference_scanner_finds_each_value() -> None:
     assert list(_values('{"a": [1, {"b":"x]"}], "c": true}')) == [
         ("a 0", 9, "]}"),
         ("a 1 b", 19, "}]}"),

@@ -65,7 +65,7 @@ dump_flows() {
 # "PORT received|sent PACKETS" and "KEY tunnel PACKETS" sum up the growth of all flows, if there are at most 20,000 and none was cut off.
 # "### cut" says that some were. With $path_dump=no only counters are read.
 path_flows() {
-  # "INTERFACE COUNTER PACKETS". The two readings enclose both dumps, so they include all that the flows count.
+  # "INTERFACE COUNTER PACKETS". The two samples enclose both dumps, so they include all that the flows count.
   c_counters() {
     section "counters $(date +%s.%N)"
     awk "$(include programs/interface_counters.awk)" /proc/net/dev

@@ -62,8 +62,8 @@ def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalSta
     if not _has_neutron(fleet.topology):
         return None, about("not_applicable", "MidoNet is not known to have objects of Neutron")
     if not answers:
-        reading = fleet.topology.origin.reading
-        return None, about("unknown", "NSDB was not read in full" if reading and reading.unread else "Neutron was not asked")
+        snapshot_info = fleet.topology.origin.reading
+        return None, about("unknown", "NSDB was not read in full" if snapshot_info and snapshot_info.unread else "Neutron was not asked")
     answer = max(answers, key=lambda answer: not _why_not_comparable(answer))  # the first comparable one, else the first
     evidence = [{"host": answer.host, "item": "topology.neutron"}]
     reason = _why_not_comparable(answer)

@@ -162,9 +162,9 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
 
 def coverage_of(topology: Topology) -> TopologyCoverage:
     """How much of the topology was read."""
-    reading = topology.origin.reading
+    snapshot_info = topology.origin.reading
     reason = _why_incomplete(topology)
-    has_broken_nodes = bool(topology.all_broken()) and not (reading and reading.unread)
+    has_broken_nodes = bool(topology.all_broken()) and not (snapshot_info and snapshot_info.unread)
     return TopologyCoverage(
         complete=reason is None, reason=reason, has_broken_nodes=has_broken_nodes, nsdb_failure=topology.origin.nsdb_failure
     )
@@ -172,13 +172,13 @@ def coverage_of(topology: Topology) -> TopologyCoverage:
 
 def _why_incomplete(topology: Topology) -> str | None:
     origin = topology.origin
-    reading = origin.reading
-    if reading and reading.unread:
-        return f"{reading.unread:,} of NSDB's {reading.nodes:,} nodes could not be read"
+    snapshot_info = origin.reading
+    if snapshot_info and snapshot_info.unread:
+        return f"{snapshot_info.unread:,} of NSDB's {snapshot_info.nodes:,} nodes could not be read"
     if topology.is_part:
         return "only the part that one question needs was read"
     if missing := gaps(topology):
-        where = "" if reading else " through the API, and no host could read NSDB"
+        where = "" if snapshot_info else " through the API, and no host could read NSDB"
         why = f" ({origin.nsdb_failure})" if origin.nsdb_failure else ""
         return f"{names.listing(missing, len(missing))} could not be read{where}{why}"
-    return origin.reason if reading and origin.cut_command_ids else None
+    return origin.reason if snapshot_info and origin.cut_command_ids else None

@@ -39,11 +39,11 @@ from .concurrent_changes import ConcurrentChanges
 from .resampling import Resampling
 from .unconfirmed import (
     UnconfirmedProblem,
-    compares_readings,
+    compares_across_time,
     find_unconfirmed,
     is_problem,
     is_sliced,
-    is_snapshot,
+    is_consistent_snapshot,
     needs_watch,
     server_hosts,
     topic_of,
@@ -144,7 +144,7 @@ class ConfirmationRound:
         vm = self.vms.get(problem.findings[0].subject.key)
         port = self.topology.ports.get(vm.port) if vm and problem.kind == "port" else None
         if vm is None or port is None:
-            return not is_snapshot(self.topology)
+            return not is_consistent_snapshot(self.topology)
         if vm.attachment in ("stopped", "in_transition"):
             return True
         before, now = earlier.get(port.id), PortState(port.host_id, port.is_active)
@@ -213,7 +213,7 @@ class Confirmation:
     def begin(cls, facts: LoadedFacts, rules: Rules, results: dict[str, CheckResults]) -> Confirmation:
         """Find the suspicions: problems that come from comparing readings of different moments, grouped by the object they are about."""
         record = facts.record
-        comparing = [check for check in rules.checks_of(*results) if compares_readings(check, record)]
+        comparing = [check for check in rules.checks_of(*results) if compares_across_time(check, record)]
         confirmation = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
         unconfirmed = find_unconfirmed(record, rules, results, confirmation._first_findings())
         topology = topology_of(record)
@@ -287,7 +287,7 @@ class Confirmation:
         if self.rounds_done or self.of_slices or self.resampling.open or record.run.playbook.question:
             return False
         topology = topology_of(record)
-        if self.is_preliminary and not is_snapshot(topology):  # each finding of the intents may need all passes
+        if self.is_preliminary and not is_consistent_snapshot(topology):  # each finding of the intents may need all passes
             return False
         has_parts = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
         return has_parts and intent_verification.is_large_run(record, topology) and all(problem.fits_part for problem in self.open.values())

@@ -71,7 +71,7 @@ def server_hosts(record: Record) -> set[str]:
     return set(record.hosts_in(*SERVERS))
 
 
-def compares_readings(check: Check, record: Record) -> bool:
+def compares_across_time(check: Check, record: Record) -> bool:
     """Whether a check compares data read at different times. Slices may be hours apart, so with them every cross-host check does."""
     return check.definition.rests_on is not None or (is_sliced(record) and check.reads_fleet)
 
@@ -79,11 +79,11 @@ def compares_readings(check: Check, record: Record) -> bool:
 def find_unconfirmed(record: Record, rules: Rules, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
     """Those findings of comparing checks that need a second look. results: of all checks, by role."""
     topology = topology_of(record)
-    is_consistent = is_snapshot(topology)
+    is_consistent = is_consistent_snapshot(topology)
     declared = {check.id for check in rules.checks if check.definition.rests_on is not None}
     servers = server_hosts(record)
 
-    def spans_readings(finding: Finding) -> bool:
+    def may_be_race(finding: Finding) -> bool:
         subject = finding.subject
         if _NEEDS_WATCH in finding.values:
             return needs_watch(finding)
@@ -95,7 +95,7 @@ def find_unconfirmed(record: Record, rules: Rules, results: Mapping[str, CheckRe
             return True
         return _may_have_torn_gaps(topology) if finding.is_doubt else not is_consistent
 
-    unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if spans_readings(finding)]
+    unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if may_be_race(finding)]
     return without_symptoms(unconfirmed, results, rules)
 
 
@@ -110,13 +110,13 @@ def needs_watch(finding: Finding) -> bool:
 
 def _may_have_torn_gaps(topology: Topology) -> bool:
     """Whether concurrent writes may explain the topology's gaps. A truncated reading, or one from the API, would have them again."""
-    reading = topology.origin.reading
-    if reading is None or reading.unread:
+    snapshot_info = topology.origin.reading
+    if snapshot_info is None or snapshot_info.unread:
         return False
     return topology.overlaps_writes or bool(topology.changing)
 
 
-def is_snapshot(topology: Topology) -> bool:
+def is_consistent_snapshot(topology: Topology) -> bool:
     """Whether the reading is consistent: nothing was written during it, or in the _QUIET_S seconds before."""
     ages_s = chain((change.age_s for change in topology.changes), topology.copy_ages_s.values())
     return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_S for age_s in ages_s)

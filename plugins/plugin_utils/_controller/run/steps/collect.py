@@ -37,7 +37,7 @@ def round_1(run: RunState) -> Iterator[Step]:
 
 def topology(run: RunState) -> Iterator[Step]:
     """Let a few hosts try to read the topology, one after the other."""
-    yield Step(_READ_TOPOLOGY, then=reading_jobs(readers.plan(run.record, run.invocation.available)))
+    yield Step(_READ_TOPOLOGY, then=snapshot_jobs(readers.plan(run.record, run.invocation.available)))
 
 
 def round_1_and_topology(run: RunState) -> Iterator[Step]:
@@ -60,11 +60,11 @@ def _round_1_beside_topology(run: RunState) -> Iterator[Step]:
 
     attempts = readers.plan(run.record, run.invocation.available)
     preparations = list(takewhile(lambda attempt: attempt["source"] == "root", attempts))
-    yield Step(_READ_TOPOLOGY, then=reading_jobs(preparations))
+    yield Step(_READ_TOPOLOGY, then=snapshot_jobs(preparations))
 
-    readings = reading_jobs(attempts[len(preparations) :])
-    first_reading = {host: job for host, job in readings[:1] if host not in jobs}
-    others = Step(_ROUND_1, first_reading | jobs, then=readings[len(first_reading) :])
+    reader_jobs = snapshot_jobs(attempts[len(preparations) :])
+    first_reader = {host: job for host, job in reader_jobs[:1] if host not in jobs}
+    others = Step(_ROUND_1, first_reader | jobs, then=reader_jobs[len(first_reader) :])
     yield others
     _record_errors(run, servers, others)
 
@@ -102,7 +102,7 @@ def first_round(run: RunState, hosts: Sequence[str], addresses: Mapping[str, lis
     return {host: Round(1, params(host), replaces_earlier=replaces_earlier) for host in hosts}
 
 
-def reading_jobs(attempts: Iterable[readers.Attempt]) -> list[tuple[str, Job]]:
+def snapshot_jobs(attempts: Iterable[readers.Attempt]) -> list[tuple[str, Job]]:
     return [(attempt["host"], ReadTopology(attempt["source"])) for attempt in attempts]
 
 

@@ -21,7 +21,7 @@ from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent
 from ..rules import Rules, roles_of
 from ..state import RunState
-from .collect import first_round, known_params, reading_jobs
+from .collect import first_round, known_params, snapshot_jobs
 
 # A real agent took up to 2.2 s to activate a port. Two looks within that time would confirm that it is inactive.
 _LEAST_APART_S = 3
@@ -75,7 +75,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
         yield Step(title, jobs, confirmation=number)
         answering = {host: known_params(params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
         jobs = {host: WatchAgent(own) if host in plan.watched else Round(2, own) for host, own in answering.items()}
-    yield Step(title, jobs, then=reading_jobs(attempts), confirmation=number)
+    yield Step(title, jobs, then=snapshot_jobs(attempts), confirmation=number)
     number_secrets(round_record)
 
 

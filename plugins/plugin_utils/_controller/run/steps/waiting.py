@@ -20,16 +20,16 @@ from ...texts import plain, t
 from .. import pipeline, readers
 from ..jobs import Step
 from ..layers import GROUPS
-from ..readers import READING
+from ..readers import SNAPSHOT_COMMANDS
 from ..state import RunState
-from .collect import first_round, reading_jobs
+from .collect import first_round, snapshot_jobs
 from .records import now
 
 # Each attempt nests Ansible's includes one level deeper.
 ATTEMPTS = 60
 _SHORTEST_PAUSE_S = 2
 # ZooKeeper or the API should spend at most a tenth of the time on our readings.
-_PAUSE_PER_READING = 9
+_PAUSE_TO_SNAPSHOT_RATIO = 9
 
 
 def wait_until_healthy(run: RunState) -> Iterator[Step]:
@@ -70,18 +70,18 @@ def _has_refused(record: Record, host: str) -> bool:
 def _pause(record: Record, diagnosis: Diagnosis, left_s: int, attempt: int) -> bool:
     """Sleep until the next attempt, and return whether it must read the topology."""
     progress = readers.Progress.of(record)
-    needs_reading = progress.source != "nsdb" or waits_for_topology(record, diagnosis)
-    seconds = pause_s(left_s, attempt, progress.reading_s if needs_reading else 0)
+    needs_snapshot = progress.source != "nsdb" or waits_for_topology(record, diagnosis)
+    seconds = pause_s(left_s, attempt, progress.reading_s if needs_snapshot else 0)
     time.sleep(seconds)
     # The last attempt decides the verdict, so it must not compare new output with an old topology.
-    return needs_reading or seconds >= left_s
+    return needs_snapshot or seconds >= left_s
 
 
 def _collect_again(run: RunState, hosts: list[str], reads_topology: bool) -> Step:
     gc.collect()  # the facts and the topology of earlier attempts
     jobs = first_round(run, run.hosts, {}, replaces_earlier=True)
     attempts = readers.plan(run.record, set(run.hosts), hosts) if reads_topology else []
-    return Step("Wait for the cloud", {host: jobs[host] for host in hosts}, then=reading_jobs(attempts))
+    return Step("Wait for the cloud", {host: jobs[host] for host in hosts}, then=snapshot_jobs(attempts))
 
 
 def _diagnosis_so_far(record: Record) -> Diagnosis:
@@ -134,7 +134,7 @@ def waits_for_topology(record: Record, diagnosis: Diagnosis) -> bool:
     if record.run.threshold == "warn":
         findings += [finding for warning in diagnosis["warnings"] for finding in warning["findings"]]
     has_gap_of_fleet = any(not gap["hosts"] for gap in diagnosis["verdict"]["not_checked"])
-    return has_gap_of_fleet or any(source["item"] in READING for finding in findings for source in finding["evidence"])
+    return has_gap_of_fleet or any(source["item"] in SNAPSHOT_COMMANDS for finding in findings for source in finding["evidence"])
 
 
 def times_up(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
@@ -152,13 +152,13 @@ def times_up(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | N
     return times
 
 
-def pause_s(left_s: float, attempt: int, reading_s: float) -> float:
+def pause_s(left_s: float, attempt: int, snapshot_s: float) -> float:
     """How long to sleep before the next attempt, so that the attempts last until the time is up.
 
     reading_s  how long it will take to read the topology; 0 if the attempt does not
     """
     attempts_left = max(1, ATTEMPTS - attempt)
-    return min(left_s, max(_SHORTEST_PAUSE_S, left_s / attempts_left, reading_s * _PAUSE_PER_READING))
+    return min(left_s, max(_SHORTEST_PAUSE_S, left_s / attempts_left, snapshot_s * _PAUSE_TO_SNAPSHOT_RATIO))
 
 
 def reason(diagnosis: Diagnosis) -> str:

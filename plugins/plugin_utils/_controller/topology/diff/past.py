@@ -37,7 +37,7 @@ class Past:
         self.history = history = now.history
         self.time_ms = history.time_of(since)
         if not history.since_ms <= self.time_ms <= history.until_ms:
-            key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_reading"
+            key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_snapshot"
             oldest = history.clock(history.since_ms + 999)
             raise OutOfReach(t(key, when=self.when, oldest=oldest, newest=history.clock(history.until_ms), reach=self.reach))
         self._first_zxid = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), math.inf)
@@ -133,8 +133,8 @@ class Past:
         return self.transactions[position : position + 1]
 
     def _may_build(self) -> bool:
-        reading = self.now.origin.reading
-        return reading is not None and self._before.cache_info().misses * reading.nodes < _MOST_NODES_BUILT
+        snapshot_info = self.now.origin.reading
+        return snapshot_info is not None and self._before.cache_info().misses * snapshot_info.nodes < _MOST_NODES_BUILT
 
 
 def _answer(topology: Topology, question: Question) -> set[object]:

@@ -30,7 +30,7 @@ from .neutron import (
     SecurityGroup,
     is_neutrons_own,
 )
-from .origin import BrokenObject, Change, Origin, Reading
+from .origin import BrokenObject, Change, Origin, SnapshotInfo
 from .owners import Directory, Owner
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
 from .topology import Topology
@@ -75,7 +75,7 @@ __all__ = [
     "PoolMember",
     "Port",
     "PortGroup",
-    "Reading",
+    "SnapshotInfo",
     "Route",
     "Router",
     "Rule",

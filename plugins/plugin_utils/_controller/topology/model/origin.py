@@ -25,14 +25,14 @@ class Change:
 
     id: Annotated[str, "UUID of the object; of its network for a DHCP entry or subnet up to 2015.06."]
     kind: Annotated[str, "Its class in NSDB, such as Rule."]
-    age_s: Annotated[int, "Seconds from the write (by ZooKeeper's clock) to the reading (by the host's)."]
+    age_s: Annotated[int, "Seconds from the write (by ZooKeeper's clock) to the snapshot (by the host's)."]
     created: Annotated[bool, "It has not been written since it was created."] = False
     writer: Annotated[str | None, "api, neutron, containers, binding (mm-ctl) or health_monitor; null before 5.0."] = None
     written: Annotated[str | None, "What that writer changed: its settings, only a reference to it, or either; null before 5.0."] = None
 
 
 @dataclass(slots=True)
-class Reading:
+class SnapshotInfo:
     """How the topology was read from ZooKeeper."""
 
     server: Annotated[str | None, "The server that was asked, as address:port."]
@@ -51,7 +51,7 @@ class Origin:
     """
 
     source: Annotated[Literal["nsdb", "api"] | None, "Where it was read: in ZooKeeper, or through the API."] = None
-    reading: Annotated[Reading | None, "How ZooKeeper was read; null if it was not."] = None
+    reading: Annotated[SnapshotInfo | None, "How ZooKeeper was read; null if it was not."] = None
     host: str = ""
     reason: str = ""
     readers: dict[str, About] = field(default_factory=dict)

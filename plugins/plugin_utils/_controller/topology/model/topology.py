@@ -73,8 +73,8 @@ class Topology:
     @property
     def is_finished_part(self) -> bool:
         """Whether it is a part that has arrived in full: with all hosts, zones and uplinks, and the ports of the hosts on the path."""
-        reading = self.origin.reading
-        return self.is_part and self.ports.was_read and reading is not None and not reading.unread
+        snapshot_info = self.origin.reading
+        return self.is_part and self.ports.was_read and snapshot_info is not None and not snapshot_info.unread
 
     @cached_property
     def searched_hosts(self) -> set[str]:

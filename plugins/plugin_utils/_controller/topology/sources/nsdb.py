@@ -13,7 +13,7 @@ from .....module_utils._host.connectivity.own_objects import has_test_id
 from .....module_utils._host.evidence import Evidence
 from .....module_utils._host.parsing.json_text import get_int, get_str
 from .....module_utils._host.topology import nsdb_nodes
-from ..model import BrokenObject, Change, Origin, Reading, Rule, Topology
+from ..model import BrokenObject, Change, Origin, SnapshotInfo, Rule, Topology
 from ..model.history import History
 from . import undo_log
 from .decoding import Malformed
@@ -41,12 +41,12 @@ def read(evidence: Evidence) -> Topology | None:
     if tree.generation not in _SOURCES:
         evidence.note_gap(f"{COMMAND} names no layout of MidoNet")
         return None
-    reading = _reading(tree)
-    if reading.unread:
-        evidence.note_gap(f"{reading.unread:,} of ZooKeeper's {reading.nodes:,} nodes were not read")
+    snapshot_info = _snapshot_info(tree)
+    if snapshot_info.unread:
+        evidence.note_gap(f"{snapshot_info.unread:,} of ZooKeeper's {snapshot_info.nodes:,} nodes were not read")
     if tree.part:
         evidence.note_gap("only the part that one question needs was read")
-    if reading.unread or tree.part:
+    if snapshot_info.unread or tree.part:
         evidence.truncated.add(COMMAND)
     return _topology(tree, evidence.stdout(COMMAND))
 
@@ -63,8 +63,8 @@ def last_known(text: str) -> Topology | None:
 
 def _topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
     """text: what the tree was parsed from, if it may have a history."""
-    reading = _reading(tree)
-    topology = Topology(Origin("nsdb", reading), changing=frozenset(tree.changing), is_part=bool(tree.part))
+    snapshot_info = _snapshot_info(tree)
+    topology = Topology(Origin("nsdb", snapshot_info), changing=frozenset(tree.changing), is_part=bool(tree.part))
     topology.overlaps_writes = tree.overlaps_writes
     for change, written_s in _changes(tree):
         topology.versions.setdefault(change.id, written_s)
@@ -76,7 +76,7 @@ def _topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
     _SOURCES[str(tree.generation)](tree, topology).read_all()
-    topology.history = None if reading.unread else _history(tree, text, topology)
+    topology.history = None if snapshot_info.unread else _history(tree, text, topology)
     return topology
 
 
@@ -104,9 +104,9 @@ def _history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> History[To
     return History(span.since, span.until, span.reach, span.searched, transactions, before, rule_of)
 
 
-def _reading(tree: nsdb_nodes.Tree) -> Reading:
+def _snapshot_info(tree: nsdb_nodes.Tree) -> SnapshotInfo:
     unread = sum(max(0, count - len(tree.nodes.get(kind, ()))) for kind, count in tree.listed.items())
-    return Reading(tree.server, tree.mode, sum(tree.listed.values()), unread)
+    return SnapshotInfo(tree.server, tree.mode, sum(tree.listed.values()), unread)
 
 
 def _undecodable(tree: nsdb_nodes.Tree) -> list[BrokenObject]:

@@ -37,7 +37,7 @@ class Member(NamedTuple):
     port: int
 
 
-class Reading:
+class NsdbSnapshot:
     """What the record keeps. With a refusal, it has only `text`, which is empty."""
 
     def __init__(self, output: Output | None, host: str = "", failure: str = "") -> None:
@@ -62,12 +62,12 @@ def _nodes(tree: nsdb_nodes.Tree) -> Nodes:
     return {kind: tree.nodes[kind] for kind in tree.listed}
 
 
-def read(members: Mapping[str, Member], since_s: float | None = None, python: str = sys.executable) -> Reading:
+def read(members: Mapping[str, Member], since_s: float | None = None, python: str = sys.executable) -> NsdbSnapshot:
     """The members' attempts, without the client that would take over. Where it would, the reading is refused. since_s: since 1970."""
     return _attempts(members, since_s, partial(_run, read_program(READER), python))
 
 
-def read_copy(config: Path, committed_zxid: int | None, since_s: float | None = None, crossings: Iterable[tuple[int, int]] = ()) -> Reading:
+def read_copy(config: Path, committed_zxid: int | None, since_s: float | None = None, crossings: Iterable[tuple[int, int]] = ()) -> NsdbSnapshot:
     """Read files without a server, as if one served at that zxid, and others had confirmed these changes of epoch."""
     program = read_program(READER)
     if committed_zxid is not None:
@@ -87,7 +87,7 @@ def _run(program: str, python: str, member: Member, command: Command) -> Output:
     return nsdb_journal.unpack(Output(command.id, state="failed" if ended.returncode else "ok", stdout=ended.stdout, stderr=ended.stderr))
 
 
-def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callable[[Member, Command], Output]) -> Reading:
+def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callable[[Member, Command], Output]) -> NsdbSnapshot:
     def ask(_action: object, _variables: object, host: str, commands: list[Command], *_rest: object) -> HostAnswer:
         return HostAnswer("complete", outputs=(run(members[host], commands[0]),))
 
@@ -102,5 +102,5 @@ def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callabl
             elif readers.Progress.of(record).ensemble.furthest_back():
                 break
         failure = readers.Progress.of(record).ensemble.failure
-        readings = (Reading(output, host, failure) for host in members for output in record.outputs(host).values())
-        return next(readings, None) or Reading(None, failure=failure)
+        snapshots = (NsdbSnapshot(output, host, failure) for host in members for output in record.outputs(host).values())
+        return next(snapshots, None) or NsdbSnapshot(None, failure=failure)

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What it costs the host, ZooKeeper and the controller to read a large topology whole, with default options.
 
-    benchmarks/reading.py [--ports 50000] [--hosts 300] [--classpath ARCHIVES]
+    benchmarks/nsdb_client.py [--ports 50000] [--hosts 300] [--classpath ARCHIVES]
 
 A real ZooKeeper holds a generated cloud, and another client times its answers. Ansible runs the plays that read the topology, over a local
 connection. It ends with 1 unless the record has every node. It needs Java, and Debian's zookeeper or --classpath.
@@ -35,7 +35,7 @@ from simulator import generate, topology  # noqa: E402
 
 IDLE_S = 5
 # No playbook only reads the topology, so this ansible-playbook has a gather without its other stages.
-ONLY_READING = """
+READER_ONLY = """
 from ansible.cli import playbook
 run = playbook.PlaybookExecutor.run
 def only_read(executor):
@@ -80,7 +80,7 @@ def read_topology(directory: Path, port: int) -> None:
         "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".build"),
         "ANSIBLE_STDOUT_CALLBACK": "midonet.diagnostics.quiet",
     }
-    command = [sys.executable, "-c", ONLY_READING]
+    command = [sys.executable, "-c", READER_ONLY]
     subprocess.run(command, cwd=directory, env=environment, stdin=subprocess.DEVNULL, check=True)
 
 
@@ -100,7 +100,7 @@ def main() -> int:
     gc.disable()  # its pauses would count as round trips
     nodes = cloud(given.hosts, given.ports)
     stored = Counter(path.split("/")[-2] for path in nodes if path.startswith(f"{nsdb.ROOT}/models/"))
-    with tempfile.TemporaryDirectory(prefix="reading-") as name:
+    with tempfile.TemporaryDirectory(prefix="nsdb-client-") as name:
         directory = Path(name)
         with zookeeper_server.filled(nodes, directory / "zookeeper", given.classpath) as session:
             requests_before = requests_so_far(session.port)
@@ -115,7 +115,7 @@ def main() -> int:
         reader = json.loads((directory / "python3.json").read_text())
         output = Record.open(next(directory.glob("records/2*"))).outputs("zk1")["topology.nsdb", 1]
     if output.state != "ok" or output.truncated:
-        raise SystemExit(f"the reading is incomplete: {output.reason or 'it was cut'}")
+        raise SystemExit(f"the snapshot is incomplete: {output.reason or 'it was cut'}")
 
     idle_ms = statistics.median(ms for _at, ms in idle)
     busy_ms = statistics.median(ms for at, ms in meanwhile if reader["began"] < at < reader["ended"])
