@@ -97,8 +97,8 @@ def signatures_of(content: dict[str, Any]) -> list[str]:
 
 def signature(row: dict[str, Any], phrases: list[str]) -> str:
     """A phrase alone never excuses a record that has an exception."""
-    excuses = "id" not in row or row.get("routine")
-    exception = row.get("exception", NO_EXCEPTION if excuses else "")
+    is_harmless = "id" not in row or row.get("routine")
+    exception = row.get("exception", NO_EXCEPTION if is_harmless else "")
     return repr((row.get("id"), tuple(phrases), exception))
 
 

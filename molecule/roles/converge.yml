@@ -37,7 +37,7 @@
           code: 2
           asked: [zk1, zk2]
           says: ["this run does not include 1 of the 3 voters"]
-        - name: nobody vouches for the other gateway
+        - name: nothing confirms that the other gateway works
           playbook: gateways.yml
           options: [--limit, gw1, -e, "midonet_replay={{ healthy }}"]
           code: 2

@@ -263,7 +263,7 @@ checks:
     fails_when: not has_quorum or leader_count != 1
     warns_when: down_count > 0
     keeps: [observers]
-    # Only the leader can vouch for voters that are not in the run.
+    # Only the leader can confirm the state of voters that are not in the run.
     unknown_when: serving_count + down_count + unknown_count < voters and not (known(followers_synced) and followers_synced >= voters - 1)
     message:
       unknown: "{reason}"

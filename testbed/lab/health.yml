@@ -16,7 +16,7 @@
 - each: [compute, gateway]
   item: agent.processes
   healthy: 'org\.midonet\.midolman\.Midolman'
-# The sessions of an agent that is younger than two minutes are excused when they are down, so that a fault of BGP needs older ones.
+# Findings about down sessions are suppressed in an agent's first two minutes, so a BGP fault needs older agents.
 - each: gateway
   item: agent.processes
   healthy: '^ *\d+ +\d+ +(\d+-)?(\d+:)?(?!0[01]:)\d+:\d+ .*org\.midonet\.midolman\.Midolman'

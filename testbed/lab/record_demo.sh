@@ -1,6 +1,6 @@
 #!/bin/sh
 # Record the demonstration fleet anew: the running lab first as it is, then with two faults. Needs root and a lab that has been
-# up for ten minutes or more (`make lab ARGS="up --fleet demo"`), so that nothing in it is excused by being young. On a busy machine
+# up for ten minutes or more (`make lab ARGS="up --fleet demo"`), so that a recent start suppresses no finding. On a busy machine
 # commands time out: check that the healthy record has no partial host.
 set -eu
 cd "$(dirname "$0")/../.."

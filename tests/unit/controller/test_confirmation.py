@@ -77,7 +77,7 @@ CASES = {
     "Nova migrates it": ([ON_GW1], [ON_GW1, written(20), in_nova("MIGRATING", "migrating")], "healthy"),
     "Nova's updates do not hide a long copy": ([ON_GW1], *[[ON_GW1, written(400), in_nova("MIGRATING", "migrating")]] * 2, "vm.transit"),
     "a failed migration": ([UNBOUND], [UNBOUND, in_nova("ACTIVE")], "topology.port.bound"),
-    "a VM snapshot excuses nothing": ([UNBOUND], [UNBOUND, in_nova("ACTIVE", "image_uploading")], "topology.port.bound"),
+    "a VM snapshot suppresses nothing": ([UNBOUND], [UNBOUND, in_nova("ACTIVE", "image_uploading")], "topology.port.bound"),
     "a tap waits for its guest": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(100)], "healthy"),
     "its guest never came": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
     "a new guest has crashed": ([edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
@@ -88,7 +88,7 @@ CASES = {
     "older: round 2 has the tap": ([no_tap(1), NO_DOMAIN], "healthy"),
     "older: round 2 has it outside the datapath": ([no_tap(1), NO_DOMAIN, NO_MASTER, written(1)], "vm.tap.name"),
     "older: stopped after the answer": ([INACTIVE, no_tap(2)], "healthy"),
-    "older: Neutron's write excuses nothing": ([INACTIVE, written(1, writer=BY_NEUTRON)], "agent.bindings.port_active"),
+    "older: Neutron's write suppresses nothing": ([INACTIVE, written(1, writer=BY_NEUTRON)], "agent.bindings.port_active"),
     "older: unbound under a running guest": ([UNBOUND, INACTIVE, NO_MASTER, written(1)], "topology.port.bound"),
 }
 

@@ -345,7 +345,7 @@ class OutOfServiceEntry(TypedDict):
 
     text: Annotated[str, "One line about them."]
     hosts: Annotated[list[str], "Their inventory names."]
-    excused: Annotated[list[str], "Those of which nothing counts, not even their silence."]
+    excused: Annotated[list[str], "The hosts whose findings are all suppressed, even if they do not respond."]
 
 
 class NextStep(TypedDict):

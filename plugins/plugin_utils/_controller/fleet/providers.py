@@ -116,7 +116,7 @@ def _is_physical_on_external(neutron: NeutronObjects, port: Port) -> bool:
 # --- members that a run did not ask
 
 
-def unvouched(fleet: Fleet, group: str, left_out: Sequence[str]) -> Sequence[str]:
+def unconfirmed_members(fleet: Fleet, group: str, left_out: Sequence[str]) -> Sequence[str]:
     """The members of a redundancy group that the run did not ask, and that no other member reports as working.
 
     left_out: the group's hosts in the inventory that were not asked. The cloud itself may know of further members.

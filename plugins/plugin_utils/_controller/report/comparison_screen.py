@@ -64,7 +64,7 @@ class _Comparison(Page):
     def _connections(self, changes: Sequence[Mapping[str, Any]]) -> None:
         for kind, (lead, style) in _CONNECTIONS.items():
             of_kind = _each_reason_first([change for change in changes if change["kind"] == kind])
-            of_kind.sort(key=lambda change: bool(_excuse(change)))  # waived and accepted ones last
+            of_kind.sort(key=lambda change: bool(_suppression_reason(change)))  # waived and accepted ones last
             if of_kind:
                 self.blank()
             for change in of_kind[:_CAUSES]:
@@ -73,12 +73,12 @@ class _Comparison(Page):
 
     def _connection(self, lead: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
         """Add one changed connection. Trace commands are long, so at most the first change gets one; the HTML page has them all."""
-        excuse = _excuse(change)
-        self.put(lead, plain(change["text"]), "dim" if excuse else style, most=6)
+        suppression = _suppression_reason(change)
+        self.put(lead, plain(change["text"]), "dim" if suppression else style, most=6)
         for event in change["events"]:
             self.put("      ", plain(event["text"]), most=4)
-        if excuse:
-            self.put("    ", plain(excuse), "dim", most=1)
+        if suppression:
+            self.put("    ", plain(suppression), "dim", most=1)
         elif is_first and change["command"] and change["kind"] != "gained":
             self.line("    ", change["command"], "dim")
 
@@ -194,7 +194,7 @@ def _each_reason_first(changes: Sequence[Mapping[str, Any]]) -> list[Mapping[str
     return sorted(changes, key=lambda change: change is not firsts[change["reason"]])
 
 
-def _excuse(change: Mapping[str, Any]) -> str:
+def _suppression_reason(change: Mapping[str, Any]) -> str:
     """Why a changed connection does not count; empty if nothing excuses it."""
     if change["waiver"]:
         return t("connections.waived", **change["waiver"])

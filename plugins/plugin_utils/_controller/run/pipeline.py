@@ -134,12 +134,12 @@ def evaluate(record: Record, role: str) -> CheckResults:
     return results_by_role(record, [role], rules)[role]
 
 
-def unvouched_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
+def unconfirmed_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
     """By group, the unasked members whose health the asked ones cannot confirm. left_out: the inventory's unasked hosts, by group."""
     if not left_out:
         return {}
     asked = LoadedFacts(record).indexed()
-    by_group = {group: providers.unvouched(asked, group, hosts) for group, hosts in left_out.items()}
+    by_group = {group: providers.unconfirmed_members(asked, group, hosts) for group, hosts in left_out.items()}
     return {group: hosts for group, hosts in by_group.items() if hosts}
 
 

@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 CONTROLLER = Path(pipeline.__file__).parents[1]
 READING_PACKAGES = ("run", "causes", "fleet", "report", "topology", "trace")
 REASONS: dict[str, list[str]] = yaml.safe_load(Path(__file__).with_name("unread_facts.yml").read_text("utf-8"))
-EXCUSED = [pattern for patterns in REASONS.values() for pattern in patterns]
+EXEMPT = [pattern for patterns in REASONS.values() for pattern in patterns]
 
 
 def fields_below(shape: Shape, path: str) -> Iterator[tuple[str, Shape]]:
@@ -50,10 +50,10 @@ def test_every_fact_has_a_reader_or_a_reason() -> None:
     for check in collection_checks():
         keys.update(check.subjects, *(path.split(".") for path in check.paths))
     unread = unread_facts(Shape(known_schemas()["facts"]), "", keys)
-    unexcused = [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXCUSED)]
-    assert not unexcused, " ".join(unexcused)
+    unexplained = [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXEMPT)]
+    assert not unexplained, " ".join(unexplained)
 
 
 def test_every_reason_is_about_a_fact() -> None:
     facts = list(all_facts(Shape(known_schemas()["facts"])))
-    assert [pattern for pattern in EXCUSED if not any(fnmatchcase(fact, pattern) for fact in facts)] == []
+    assert [pattern for pattern in EXEMPT if not any(fnmatchcase(fact, pattern) for fact in facts)] == []

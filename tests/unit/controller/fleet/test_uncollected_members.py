@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.verdict import _role_verdict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import index_hosts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.providers import unvouched
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.providers import unconfirmed_members
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.zookeeper import ensemble
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
@@ -38,26 +38,26 @@ def only(hosts, *names):
     ],
 )
 def test_members_of_a_healthy_fleet(hosts, group, asked, left_out, expected):
-    assert unvouched(only(hosts, *asked), group, left_out) == expected
+    assert unconfirmed_members(only(hosts, *asked), group, left_out) == expected
 
 
 @pytest.mark.parametrize(("synced", "expected"), [(2, []), (1, ["zk1", "zk2"]), (None, ["zk1", "zk2"])])
-def test_the_leader_vouches_for_synced_followers(hosts, synced, expected, monkeypatch):
+def test_the_leader_confirms_synced_followers(hosts, synced, expected, monkeypatch):
     fleet = only(hosts, "zk3")
     monkeypatch.setitem(fleet.hosts[0].zookeeper, "followers_synced", synced)
-    assert unvouched(fleet, "zookeeper", ["zk1", "zk2"]) == expected
+    assert unconfirmed_members(fleet, "zookeeper", ["zk1", "zk2"]) == expected
     states, _about = ensemble.build_ensemble_states(fleet)
     built, _about = ensemble.build_ensemble(fleet, states)
     assert built.has_quorum is (None if expected else True)
 
 
 @pytest.mark.parametrize(("field", "value"), [("up", False), ("state", "joining")])
-def test_the_ring_vouches_only_for_working_nodes(hosts, field, value, monkeypatch):
+def test_the_ring_confirms_only_working_nodes(hosts, field, value, monkeypatch):
     fleet = only(hosts, "cas1")
     [other] = [node for node in fleet.hosts[0].cassandra["ring"] if not fleet.named(node["address"])]
     monkeypatch.setitem(other, field, value)
-    assert unvouched(fleet, "cassandra", ["cas2"]) == ["cas2"]
-    assert unvouched(fleet, "cassandra", []) == [other["address"]]
+    assert unconfirmed_members(fleet, "cassandra", ["cas2"]) == ["cas2"]
+    assert unconfirmed_members(fleet, "cassandra", []) == [other["address"]]
 
 
 @pytest.mark.parametrize(

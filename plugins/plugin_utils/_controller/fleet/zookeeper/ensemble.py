@@ -223,7 +223,7 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
         ensemble.followers_synced = fleet.by_name[leaders[0]].zookeeper["followers_synced"]
     if absent_count:
         ensemble.reason = f"this run does not include {absent_count} of the {voters} voters"
-        ensemble.has_quorum = _leader_vouches_for_all(ensemble) or ensemble.has_quorum
+        ensemble.has_quorum = _leader_confirms_all_voters(ensemble) or ensemble.has_quorum
     if possible_leaders:
         ensemble.reason = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
     return ensemble
@@ -233,7 +233,7 @@ def _observers(states: list[EnsembleState]) -> list[str]:
     return [state.host for state in states if state.observer]
 
 
-def _leader_vouches_for_all(ensemble: Ensemble) -> bool:
+def _leader_confirms_all_voters(ensemble: Ensemble) -> bool:
     synced = ensemble.followers_synced
     return synced is not None and synced >= ensemble.voters - 1 and not ensemble.down
 

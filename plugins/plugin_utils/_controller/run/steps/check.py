@@ -55,13 +55,13 @@ def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[
 
     asked = {group: record.hosts_in(group) for group in groups}
     left_out = {group: run.invocation.left_out(hosts, [group]) for group, hosts in asked.items() if hosts}
-    unvouched = pipeline.unvouched_members(record, left_out)
+    unconfirmed = pipeline.unconfirmed_members(record, left_out)
     return {
         "findings": entries,
         "members": asked,
         "accept_incomplete": record.run.accept_incomplete,
         # The refusal for each group that has members of unknown state.
-        "unasked": {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unvouched.items()},
+        "unasked": {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unconfirmed.items()},
         # The members that must not be counted on, whether they were asked or not.
         "out_of_service": {group: list(filter(rules.is_out_of_service, asked[group] + others)) for group, others in left_out.items()},
     }

@@ -235,7 +235,7 @@ def test_a_handshake_is_unfinished_only_if_every_hop_saw_the_syn_acks():
     assert reason(*web(74, 74)[:3], returned(99, 74, protocol=None, **ANYONE), b_others_received=99) == "UNLOCATED"
 
 
-def test_an_established_connection_vouches_for_a_shared_flow():
+def test_an_established_connection_confirms_a_shared_flow():
     shared = returned(99, 74, protocol=None, **ANYONE)
     assert "?" not in marks(locate(*web()[:3], shared, b_others_received=99))
     assert "?" in marks(locate(*PINGS[:3], shared, b_others_received=99))
