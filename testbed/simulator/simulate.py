@@ -218,7 +218,7 @@ def world(fleet: Fleet) -> World:
             for address in link.addresses:
                 found.holders.setdefault(address.split("/")[0], []).append((host, link))
     _ensemble(found)
-    _twins(found)
+    _refuse_duplicate_ids(found)
     for name in sorted(fleet.hosts):
         _client(found, fleet.hosts[name])
     for host in fleet.agents:
@@ -339,7 +339,7 @@ def _elects(found: World, one: Host, other: Host) -> bool:
     return reach and not closed
 
 
-def _twins(found: World) -> None:
+def _refuse_duplicate_ids(found: World) -> None:
     """When agents share an identity, its original owner keeps it."""
     seen: set[str] = set()
     for host in sorted(found.fleet.agents, key=lambda host: bool(host.agent and host.agent.listed_id)):

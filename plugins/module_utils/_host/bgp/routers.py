@@ -371,15 +371,15 @@ def _discard_borrowed_answers(evidence: Evidence, routers: list[Router]) -> None
     for router in routers:
         if _is_vrf(router["namespace"]) or router["router_id"] is None:
             continue
-        twins = [other for other in routers if other["router_id"] == router["router_id"]]
-        if len(twins) < 2:
+        duplicates = [other for other in routers if other["router_id"] == router["router_id"]]
+        if len(duplicates) < 2:
             continue
-        owners = [twin for twin in twins if _has_router_id_as_address(twin)]
+        owners = [duplicate for duplicate in duplicates if _has_router_id_as_address(duplicate)]
         if len(owners) == 1:
-            twins.remove(owners[0])
-        for twin in twins:
-            evidence.note_gap(f"{_SUMMARY}: {twin['namespace']} was answered by another namespace's daemon")
-            forget_daemon(twin)
+            duplicates.remove(owners[0])
+        for duplicate in duplicates:
+            evidence.note_gap(f"{_SUMMARY}: {duplicate['namespace']} was answered by another namespace's daemon")
+            forget_daemon(duplicate)
 
 
 def _has_router_id_as_address(router: Router) -> bool:

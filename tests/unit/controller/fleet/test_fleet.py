@@ -315,8 +315,8 @@ def test_the_identity_of_a_clone_is_not_taken_for_its_own(every: list[dict[str, 
     if not told:
         changed[original]["agent"]["host_id"] = None
     built = fleet_facts(list(changed.values()))
-    twins = {one["host"]: one["twins"] for one in built["agents"]}
-    assert twins[clone] == ([original] if told else None)
+    duplicates = {one["host"]: one["twins"] for one in built["agents"]}
+    assert duplicates[clone] == ([original] if told else None)
     assert clone not in {one["host"] for one in built["bindings"]}
 
 

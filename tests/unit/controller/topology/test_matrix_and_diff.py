@@ -84,15 +84,15 @@ def verdict_in(matrix: Matrix, walk: Walk) -> str:
     return next((verdict for result, verdict in (("answered", "reaches"), ("on_some_paths", "depends")) if result in results), "blocked")
 
 
-def with_twins(bodies: Listings) -> Listings:
+def with_duplicate_vms(bodies: Listings) -> Listings:
     """Three more VMs like tool1 and two like app2, so that senders share their differences."""
     for name, hosts in (("tool1", (31, 32, 33)), ("app2", (13, 14))):
         for host in hosts:
-            _add_twin(bodies, name, host)
+            _add_duplicate_vm(bodies, name, host)
     return bodies
 
 
-def _add_twin(bodies: Listings, name: str, host: int) -> None:
+def _add_duplicate_vm(bodies: Listings, name: str, host: int) -> None:
     port = next(listed for listed in bodies["/neutron/ports"] if listed["id"] == uuid(f"port:{name}"))
     chains = [chain["id"] for chain in bodies["/chains"] if port["id"] in chain["name"]]
     ids = [port["id"], *chains, *(rule["id"] for chain in chains for rule in bodies[f"/chains/{chain}/rules"])]
@@ -100,7 +100,7 @@ def _add_twin(bodies: Listings, name: str, host: int) -> None:
     swaps = {old: f"{host:08x}{old[8:]}" for old in ids}
     swaps |= {port["mac_address"]: f"fa:16:3e:00:00:{host}", f'"{address}"': f'"10.0.1.{host}"', f'"{name}"': f'"{name}-{host}"'}
 
-    def twin(original: Any) -> Any:
+    def duplicate(original: Any) -> Any:
         text = json.dumps(original)
         for old, new in swaps.items():
             text = text.replace(old, new)
@@ -114,8 +114,8 @@ def _add_twin(bodies: Listings, name: str, host: int) -> None:
         *(f"/ip_addr_groups/{one}/" for one in port["security_groups"]),
     )
     for path in [path for path in bodies if path.startswith(own_lists) and not path.startswith("/chains/")]:
-        bodies[path] += [twin(entry) for entry in bodies[path] if twin(entry) != entry and "jumpChainId" not in entry]
-    bodies.update({f"/chains/{swaps[chain]}/rules": twin(bodies[f"/chains/{chain}/rules"]) for chain in chains})
+        bodies[path] += [duplicate(entry) for entry in bodies[path] if duplicate(entry) != entry and "jumpChainId" not in entry]
+    bodies.update({f"/chains/{swaps[chain]}/rules": duplicate(bodies[f"/chains/{chain}/rules"]) for chain in chains})
 
 
 def _some_list(bodies: Listings, chance: random.Random, *endings: str) -> list[Any]:
@@ -179,7 +179,7 @@ CHANGES = [
 
 @cache
 def unchanged() -> Topology:
-    return recorded_cloud.topology_of(with_twins(recorded_cloud.listings()))
+    return recorded_cloud.topology_of(with_duplicate_vms(recorded_cloud.listings()))
 
 
 @cache
@@ -209,7 +209,7 @@ def expected_kind(before: str, after: str) -> list[str]:
 @pytest.mark.parametrize("seed", range(len(CHANGES)))
 def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
     """A change that alters no connection proves little, so changes are added until one does."""
-    chance, bodies = random.Random(seed), with_twins(recorded_cloud.listings())
+    chance, bodies = random.Random(seed), with_duplicate_vms(recorded_cloud.listings())
     found = diff.Changes([], [], [], [], {}, 0, 0)
     while not found.changes:
         CHANGES[seed % len(CHANGES) if chance.random() < 0.7 else chance.randrange(len(CHANGES) - 1)](bodies, chance)

@@ -28,7 +28,7 @@ class Replica(HostEntry, kw_only=True):
     differs_in: Annotated[str | None, "What it has more or less of than most such servers; empty if they agree."] = None
     amount: Annotated[int | None, "How many of those it has (count)."] = None
     usual_amount: Annotated[int | None, "How many the others have (count)."] = None
-    twins: Annotated[list[str] | None, "Those others."] = None
+    twins: Annotated[list[str] | None, "The peers whose data differs from this member's."] = None
 
 
 class _Member(NamedTuple):
@@ -93,8 +93,8 @@ def _not_compared(host: Host) -> Replica:
 
 
 def _replica(member: _Member, leader: _Member, members: Sequence[_Member]) -> Replica:
-    twins = [other for other in members if other is not member and other.is_comparable_to(member)]
-    disagreements = _outvoted_by(member, twins)
+    peers = [other for other in members if other is not member and other.is_comparable_to(member)]
+    disagreements = _outvoted_by(member, peers)
     disagreement = next(iter(disagreements.values()), _Disagreement("", 0, 0))
     return Replica(
         host=member.host.name,
@@ -105,7 +105,7 @@ def _replica(member: _Member, leader: _Member, members: Sequence[_Member]) -> Re
         seconds=member.second["after_s"],
         progress=_progress_of_leader(leader, members) if member.leads else _progress_of_follower(member, leader),
         waiting=sum(other.second["outstanding"] for other in members if other.has_backlog),
-        comparable=bool(twins),
+        comparable=bool(peers),
         differs_in=disagreement.differs_in,
         amount=disagreement.amount,
         usual_amount=disagreement.usual_amount,
@@ -116,26 +116,26 @@ def _replica(member: _Member, leader: _Member, members: Sequence[_Member]) -> Re
 # --- the same data at the same transaction
 
 
-def _outvoted_by(member: _Member, twins: Sequence[_Member]) -> dict[str, _Disagreement]:
+def _outvoted_by(member: _Member, peers: Sequence[_Member]) -> dict[str, _Disagreement]:
     """The twins with other data, if they are the majority. The leader breaks a tie."""
-    disagreements = {twin.host.name: found for twin in twins if (found := _disagreement(member, twin))}
-    supporters = [member, *(twin for twin in twins if twin.host.name not in disagreements)]
+    disagreements = {peer.host.name: found for peer in peers if (found := _disagreement(member, peer))}
+    supporters = [member, *(peer for peer in peers if peer.host.name not in disagreements)]
     tie_breaker = 0.5 if any(supporter.leads for supporter in supporters) else 0
     support = len(supporters) + tie_breaker
     return disagreements if len(disagreements) >= support else {}
 
 
-def _disagreement(member: _Member, twin: _Member) -> _Disagreement | None:
+def _disagreement(member: _Member, peer: _Member) -> _Disagreement | None:
     """The first count (nodes, ephemeral nodes, bytes) in which two servers at the same transaction differ; None if none is shown to."""
-    own, other = member.host.zookeeper, twin.host.zookeeper
+    own, other = member.host.zookeeper, peer.host.zookeeper
     same_version = own["version"] == other["version"]
     # Beside 3.4.8, a server of 3.8.0 has /zookeeper/config as well.
     tolerance = 0 if same_version else 1
-    gaps = (member.first["nodes"] - twin.first["nodes"], member.second["nodes"] - twin.second["nodes"])
+    gaps = (member.first["nodes"] - peer.first["nodes"], member.second["nodes"] - peer.second["nodes"])
     if all(abs(gap) > tolerance for gap in gaps):
-        return _Disagreement("nodes", member.second["nodes"], twin.second["nodes"])
+        return _Disagreement("nodes", member.second["nodes"], peer.second["nodes"])
     # mntr has no zxid. It is asked between the samples, so it belongs to theirs only if nothing was written meanwhile.
-    if not (member.stands_still and twin.stands_still) or any(gaps):
+    if not (member.stands_still and peer.stands_still) or any(gaps):
         return None
     if own["ephemerals"] is not None and other["ephemerals"] is not None and own["ephemerals"] != other["ephemerals"]:
         return _Disagreement("ephemeral nodes", own["ephemerals"], other["ephemerals"])
