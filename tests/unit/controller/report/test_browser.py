@@ -47,8 +47,8 @@ addEventListener("load", async () => {
 """
 
 
-def side(material: DiagnosisInput) -> Side:
-    return Side("records/1", diagnosis(material), lambda: material.findings, [host.name for host in material.hosts])
+def side(inputs: DiagnosisInput) -> Side:
+    return Side("records/1", diagnosis(inputs), lambda: inputs.findings, [host.name for host in inputs.hosts])
 
 
 @pytest.mark.slow

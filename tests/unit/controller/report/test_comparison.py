@@ -26,10 +26,10 @@ SCHEMA = schema_of(Comparison)
 STATUSES = ("pass", "info", "warn", "fail", "unknown", "skipped", "error")
 
 
-def side(material: DiagnosisInput, **more) -> Side:
-    findings: Sequence[Finding] = list(material.findings)
-    names = [one.name for one in material.hosts]
-    return Side("records/x", diagnosis(material), lambda: iter(findings), names, **more)
+def side(inputs: DiagnosisInput, **more) -> Side:
+    findings: Sequence[Finding] = list(inputs.findings)
+    names = [one.name for one in inputs.hosts]
+    return Side("records/x", diagnosis(inputs), lambda: iter(findings), names, **more)
 
 
 def of(*findings: Finding, causes: Sequence[Cause] = (), hosts: Sequence[str] = ("c1",)) -> Side:
@@ -47,11 +47,11 @@ def names(result: dict, kind: str) -> list[str]:
 
 
 def test_nothing_changed() -> None:
-    for material in (broken_fleet(), healthy_fleet()):
-        result = compared(side(material), side(material))
+    for inputs in (broken_fleet(), healthy_fleet()):
+        result = compared(side(inputs), side(inputs))
         assert not any(result["findings"].values())
         assert (result["causes"]["new"], result["causes"]["gone"]) == ([], [])
-        assert len(result["causes"]["still"]) == len(diagnosis(material)["causes"])
+        assert len(result["causes"]["still"]) == len(diagnosis(inputs)["causes"])
         assert (result["values"], result["limits"], result["hosts"]) == ([], {}, {"added": [], "removed": [], "changed": []})
         assert result["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
 

@@ -18,8 +18,8 @@ from report_cases import broken_fleet, finding, healthy_fleet, symptoms
 SCHEMA = schema_of(Diagnosis)
 
 
-def valid(material: DiagnosisInput) -> dict:
-    made = diagnosis(material)
+def valid(inputs: DiagnosisInput) -> dict:
+    made = diagnosis(inputs)
     jsonschema.Draft202012Validator(SCHEMA).validate(made)
     return made
 
@@ -81,24 +81,24 @@ def test_nothing_at_all() -> None:
 
 
 def test_the_order_of_findings_and_hosts_does_not_matter() -> None:
-    material = broken_fleet()
+    inputs = broken_fleet()
     shuffler = random.Random(1)
-    findings, hosts = list(material.findings), list(material.hosts)
+    findings, hosts = list(inputs.findings), list(inputs.hosts)
     shuffler.shuffle(findings)
     shuffler.shuffle(hosts)
-    assert json.dumps(diagnosis(replace(material, findings=findings, hosts=hosts))) == json.dumps(diagnosis(material))
+    assert json.dumps(diagnosis(replace(inputs, findings=findings, hosts=hosts))) == json.dumps(diagnosis(inputs))
 
 
 def test_no_failure_is_lost() -> None:
     """Each failure is a cause, a symptom, waived, or set aside on purpose."""
     stray = finding("operator.own", "compute3", message="three is one too many")
-    material = broken_fleet()
-    made = valid(replace(material, findings=[*material.findings, stray]))
+    inputs = broken_fleet()
+    made = valid(replace(inputs, findings=[*inputs.findings, stray]))
     assert made["causes"][-1]["title"] == "compute3: three is one too many"
     shown = [one for cause in made["causes"] for one in cause["findings"]]
     shown += [one for cause in made["causes"] for group in cause["symptoms"] for one in group["findings"]]
     shown += made["unconfirmed"] + [one for one in made["waived"] if one["status"] == "fail"]
-    failed = [one for one in [*material.findings, stray] if one.status == "fail"]
+    failed = [one for one in [*inputs.findings, stray] if one.status == "fail"]
     assert {(one["check"], one["subject"]["text"]) for one in shown} == {(one.check, str(one.subject)) for one in failed}
 
 

@@ -78,10 +78,10 @@ def evil() -> DiagnosisInput:
     )
 
 
-@pytest.mark.parametrize("material", [broken_fleet(), healthy_fleet(), evil(), DiagnosisInput(hosts=[], findings=[])])
-def test_one_file_without_a_way_out(material: DiagnosisInput) -> None:
+@pytest.mark.parametrize("inputs", [broken_fleet(), healthy_fleet(), evil(), DiagnosisInput(hosts=[], findings=[])])
+def test_one_file_without_a_way_out(inputs: DiagnosisInput) -> None:
     text = html(
-        diagnosis(material), lambda host, item: (EVIL, EVIL * 3) if material.run.kind == EVIL else quote(host, item), LABELS, PROBES
+        diagnosis(inputs), lambda host, item: (EVIL, EVIL * 3) if inputs.run.kind == EVIL else quote(host, item), LABELS, PROBES
     )
     text.encode("utf-8")
     page = Page(text)
@@ -101,8 +101,8 @@ def test_one_file_without_a_way_out(material: DiagnosisInput) -> None:
 
 
 def test_a_comparison_tells_causes_first() -> None:
-    def side(material: DiagnosisInput) -> Side:
-        return Side("records/1", diagnosis(material), lambda: material.findings, [host.name for host in material.hosts])
+    def side(inputs: DiagnosisInput) -> Side:
+        return Side("records/1", diagnosis(inputs), lambda: inputs.findings, [host.name for host in inputs.hosts])
 
     text = Page(comparison_html(comparison(side(broken_fleet()), side(evil())))).text
     assert text.index("New causes") < text.index("ZooKeeper has no quorum")

@@ -14,8 +14,8 @@ from report_cases import HOSTS, broken_fleet, finding, healthy_fleet
 ROLES = {host: host.rstrip("0123456789") for host in HOSTS}
 
 
-def parsed(material: DiagnosisInput) -> ET.Element:
-    return ET.fromstring(junit(diagnosis(material), material.findings, ROLES).encode("utf-8"))
+def parsed(inputs: DiagnosisInput) -> ET.Element:
+    return ET.fromstring(junit(diagnosis(inputs), inputs.findings, ROLES).encode("utf-8"))
 
 
 def test_a_case_for_each_check_and_role() -> None:
@@ -57,9 +57,9 @@ def test_healthy_fleet_has_its_passes() -> None:
 
 
 def test_our_own_failures_are_errors() -> None:
-    material = healthy_fleet()
+    inputs = healthy_fleet()
     broken = finding("a.b", "h", "error", reason="boom")
-    root = parsed(replace(material, findings=[*material.findings, broken], tool_errors=["facts of h: KeyError"]))
+    root = parsed(replace(inputs, findings=[*inputs.findings, broken], tool_errors=["facts of h: KeyError"]))
     assert [suite.get("name") for suite in root if suite.get("errors") != "0"] == ["underlay", "tool"]
 
 

@@ -24,8 +24,8 @@ def test_a_ticket_has_what_it_takes_to_act() -> None:
 def test_words_of_hosts_stay_words() -> None:
     renderer = pytest.importorskip("markdown_it").MarkdownIt("gfm-like", {"linkify": False})
     found = finding("underlay.link.carrier", EVIL, message=EVIL, name=EVIL, items=("a",), remedy=EVIL)
-    material = DiagnosisInput(hosts=[HostSummary(EVIL, (), "failed", EVIL)], findings=[found], causes=[Cause(EVIL, (found,), remedy=EVIL)])
-    page = renderer.render(markdown(diagnosis(material), lambda host, item: ("file", f"{EVIL}\n")))
+    inputs = DiagnosisInput(hosts=[HostSummary(EVIL, (), "failed", EVIL)], findings=[found], causes=[Cause(EVIL, (found,), remedy=EVIL)])
+    page = renderer.render(markdown(diagnosis(inputs), lambda host, item: ("file", f"{EVIL}\n")))
     assert {*re.findall(r"<(\w+)", page)} == {"h2", "h3", "p", "ul", "li", "strong", "code"}
     outside_code = re.sub(r"<code>.*?</code>", "", page)
     assert "*a* [b](http" in outside_code

@@ -42,14 +42,14 @@ def silent_fleet() -> DiagnosisInput:
 
 def failing_tool() -> DiagnosisInput:
     """A fault in the fleet, and one in this program."""
-    material = healthy_fleet(("compute1", "compute2"))
+    inputs = healthy_fleet(("compute1", "compute2"))
     broken = finding("underlay.time.offset", "compute1", "error", reason="the check crashed: ZeroDivisionError: division by zero")
-    findings = [*material.findings, broken]
-    return replace(material, findings=findings, tool_errors=["facts of compute2: links: KeyError: 'mtu' (links.py line 12)"])
+    findings = [*inputs.findings, broken]
+    return replace(inputs, findings=findings, tool_errors=["facts of compute2: links: KeyError: 'mtu' (links.py line 12)"])
 
 
 @pytest.mark.parametrize(
-    ("name", "material", "width"),
+    ("name", "inputs", "width"),
     [
         ("broken", broken_fleet(), 100),
         ("broken-narrow", broken_fleet(), 72),
@@ -58,8 +58,8 @@ def failing_tool() -> DiagnosisInput:
         ("tool-failed", failing_tool(), 100),
     ],
 )
-def test_golden(name: str, material: DiagnosisInput, width: int) -> None:
-    drawn = screen(diagnosis(material), width, report=REPORT)
+def test_golden(name: str, inputs: DiagnosisInput, width: int) -> None:
+    drawn = screen(diagnosis(inputs), width, report=REPORT)
     path = GOLDEN / f"{name}.txt"
     if os.environ.get("GOLDEN_UPDATE"):
         path.write_text(drawn, "utf-8")
@@ -121,10 +121,10 @@ def test_hostile_words_do_nothing(colour: bool, width: int) -> None:
         for status in ("fail", "warn", "unknown", "error")
     ]
     summaries = [HostSummary(HOSTILE, (), "not_reached", HOSTILE), HostSummary("b", (), "partial", HOSTILE)]
-    material = DiagnosisInput(
+    inputs = DiagnosisInput(
         hosts=summaries, findings=found, causes=[Cause(HOSTILE, (found[0],), remedy=HOSTILE)], tool_errors=[HOSTILE], unread=[HOSTILE]
     )
-    drawn = screen(diagnosis(material), width, colour, report=REPORT)
+    drawn = screen(diagnosis(inputs), width, colour, report=REPORT)
     without_colours = re.sub(r"\x1b\[[0-9;]*m", "", drawn) if colour else drawn
     assert all(char == "\n" or char.isprintable() for char in without_colours)
     assert "rm -rf" in drawn.replace("\n", " ")
