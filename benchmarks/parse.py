@@ -62,9 +62,9 @@ json.dump(result, sys.stdout)
 TYPED = """
 import sys
 sys.path.insert(0, {build!r})
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import chunks, full_reader
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import chunks, flow_parser
 with open(sys.argv[1], "rb") as stream:
-    print(sum(1 for kind, data, start, end in chunks.Regions(stream, 1 << 16) for flow in full_reader.flows(data[start:end].decode())))
+    print(sum(1 for kind, data, start, end in chunks.Regions(stream, 1 << 16) for flow in flow_parser.flows(data[start:end].decode())))
 {peak}
 """.format(build=str(ROOT / ".build"), peak=PEAK)
 

@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer, TaskHost
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.read_topology import TopologyReader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import as_datetime
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources import undo_log
 
@@ -44,7 +44,7 @@ class NsdbSnapshot:
         self.failure, self.host, self.output = failure, host, output
         self.refusal = "" if output else failure
         self.text = output.stdout if output else ""
-        self.is_confirmed = output is not None and output.item == readers.NSDB_COMMAND
+        self.is_confirmed = output is not None and output.item == topology_readers.NSDB_COMMAND
         if output:
             self._tree = nsdb_nodes.parse(self.text).data
             span, self._transactions = undo_log.transactions(self._tree)
@@ -95,12 +95,12 @@ def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callabl
     with tempfile.TemporaryDirectory() as directory, mock.patch.object(task_host, "ask", ask):
         record = Record.create(Path(directory) / "run", {"kind": "compare", "hosts": {host: {"groups": ["zookeeper"]} for host in members}})
         action = mock.Mock(template=lambda value: value)
-        for attempt in readers.plan(record, members):
+        for attempt in topology_readers.plan(record, members):
             if attempt["source"] != "nsdb":
                 host = TaskHost.of(action, {"inventory_hostname": attempt["host"], **variables})
                 TopologyReader(Record.for_writing(record.path), record.run.playbook).read(host, attempt["source"])
-            elif readers.Progress.of(record).ensemble.furthest_back():
+            elif topology_readers.Progress.of(record).ensemble.furthest_back():
                 break
-        failure = readers.Progress.of(record).ensemble.failure
+        failure = topology_readers.Progress.of(record).ensemble.failure
         snapshots = (NsdbSnapshot(output, host, failure) for host in members for output in record.outputs(host).values())
         return next(snapshots, None) or NsdbSnapshot(None, failure=failure)

@@ -6,7 +6,7 @@ from collections import Counter
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.functions import Functions
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.cloud_functions import Functions
 from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 

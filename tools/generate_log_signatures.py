@@ -9,7 +9,7 @@ import yaml
 from generated import ROOT, update
 
 sys.path.insert(0, str(ROOT / ".build"))
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import MessageFile
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.known_messages import MessageFile
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError, convert
 
 TARGET = ROOT / "plugins/module_utils/_host/services/signatures.py"

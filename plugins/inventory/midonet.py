@@ -106,7 +106,7 @@ if not missing_packages():
     with cached_bytecode():
         from ..plugin_utils._controller.actions.api_access import open_api
         from ..plugin_utils._controller.actions.current_run import choose_cloud
-        from ..plugin_utils._controller.inventory import last_seen
+        from ..plugin_utils._controller.inventory import host_cache
         from ..plugin_utils._controller.inventory.client import ApiError, Outage
         from ..plugin_utils._controller.inventory.hosts import Host, discover
         from ..plugin_utils._controller.inventory.login import read_as_administrator
@@ -146,9 +146,9 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         if self.get_option("cache"):
             self._cache[cache_key] = hosts
         try:
-            last_seen.save(client.url, hosts)
+            host_cache.save(client.url, hosts)
         except OSError as error:
-            _say(f"the hosts cannot be saved for an outage in {last_seen.state_directory()}: {error.strerror}")
+            _say(f"the hosts cannot be saved for an outage in {host_cache.state_directory()}: {error.strerror}")
         return hosts
 
     def _add(self, host: Host) -> None:
@@ -167,7 +167,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
 
 
 def _hosts_last_seen(api_url: str, outage: Outage) -> list[Host]:
-    saved = last_seen.load(api_url)
+    saved = host_cache.load(api_url)
     if saved is None:
         raise ApiError(f"{outage}, and no earlier run has saved the hosts: list them in an inventory of your own")
     _say(f"{outage}: using the hosts that were last seen {duration(saved.age_s)} ago")

@@ -9,7 +9,7 @@ commands:
     groups: [compute, gateway, zookeeper, api]
     cost: heavy
     # A quarter of the time is left for the last reply. A large cloud gets more time and a higher cap: see actions/nsdb_call.py.
-    # run/nsdb_part.py sets nsdb_question.
+    # run/nsdb_partial_read.py sets nsdb_question.
     command: |
       c_now
       left=$((soft - t < c_timeout ? soft - t : c_timeout))

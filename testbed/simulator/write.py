@@ -383,7 +383,7 @@ def _api_failure(world: World, host: Host) -> Said | None:
 
 
 def _topology(world: World, lose: float, heavy: bool, tries_nsdb: bool) -> dict[str, Answers]:
-    """By host, in the order of run/readers.py: a few hosts try NSDB, and only if all fail is an API host asked for everything."""
+    """By host, in the order of run/topology_readers.py: a few hosts try NSDB, and only if all fail is an API host asked for everything."""
     fleet = world.fleet
     api = topology.api(world)
     found: dict[str, Answers] = defaultdict(list)

@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     ResolvedEndpoint,
     all_port_endpoints,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.inquiry import Inquiry, needs_whole
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import Inquiry, needs_whole
 from part_and_whole import answer, read
 from recorded_nsdb import MODELS, in_protobuf
 from simulator import generate, topology

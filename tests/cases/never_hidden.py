@@ -19,8 +19,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.diagnosis_input import gather_input, with_suppression
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_confirmation
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_results import begin_confirmation
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules, roles_of
 from simulator import generate, write
 
 

@@ -24,7 +24,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import tools
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, summary
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_parser, summary
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl
 from formats.mm_dpctl import as_parsed
 
@@ -108,7 +108,7 @@ def test_there_is_something_to_read() -> None:
 
 
 def flows_of(text: str) -> list[dict[str, Any]]:
-    flows: list[dict[str, Any]] = full_reader.flows(text)
+    flows: list[dict[str, Any]] = flow_parser.flows(text)
     return [{name: value for name, value in flow.items() if name != "unknown"} for flow in flows]
 
 
@@ -130,7 +130,7 @@ def test_show(path: Path) -> None:
 def test_dump(path: Path) -> None:
     truth, text = truth_of(path) or {}, read(path)
     assert set(truth) - ABOUT == {"flow_count", "flows"}
-    assert [flow["unknown"] for flow in full_reader.flows(text)] == [[] for _flow in truth["flows"]]
+    assert [flow["unknown"] for flow in flow_parser.flows(text)] == [[] for _flow in truth["flows"]]
     old = is_old(truth, path)
     for number, (flow, true) in enumerate(zip(flows_of(text), truth["flows"], strict=True)):
         assert flow == expected_flow(true, old), f"flow {number}"
@@ -183,14 +183,14 @@ CATALOGUES = [
 def test_class_of_the_catalogue(name: str, text: str) -> None:
     """What no dump need hold. FlowMatch of 2015.06 is in logs only; DpPort, Flow and pieces of dumps are read in their place."""
     if name.startswith("FlowKey"):
-        assert full_reader.key(text)["key"] == name[len("FlowKey") :]
+        assert flow_parser.key(text)["key"] == name[len("FlowKey") :]
     elif name.startswith("FlowAction"):
         kind = name[len("FlowAction") :].replace("Userspace", "ToUserspace")
-        assert full_reader.action(text)["action"] == kind
+        assert flow_parser.action(text)["action"] == kind
     elif name == "FlowMask":
-        assert isinstance(full_reader.mask(text), list)
+        assert isinstance(flow_parser.mask(text), list)
     elif name == "FlowMatch" and "EtherType=2048" not in text:
-        assert isinstance(full_reader.match(text), dict)
+        assert isinstance(flow_parser.match(text), dict)
 
 
 BIG = sorted(GOLDEN.rglob("*.txt.xz"))

@@ -12,7 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Decider
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.needs import simulate_needs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_needs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import GuestProbe
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_guest_probes

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction import free_text
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services.messages import is_overdue
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import MEASUREMENTS, known_messages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.known_messages import MEASUREMENTS, known_messages
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting

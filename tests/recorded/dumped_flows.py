@@ -8,7 +8,7 @@ from typing import Any
 
 import ovs_netlink
 import sample_flows
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_parser
 from formats import flow_masks, netlink
 
 _FIELDS = ("InputPortNumber", "EthSrc", "EthDst", "EtherType", "NetworkSrc", "NetworkDst", "NetworkProto")
@@ -16,7 +16,7 @@ _FIELDS = ("InputPortNumber", "EthSrc", "EthDst", "EtherType", "NetworkSrc", "Ne
 
 def sample_of(dump: str, size: int = 200, addresses: tuple[str, ...] = (), age_s: int = 0) -> str:
     """What overlay.flow_sample would have printed so much later, except that mm-dpctl does not show which flow began with a SYN."""
-    flows = full_reader.flows(dump)
+    flows = flow_parser.flows(dump)
     now_ms = max(flow["last_used_ms"] for flow in flows) + 1000 * age_s
     with_keys = ({**flow, "keys": flow["keys"] or _keys_of(flow["match"]), "mask": None} for flow in flows)
     lines = sample_flows.sample_lines(map(ovs_netlink.attributes, map(netlink.flow_attributes, with_keys)), now_ms, size, addresses)

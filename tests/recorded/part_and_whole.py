@@ -17,8 +17,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import PathSimulator, Traffic
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.inquiry import Inquiry
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.needs import simulate_needs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import Inquiry
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_needs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from simulator.printers import nsdb
 

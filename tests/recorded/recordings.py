@@ -25,30 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.nsdb imp
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl, switches
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logback_xml, logs, programs
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
-    bonds,
-    clock,
-    filesystems,
-    firewall,
-    ip_addr,
-    ip_link,
-    ip_neigh,
-    iptables,
-    kernel,
-    kernel_log,
-    link_settings,
-    listening,
-    memory,
-    names,
-    nft,
-    ping,
-    probes,
-    routes,
-    routing_rules,
-    security,
-    stack,
-    time_daemons,
-)
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import bonds, clock, filesystems, firewall, ip_addr, ip_link, ip_neigh, iptables, kernel, kernel_log, link_settings, listening, memory, name_resolution, nft, ping, probes, routes, routing_rules, security, network_stack, time_daemons
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import four_letter_words, zoo_cfg
 
 Parse = Callable[[str], Parsed[Any]]
@@ -104,13 +81,13 @@ KINDS = tuple(
         (r"(?:aa-status|apparmor_status)\b", r"apparmor module|\{", None),
         (r"modinfo\b", r"filename:", kernel.parse_modinfo),
         (r"dmesg|journalctl (?:-\S+ )*-\S*k", r"(?:<[0-9]+>)?\[|-- |[A-Z][a-z]{2} ", kernel_log.parse),
-        (r"conntrack -[CS]\b", r"[0-9]+$|cpu=", stack.parse_conntrack),
+        (r"conntrack -[CS]\b", r"[0-9]+$|cpu=", network_stack.parse_conntrack),
         (r"firewall-cmd .*--list-all", r"\S+ ?(?:\(.*\))?$", firewall.parse_firewall_cmd),
         (r"ip (?:-\S+ )*netns(?: list)?$", _ANY, routers.parse_ip_netns),
         (r"ps(?: [^|]*)?$", r" *[0-9]+ +[0-9]+ |.*\bPID\b", programs.parse_ps),
         (r"date '?\+%s %z %Z", r"[0-9]+ [+-]", clock.parse_date),
         (r"date$", r"[A-Z][a-z]{2} ", clock.parse_date),
-        (r"getent a?hosts", r"[0-9a-f.:]+ ", names.parse_getent_hosts),
+        (r"getent a?hosts", r"[0-9a-f.:]+ ", name_resolution.parse_getent_hosts),
         (r"cat /proc/net/bonding/", r"Ethernet Channel Bonding", bonds.parse_bonding),
         (r"cat \S*zoo\.cfg", r"\S+=", zoo_cfg.parse_config),
         (r"cat \S*cassandra\.yaml", r"[a-z#]", cassandra_yaml.parse_config),

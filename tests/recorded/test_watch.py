@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import follow_up, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import previous_causes, pipeline
 
 RECORDS = Path(__file__).parent / "watch"
 
@@ -76,7 +76,7 @@ def test_a_loss_stays_open_until_a_long_watch(records: dict[str, Record], tmp_pa
     healthy = records["healthy"]
     assert run_on(11, healthy, tmp_path)["history"] == [f"not checked again (needs a watch with -e midonet_minutes=2): {title}"]
     assert run_on(12, healthy, tmp_path, watch_s=120)["history"] == [f"not checked again (the watch sampled only 24 s): {title}"]
-    monkeypatch.setattr(follow_up, "_seconds_sampled", lambda _record, _host: 110)
+    monkeypatch.setattr(previous_causes, "_seconds_sampled", lambda _record, _host: 110)
     assert run_on(13, healthy, tmp_path, watch_s=120)["history"] == [f"not seen in 120 s: {title}"]
 
 
@@ -100,7 +100,7 @@ def test_a_subject_without_a_finding(records, check, subject, outcome, tmp_path,
     root = diagnosis["causes"][0]["findings"][0]
     root.update(check=check, subject=root["subject"] | subject)
     Record.open(tmp_path / "2026-12-10T03-00-00").write_json("diagnosis.json", diagnosis)
-    monkeypatch.setattr(follow_up, "_seconds_sampled", lambda _record, _host: 110)
+    monkeypatch.setattr(previous_causes, "_seconds_sampled", lambda _record, _host: 110)
     assert run_on(11, records["healthy"], tmp_path, watch_s=120)["earlier_causes"][0]["outcome"] == outcome
 
 

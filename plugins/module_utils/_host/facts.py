@@ -20,7 +20,7 @@ from typing import Any, Literal, Mapping, Sequence, TypedDict, cast
 
 from .agent.facts import Agent, Metadata
 from .agent.files import Files
-from .agent.presence import groups_without_agent
+from .agent.installation import groups_without_agent
 from .agent.processes import Process
 from .annotated import Annotated
 from .api.server import Api
@@ -47,13 +47,13 @@ from .underlay.link_settings import LinkSettings
 from .underlay.links import DroppingQueue, Link
 from .underlay.listening import NamespaceSocket
 from .underlay.memory import Memory
-from .underlay.names import Name
+from .underlay.name_resolution import Name
 from .underlay.probes import Probes, ServerPing
 from .underlay.processors import Processors
 from .underlay.routes import Route
 from .underlay.routing_rules import RoutingRule
 from .underlay.security import Security
-from .underlay.stack import Conntrack, Stack
+from .underlay.network_stack import Conntrack, Stack
 from .underlay.watch import Series
 from .vm.libvirt import Libvirt
 from .zookeeper.facts import Zookeeper

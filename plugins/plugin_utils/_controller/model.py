@@ -33,7 +33,7 @@ CONSEQUENCE = "true_of_all"
 # Among the values of a finding from a log: the other host that the message names (fleet/log_messages.py).
 OTHER_HOST = "other_host"
 
-# Among the values of a service's failure: the last error in its log, and the stage at which it fails (fleet/stages.py).
+# Among the values of a service's failure: the last error in its log, and the stage at which it fails (fleet/service_blockers.py).
 LAST_ERROR = "log"
 OBSTACLE = "obstacle"
 

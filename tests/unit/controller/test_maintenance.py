@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.topology.neutron_harm import Harm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.topology.neutron_drift_impact import Harm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen

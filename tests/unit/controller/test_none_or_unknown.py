@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.report import summarize_collection
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix.outages import outages
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import port_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state
 from real_records import real_records
 from run_states import state_of
 

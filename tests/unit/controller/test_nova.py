@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import common, lookup
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders, nova_lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
 from nova_stand_in import TOKEN, openstack
 
@@ -54,7 +54,7 @@ def test_the_states_of_real_servers_are_kept_without_secrets(cloud, tmp_path):
     cloud.servers[1]["fault"] = {"message": "cannot reach mysql://nova:invented-secret@db/nova", "details": "a traceback"}
     cloud.failing["/v2.1/servers/deleted"] = 404
     record = Record.create(tmp_path / "record", {})
-    lookup.ask_for_states(record, ["deleted", *(server["id"] for server in cloud.servers)], "", pytest.fail)
+    nova_lookup.ask_for_states(record, ["deleted", *(server["id"] for server in cloud.servers)], "", pytest.fail)
     states = record.run.lookup.states.values()
     assert [(state.status, state.host) for state in states] == [("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", "")]
     kept = (record.path / "manifest.json").read_text()
@@ -63,7 +63,7 @@ def test_the_states_of_real_servers_are_kept_without_secrets(cloud, tmp_path):
 
 def test_a_service_that_the_catalog_lacks_is_named_as_such(cloud):
     os.environ["OS_INTERFACE"] = "internal"
-    output = neutron.list_on_controller(next(command for command in common.commands() if command.id == "topology.neutron"))
+    output = neutron.list_on_controller(next(command for command in loaders.commands() if command.id == "topology.neutron"))
     assert "catalog has no endpoint" in output.stderr
 
 
@@ -86,9 +86,9 @@ def test_a_login_that_never_ends_is_given_up(monkeypatch):
 )
 def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, words):
     cloud.ports, cloud.failing = [port], {failing: 500}
-    output = neutron.list_on_controller(next(command for command in common.commands() if command.id == "topology.neutron"))
+    output = neutron.list_on_controller(next(command for command in loaders.commands() if command.id == "topology.neutron"))
     answer = HostAnswer("complete", outputs=(output,))
-    [redacted] = redact(answer, common.commands(), HostOptions(host_deadline=600)).outputs
+    [redacted] = redact(answer, loaders.commands(), HostOptions(host_deadline=600)).outputs
     assert words in (redacted.stdout or redacted.stderr)
     assert TOKEN not in repr(output)
     snapshot = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
@@ -111,5 +111,5 @@ def test_only_an_operator_plans_maintenance_in_nova(cloud, tmp_path, reason, gro
     cloud.servers = [{"status": status, "OS-EXT-SRV-ATTR:host": "compute1"}]
     host = "compute1.example.org"
     record = Record.create(tmp_path / "record", {"hosts": {host: {"groups": groups}, "gw1": {"groups": ["compute"]}}})
-    lookup.ask_for_maintenance(record, "", pytest.fail)
+    nova_lookup.ask_for_maintenance(record, "", pytest.fail)
     assert record.manifest["nova"] == {"disabled": [host] * disabled, "idle": [host] * idle}

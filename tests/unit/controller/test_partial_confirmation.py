@@ -13,8 +13,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.rounds import RoundPlan, Confirmation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.results import begin_confirmation, apply_new_rounds
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_results import begin_confirmation, apply_new_rounds
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules, roles_of
 from simulator import generate, simulate, topology, write
 from simulator.printers import nsdb
 

@@ -21,14 +21,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.cache import Cache
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import (
-    host_facts,
-    pipeline,
-    reports,
-    rules,
-)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts, pipeline, reports, check_config
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview, LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules, roles
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from msgspec import structs
 
@@ -325,7 +320,7 @@ def test_a_record_that_cannot_be_written_can_be_evaluated(record: Record, monkey
 
 def test_without_a_date_the_day_is_today(tmp_path: Path) -> None:
     nameless = make(tmp_path / "nameless", started="yesterday")
-    assert abs((rules.day_of(nameless) - datetime.datetime.now(datetime.timezone.utc).date()).days) <= 1
+    assert abs((check_config.day_of(nameless) - datetime.datetime.now(datetime.timezone.utc).date()).days) <= 1
 
 
 def test_roles_of_the_manifest(record: Record) -> None:

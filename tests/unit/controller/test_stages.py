@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import copied
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline, intent_verification
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early import EarlyCauses
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early_causes import EarlyCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, loading
 from nova_edits import record_with
 from simulator import generate, write

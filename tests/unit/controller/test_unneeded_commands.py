@@ -10,7 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import Rules, roles, unneeded_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules, roles, unneeded_commands
 from real_records import real_records
 
 RECORDS = real_records()

@@ -16,7 +16,7 @@ from accuracy_harness import faults_of, smallest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
 from simulator import generate, inject, layout, traps, write
 from simulator.model import Generation, Host
 from simulator.printers import flows
@@ -98,7 +98,7 @@ def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) 
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
     # some hosts ping the servers. No simulated agent serves metadata.
     sometimes = {"topology.nsdb", "nsdb.remote_probes", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
-    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "overlay.flow_sample", "api.keystone", *readers.API_DETAILS}
+    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "overlay.flow_sample", "api.keystone", *topology_readers.API_DETAILS}
     printed -= sometimes
     assert [one.item for first, _second in told.values() for one in first].count("topology.nsdb") == 1
     for name, rounds in told.items():

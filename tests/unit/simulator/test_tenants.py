@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import roles
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import roles
 from simulator import generate, layout, tenants
 from simulator.model import Fleet
 from simulator.write import write

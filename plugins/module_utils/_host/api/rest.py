@@ -21,7 +21,7 @@ import re
 from typing import Any, Callable, Dict, NamedTuple, TypedDict, TypeVar
 
 from ..annotated import Annotated
-from ..connectivity.own_objects import has_test_id
+from ..connectivity.probe_resources import has_test_id
 from ..evidence import Evidence, Parser
 from ..parsing import json_text
 from ..parsing.json_text import get_int, get_str

@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ..redaction.host_rules import CLOSE, HOST_RULES, OPEN
+from ..redaction.sed_rules import CLOSE, HOST_RULES, OPEN
 from .command import Command, Params, is_word
 from .sources import quote, sections
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read an mm-dpctl dump line by line for a summary. Handles any layout, order or damage.
 
-The patterns in layouts.py are a fast path for this reader. It only extracts each line's class and the summed values; full_reader.py
+The patterns in layouts.py are a fast path for this reader. It only extracts each line's class and the summed values; flow_parser.py
 parses everything.
 """
 

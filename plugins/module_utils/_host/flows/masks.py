@@ -18,7 +18,7 @@ _EVERY_BIT, _NO_BIT = -1, 0
 
 
 class Mask:
-    """The mask of a parsed flow (see full_reader.py), which says whether packets with other values take the flow too.
+    """The mask of a parsed flow (see flow_parser.py), which says whether packets with other values take the flow too.
 
     Each method takes a side, "src" or "dst", and a value. A dump without masks has exact flows.
     `keys` and `masks` are by name. 5.x prints its masks in a list of their own, older releases below each key.

@@ -10,7 +10,7 @@ from __future__ import absolute_import, division, print_function
 
 from collections import defaultdict
 
-from . import chunks, full_reader, layouts
+from . import chunks, flow_parser, layouts
 from .flow_fields import View
 from .flow_fields import row as typed_row
 from .line_reader import Reader, Unknown
@@ -51,7 +51,7 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
                       for each port and peer that it goes to. EtherType is the one inside the VLAN tags, and None
                       for flows that match any. Drops are by input port.
     others            by table, the sum of the entries that are left out
-    top               the flows with most bytes, in full (see flows/full_reader.py)
+    top               the flows with most bytes, in full (see flows/flow_parser.py)
     matched, matches  with match: how many flows it accepts, and the first of them in full; None and [] without
     matched_by_wildcard
                       how many of them show other values, and only may carry the wanted packets; these come last in matches
@@ -293,7 +293,7 @@ class _Run:
 
 def _parse(data):
     """The whole flows in these bytes, in full."""
-    return full_reader.flows(data.decode("utf-8", "replace"))
+    return flow_parser.flows(data.decode("utf-8", "replace"))
 
 
 def _ethertype(digits):

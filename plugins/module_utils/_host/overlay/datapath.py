@@ -8,7 +8,7 @@ import re
 from typing import Pattern, TypedDict
 
 from ..annotated import Annotated
-from ..connectivity.own_objects import is_test_interface
+from ..connectivity.probe_resources import is_test_interface
 from ..evidence import FINISHED, Evidence, Missing, NotApplicable, counter_deltas, epoch_seconds, share, subsystem
 from ..parsing.lines import each_line
 from ..parsing.parsed import Parsed, blank

@@ -10,7 +10,7 @@ from typing import Any, Dict, NamedTuple, TypedDict, cast
 
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, NotApplicable, counter_deltas, subsystem
-from ..flows import full_reader
+from ..flows import flow_parser
 from ..flows.masks import Mask
 from ..parsing.sections import Section, sections
 
@@ -99,7 +99,7 @@ class _Dump(NamedTuple):
     totals: dict[tuple[str, ...], _FlowTotals]
 
 
-# A flow as full_reader returns it, and one of its keys, such as {"key": "IPv4", "src": …, "dst": …}.
+# A flow as flow_parser returns it, and one of its keys, such as {"key": "IPv4", "src": …, "dst": …}.
 _Flow = Dict[str, Any]
 _FlowKey = Dict[str, Any]
 
@@ -222,7 +222,7 @@ def _read_dump(dump: Section) -> _Dump:
     """Add up the flows that carry the same traffic."""
     _count_line, _newline, flow_lines = dump.text.partition("\n")
     totals_by_traffic: dict[tuple[str, ...], _FlowTotals] = {}
-    for flow in full_reader.flows(flow_lines):  # type: ignore[no-untyped-call]
+    for flow in flow_parser.flows(flow_lines):  # type: ignore[no-untyped-call]
         if flow["unknown"] or flow["actions"] is None:
             raise Missing(f"{_COMMAND}: a flow was not understood")
         traffic = traffic_of(flow)

@@ -17,7 +17,7 @@ c_filter() {
   case $(($? % 128)) in 9 | 24) cat >/dev/null; printf '\n%s -\n' "$nonce" >&6 ;; esac
 }
 
-# c_scrub PROGRAM: remove secrets from standard input. The sed PROGRAM wraps each secret in $open and $close (host_rules.py); for nested pairs,
+# c_scrub PROGRAM: remove secrets from standard input. The sed PROGRAM wraps each secret in $open and $close (sed_rules.py); for nested pairs,
 # the outer one counts. Costs one process, plus one per secret.
 c_scrub() {
   c_text=$(sed "y/$open$close/??/$nl$1" && echo x) || return

@@ -8,7 +8,7 @@ import re
 from typing import Any, Mapping, TypedDict
 
 from ..annotated import Annotated
-from ..connectivity.own_objects import is_test_interface
+from ..connectivity.probe_resources import is_test_interface
 from ..evidence import Evidence, counter_deltas, subsystem
 from ..parsing.lines import Scan
 from ..parsing.parsed import Parsed

@@ -19,7 +19,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..run import errors
-from ..run.garbage import without_garbage_collection
+from ..run.gc_tuning import without_garbage_collection
 from ..run.outcome import Outcome
 from ..texts import t
 from ..topology import progress

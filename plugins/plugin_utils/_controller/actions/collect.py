@@ -28,12 +28,12 @@ from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.script import TooLong
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
-from ..fleet.agent.processing import WATCH_LIMIT_S
+from ..fleet.agent.packet_processing import WATCH_LIMIT_S
 from ..inventory.nova_vms import Server
 from ..record.commands import select
 from ..record.playbooks import Playbook, playbook_named
 from ..record.record import ANSWERED, CONFIRMATION_DIR, HostFile, Record, RecordError
-from ..run import common, jobs, pipeline, readers
+from ..run import loaders, jobs, pipeline, topology_readers
 from ..run.errors import UserError, one_line
 from ..run.vm_names import LIBVIRT_COMMAND, servers_on
 from ..texts import t
@@ -41,13 +41,13 @@ from ..texts.plain import plain
 from . import display
 from .assignments import Assignment, RunInfo
 from .base import FleetAction
-from .handover import Handover
+from .shared_directory import Handover
 from .host import HostAnswer, TaskHost
 from .read_topology import TopologyReader
 
 # Loaded in the parent process. Errors surface when the record is opened.
 with contextlib.suppress(UserError):
-    for _command in common.commands():
+    for _command in loaders.commands():
         for _pattern in (*(_command.settings or ()), *(_command.arguments or ())):
             fnmatch.fnmatchcase("", _pattern)  # compiled here once, not in every worker
 sources.sections()
@@ -126,7 +126,7 @@ class ActionModule(FleetAction):
         return jobs.Result()
 
     def _run_test_command(self, host: TaskHost, job: jobs.RunTestCommand) -> dict[str, Any]:
-        commands = [replace(command, timeout_s=job.timeout_s) for command in common.commands() if command.id == job.command]
+        commands = [replace(command, timeout_s=job.timeout_s) for command in loaders.commands() if command.id == job.command]
         params = dict(job.params)
         if job.expires_s:
             params["test_lifetime"] = max(1, int(job.expires_s - time.time()))
@@ -167,7 +167,7 @@ class ActionModule(FleetAction):
         answer = replace(answer, skipped=(*answer.skipped, *skipped))
         try:
             if job.replaces_earlier:
-                self._record.forget_answer(host.name, keep=readers.SNAPSHOT_COMMANDS)
+                self._record.forget_answer(host.name, keep=topology_readers.SNAPSHOT_COMMANDS)
             host.save(self._record, job.number, answer)
         except RecordError as error:
             return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
@@ -210,24 +210,24 @@ class ActionModule(FleetAction):
 
     def _choose_commands(self, host: TaskHost, job: jobs.Round) -> list[Command]:
         """Return the job's opt-in tools, or else the commands of its round."""
-        commands = common.commands_of_run(host.options)
+        commands = loaders.commands_of_run(host.options)
         if job.tools:
-            return [command for command in commands if command.id in job.tools and common.runs_on(command, host.groups)]
+            return [command for command in commands if command.id in job.tools and loaders.runs_on(command, host.groups)]
         commands = select(commands, host.groups, job.number, params=job.params)
         if not host.options.replay:  # a replay keeps the details: they cost the API nothing, and older records have them on each API host
-            commands = readers.without_api_details(commands)
+            commands = topology_readers.without_api_details(commands)
         return adapt_to_playbook(commands, playbook_named(self._run.playbook))
 
 
 def _replayed_confirmation_round(source: str, number: int) -> str:
     """The path to replay look `number` from: that look of the record `source`, else its last look, else `source` itself."""
-    round_records = common.open_record(source).confirmation_rounds()[:number] if source else []
+    round_records = loaders.open_record(source).confirmation_rounds()[:number] if source else []
     return str(round_records[-1].path) if round_records else source
 
 
 def _tunnel_watch(params: Mapping[str, Any]) -> list[Command]:
     """The command that watches tunnels, if a connectivity test has given the host peers."""
-    return [command for command in common.commands() if command.id == TUNNEL_COMMAND and params.get("test_watched")]
+    return [command for command in loaders.commands() if command.id == TUNNEL_COMMAND and params.get("test_watched")]
 
 
 def sample_pause_s(commands: Iterable[Command], first_sample_age_s: float) -> float:

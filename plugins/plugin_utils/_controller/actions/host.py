@@ -22,12 +22,12 @@ from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
 from ..record.record import AnswerState, Record
-from ..run import common, readers
+from ..run import loaders, topology_readers
 from ..run import options as public
 from ..run.errors import one_line
 from ..run.options import HostOptions
 from ..texts import t
-from . import display, neutron, nsdb_call, refusals
+from . import display, neutron, nsdb_call, auth_failures
 from .base import BaseAction
 from .transport import HostSlow, NotReached, Transport
 
@@ -83,7 +83,7 @@ class TaskHost:
 
     def commands(self, *command_ids: str) -> list[Command]:
         """These commands with the host's limits, unless midonet_skip_evidence names them."""
-        return [command for command in common.commands_of_run(self.options) if command.id in command_ids]
+        return [command for command in loaders.commands_of_run(self.options) if command.id in command_ids]
 
     def run(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostAnswer:
         """The host's redacted answer. Without commands, it is not contacted."""
@@ -110,11 +110,11 @@ class TaskHost:
 
     def _call(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostAnswer:
         """Return the raw output. A host that has refused a login or become in this run is not contacted again."""
-        if refusal := refusals.load(self.run_id, self.name):
+        if refusal := auth_failures.load(self.run_id, self.name):
             return HostAnswer(*refusal)
         answer = ask(self.action, self.variables, self.name, commands, round_number, params, self.options)
         if self.run_id and access_problem(answer.state, answer.reason) in REFUSALS:
-            refusals.save(self.run_id, self.name, answer.state, redact(answer, commands, self.options).reason)
+            auth_failures.save(self.run_id, self.name, answer.state, redact(answer, commands, self.options).reason)
         return answer
 
     def save(self, record: Record, round_number: int, answer: HostAnswer) -> None:
@@ -236,7 +236,7 @@ def unanswered(outputs: Iterable[Output]) -> str:
 
 def replay(source: str, host: str, commands: Iterable[Command], round_number: int) -> HostAnswer:
     """Read the host's answer from an earlier record, with its original status and clock."""
-    record = common.open_record(source)
+    record = loaders.open_record(source)
     if host not in record.hosts():
         return HostAnswer("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
@@ -252,7 +252,7 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
 
 def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
     """An older record has Neutron's lists in round 2."""
-    late = recorded.get((readers.NEUTRON_COMMAND, 2))
+    late = recorded.get((topology_readers.NEUTRON_COMMAND, 2))
     return {(late.item, 1): replace(late, round=1), **recorded} if late else recorded
 
 

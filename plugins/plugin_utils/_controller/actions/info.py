@@ -27,16 +27,16 @@ from ..model import UUID
 from ..network import ip
 from ..network.service import ANY
 from ..record.record import ANSWERED
-from ..run import common, nsdb_part, readers
+from ..run import loaders, nsdb_partial_read, topology_readers
 from ..run.errors import UserError, internal_error_result
-from ..run.garbage import without_garbage_collection
+from ..run.gc_tuning import without_garbage_collection
 from ..run.options import HostOptions
 from ..schema import did_you_mean
 from ..topology import sources
-from ..topology.explain.one_object import port_state, sides_of
+from ..topology.explain.show_object import port_state, sides_of
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
-from ..trace.inquiry import Inquiry
+from ..trace.partial_read import Inquiry
 from . import neutron
 from .base import BaseAction, InfoAction
 from .host import HostAnswer, TaskHost, list_neutron_on_controller
@@ -288,7 +288,7 @@ def _for_one_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQuery
     if not port:
         return replace(query, view=lambda facts: sides_of(facts["topology"] or Topology(), uuid))
     query = replace(query, view=lambda facts: {"port": port_state(facts["topology"] or Topology(), uuid)})
-    return replace(query, leaves_out=(readers.NEUTRON_COMMAND,), inquiries=(Inquiry((uuid,), ANY),))
+    return replace(query, leaves_out=(topology_readers.NEUTRON_COMMAND,), inquiries=(Inquiry((uuid,), ANY),))
 
 
 def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
@@ -344,7 +344,7 @@ class QueryRun:
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._outputs: dict[tuple[str, int], Output] = {}
         self._instead_of_nsdb = _commands_instead_of_nsdb(query)
-        commands = [nsdb_part.narrowed(command, query.inquiries) for command in _read_only_commands(query, self._host.options)]
+        commands = [nsdb_partial_read.narrowed(command, query.inquiries) for command in _read_only_commands(query, self._host.options)]
         if named:
             self._groups = _groups_asked(self._host.groups, commands)
             self._commands = commands
@@ -355,10 +355,10 @@ class QueryRun:
     def ask_first_round(self) -> HostAnswer:
         """Run the commands that need no parameters. The topology is fetched from the API only if NSDB could not be read."""
         commands = [command for command in self._commands if not command.needs and not self._answer_on_controller(command)]
-        tries_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
+        tries_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
         fallback = [command for command in commands if tries_nsdb and command.id in self._instead_of_nsdb]
         answer = self._run([command for command in commands if command not in fallback], 1, {})
-        if answer.state in ANSWERED and not readers.has_read_nsdb(answer.outputs):
+        if answer.state in ANSWERED and not topology_readers.has_read_nsdb(answer.outputs):
             self._run(fallback, 1, {})
         return answer
 
@@ -369,14 +369,14 @@ class QueryRun:
 
     def _answer_on_controller(self, command: Command) -> bool:
         """Run the command on the controller if it is the Neutron listing. Returns True if that worked, so the host need not run it."""
-        if command.id != readers.NEUTRON_COMMAND or self._host.options.replay:
+        if command.id != topology_readers.NEUTRON_COMMAND or self._host.options.replay:
             return False
         output = list_neutron_on_controller(command, self._host.options)
         self._outputs[output.item, output.round] = output
         return neutron.has_lists(output)
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostAnswer:
-        reads_nsdb = any(command.id == readers.NSDB_COMMAND for command in commands)
+        reads_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
         run = self._host.as_reader().run if reads_nsdb else self._host.collect
         answer = run(commands, round_number, params)
         for output in answer.outputs:
@@ -398,15 +398,15 @@ class QueryRun:
 
 def _read_only_commands(query: InfoQuery, options: HostOptions) -> list[Command]:
     command_ids = commands_of(query)
-    all_commands = common.commands()
-    return [common.with_limits(command, options) for command in all_commands if command.id in command_ids and command.effect == "reads"]
+    all_commands = loaders.commands()
+    return [loaders.with_limits(command, options) for command in all_commands if command.id in command_ids and command.effect == "reads"]
 
 
 def _commands_instead_of_nsdb(query: InfoQuery) -> set[str]:
     """IDs of the query's commands that are needed only if NSDB cannot be read."""
     other_subsystems = tuple(name for name in query.subsystems if name != "topology")
     needed_anyway = commands_of(replace(query, subsystems=other_subsystems))
-    return commands_of(query) - needed_anyway - {readers.NSDB_COMMAND, readers.NEUTRON_COMMAND}
+    return commands_of(query) - needed_anyway - {topology_readers.NSDB_COMMAND, topology_readers.NEUTRON_COMMAND}
 
 
 def _runs_by_default(command: Command, host_groups: list[str]) -> bool:
@@ -415,7 +415,7 @@ def _runs_by_default(command: Command, host_groups: list[str]) -> bool:
         return False
     if 1 not in command.rounds and not command.needs:
         return False
-    return not host_groups or common.runs_on(command, host_groups)
+    return not host_groups or loaders.runs_on(command, host_groups)
 
 
 def _groups_asked(host_groups: list[str], commands: Iterable[Command]) -> list[str]:
@@ -424,7 +424,7 @@ def _groups_asked(host_groups: list[str], commands: Iterable[Command]) -> list[s
         return []
     groups = set(host_groups)
     for command in commands:
-        if not common.runs_on(command, host_groups):
+        if not loaders.runs_on(command, host_groups):
             groups.update(command.groups)
     return sorted(groups)
 

@@ -20,7 +20,7 @@ from ..inventory.client import ApiError
 from ..inventory.login import ask_openstack, has_openstack_settings
 from ..record.record import Record
 from ..run import layers
-from ..run.readers import NEUTRON_COMMAND
+from ..run.topology_readers import NEUTRON_COMMAND
 from ..texts import t
 from ..topology.sources.neutron import error_of
 from .current_run import chosen_cloud, private_file

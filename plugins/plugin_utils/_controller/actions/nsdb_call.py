@@ -19,7 +19,7 @@ from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.stream import Answer
 from ....module_utils._host.parsing.json_text import get_int
-from ..run.readers import FILES_COMMAND, NSDB_COMMAND
+from ..run.topology_readers import FILES_COMMAND, NSDB_COMMAND
 from ..texts import t
 
 # Runs commands on the host within a deadline in seconds.

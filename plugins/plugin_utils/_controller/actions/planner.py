@@ -23,10 +23,10 @@ from typing import Any
 
 import msgspec
 
-from ..fleet.log_meanings import known_messages
+from ..fleet.known_messages import known_messages
 from ..run.jobs import Result, Step
 from ..run.playbooks import steps_of
-from ..run.rules import collection_edges
+from ..run.check_config import collection_edges
 from ..run.state import Invocation, RunState
 from ..topology import progress
 from . import assignments

@@ -14,10 +14,10 @@ from ansible.utils.vars import load_extra_vars
 
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
-from ..run import lookup
+from ..run import nova_lookup
 from ..run import options as public
 from ..run.errors import UserError, internal_error_result
-from ..run.garbage import without_garbage_collection
+from ..run.gc_tuning import without_garbage_collection
 from ..texts import t
 from ..texts.plain import plain
 from ..topology import traceroute
@@ -31,7 +31,7 @@ from ..topology.symbolic import NotComputed
 from ..trace.endpoints.pairs import choose_pair
 from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_server
 from ..trace.expected import Traffic, build_question
-from ..trace.inquiry import Inquiry, needs_whole
+from ..trace.partial_read import Inquiry, needs_whole
 from .base import BaseAction, InfoAction
 from .current_run import chosen_cloud
 from .info import InfoQuery, QueryFacts, host_facts_of, validated
@@ -138,7 +138,7 @@ def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: S
     """Look up the names of the servers in these inquiries, or of all servers if that is None. Raises UserError."""
     replay, record = (public.read_one(name, task_vars, action.template) for name in ("midonet_replay", "midonet_record"))
     asked = None if inquiries is None else [name for inquiry in inquiries for name in inquiry.names]
-    return lookup.directory_for_module(replay or record or "", asked, chosen_cloud(), Display().warning)
+    return nova_lookup.directory_for_module(replay or record or "", asked, chosen_cloud(), Display().warning)
 
 
 @without_garbage_collection()

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Make one attempt to read the topology. run/readers.py lists the sources, and decides which are still worth trying."""
+"""Make one attempt to read the topology. run/topology_readers.py lists the sources, and decides which are still worth trying."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from ....module_utils._host.collector.command import Output
 from ..network.service import ANY
 from ..record.playbooks import Playbook
 from ..record.record import ANSWERED, Record
-from ..run import common, nsdb_part, readers
+from ..run import loaders, nsdb_partial_read, topology_readers
 from ..run import options as public
 from ..run.host_facts import topology_of
 from ..run.nsdb_files import Accepts, preceded_by
 from ..run.vm_names import directory_of_lookup
 from ..texts import t
 from ..texts.plain import plain
-from ..trace.inquiry import Inquiry, needs_whole
+from ..trace.partial_read import Inquiry, needs_whole
 from . import neutron
 from .host import HostAnswer, TaskHost, list_neutron_on_controller
 
@@ -32,11 +32,11 @@ class TopologyReader:
         self._record = record
         self._playbook = playbook
 
-    def read(self, host: TaskHost, source: readers.Source) -> None:
+    def read(self, host: TaskHost, source: topology_readers.Source) -> None:
         """Make this host's attempt to read the topology, unless it is no longer needed. The first attempt asks Neutron."""
         record = self._record
         replayed = host.options.replay
-        progress = readers.Progress.of(record)
+        progress = topology_readers.Progress.of(record)
         listing = neutron.Listing(record)
         if progress.wants_neutron_before(source) and not replayed:
             progress.wants_neutron = False
@@ -58,16 +58,16 @@ class TopologyReader:
             progress.reading_s += lists.duration_ms / 1000
         progress.save(record)
 
-    def _replay_beside_snapshot(self, host: TaskHost, progress: readers.Progress) -> None:
+    def _replay_beside_snapshot(self, host: TaskHost, progress: topology_readers.Progress) -> None:
         """Take over Neutron's lists, which are kept with the reader, and a reading without a quorum."""
         record = self._record
         progress.is_replayed = True
-        progress.is_final = not common.open_record(host.options.replay).confirmation_rounds()
-        wanted = [item for item in (readers.NEUTRON_COMMAND, readers.FILES_COMMAND) if not record.has_output(host.name, item)]
+        progress.is_final = not loaders.open_record(host.options.replay).confirmation_rounds()
+        wanted = [item for item in (topology_readers.NEUTRON_COMMAND, topology_readers.FILES_COMMAND) if not record.has_output(host.name, item)]
         record.add_evidence(host.name, host.run(host.commands(*wanted)).outputs)
 
     def _list_neutron(self, host: TaskHost) -> None:
-        commands = host.commands(readers.NEUTRON_COMMAND)
+        commands = host.commands(topology_readers.NEUTRON_COMMAND)
         if not commands:
             return
         output = list_neutron_on_controller(commands[0], host.options)
@@ -75,40 +75,40 @@ class TopologyReader:
             answer = host.run(commands)
             if answer.state not in ANSWERED and not self._record.host(host.name).rounds:  # so that nothing waits for it again
                 host.save(self._record, 1, answer)
-            of_host = next(iter(answer.outputs), Output(readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {answer.reason}"))
+            of_host = next(iter(answer.outputs), Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {answer.reason}"))
             output = of_host if neutron.has_lists(of_host) else neutron.failure_of_both(output, of_host)
         neutron.Listing(self._record).keep(output)
 
-    def _read_api(self, host: TaskHost, progress: readers.Progress) -> None:
+    def _read_api(self, host: TaskHost, progress: topology_readers.Progress) -> None:
         """Fetch and save the API lists that round 1 skipped. An API that failed in round 1 is not asked again."""
         earlier = {} if host.name in progress.outdated else self._record.outputs(host.name)
-        brief_listing = earlier.pop((readers.LISTING_COMMAND, 1), None)
+        brief_listing = earlier.pop((topology_readers.LISTING_COMMAND, 1), None)
         if brief_listing and brief_listing.state != "ok":
             return
-        missing = [command_id for command_id in (*readers.API_LISTS, *readers.API_DETAILS) if (command_id, 1) not in earlier]
+        missing = [command_id for command_id in (*topology_readers.API_LISTS, *topology_readers.API_DETAILS) if (command_id, 1) not in earlier]
         commands = host.commands(*missing)
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
-        has_listed = any(output.item == readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
+        has_listed = any(output.item == topology_readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
         progress.add(host.name, "api", outputs, succeeded=has_listed)
         if has_listed and progress.nsdb_failure:
             host.action.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
 
-    def _read_as_client(self, host: TaskHost, source: readers.Source, progress: readers.Progress, with_copies: bool) -> None:
+    def _read_as_client(self, host: TaskHost, source: topology_readers.Source, progress: topology_readers.Progress, with_copies: bool) -> None:
         """Read and save NSDB, or the part of it around the VMs of locate and trace."""
         inquiries = self._inquiries(host, progress) if source == "part" else []
         if source == "part" and not inquiries:
             return
-        commands = [nsdb_part.narrowed(command, inquiries, with_copies) for command in host.commands(readers.NSDB_COMMAND)]
+        commands = [nsdb_partial_read.narrowed(command, inquiries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         is_for_question = inquiries and not progress.part  # a confirmation decides for itself whether its part was enough
-        if is_for_question and nsdb_part.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), inquiries):
+        if is_for_question and nsdb_partial_read.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), inquiries):
             progress.needs_whole = True
             return
-        progress.add(host.name, "nsdb", outputs, succeeded=readers.has_read_nsdb(outputs))
+        progress.add(host.name, "nsdb", outputs, succeeded=topology_readers.has_read_nsdb(outputs))
         if progress.source and progress.ensemble.failure:
             host.action.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
 
-    def _inquiries(self, host: TaskHost, progress: readers.Progress) -> list[Inquiry]:
+    def _inquiries(self, host: TaskHost, progress: topology_readers.Progress) -> list[Inquiry]:
         """Return what a confirmation is about, or else the run's question, unless that needs the past, which no part has."""
         if progress.part:
             return [Inquiry(tuple(progress.part), ANY)]
@@ -118,9 +118,9 @@ class TopologyReader:
             return []
         return [Inquiry(names, options.service).with_servers(directory_of_lookup(self._record.run.lookup))]
 
-    def _read_files(self, host: TaskHost, source: Literal["root"] | Accepts, progress: readers.Progress) -> None:
+    def _read_files(self, host: TaskHost, source: Literal["root"] | Accepts, progress: topology_readers.Progress) -> None:
         """Make one of the attempts at ZooKeeper's files. Skipping either of the two commands turns them off."""
-        as_client, from_files = host.commands(readers.NSDB_COMMAND), host.commands(readers.FILES_COMMAND)
+        as_client, from_files = host.commands(topology_readers.NSDB_COMMAND), host.commands(topology_readers.FILES_COMMAND)
         if not as_client or not from_files:
             return
         if host.options.replay:
@@ -133,20 +133,20 @@ class TopologyReader:
         else:
             self._ask_member(host.as_reader(), source, progress)
 
-    def _ask_member(self, host: TaskHost, accepts: Accepts, progress: readers.Progress) -> None:
+    def _ask_member(self, host: TaskHost, accepts: Accepts, progress: topology_readers.Progress) -> None:
         """Let a ZooKeeper server read its files. Of a reading that fails, no node is kept."""
         ensemble = progress.ensemble
         since = public.read_one("midonet_since", host.variables, host.action.template)
         began = time.monotonic()
-        answer = host.run([ensemble.requested(command, host.name, accepts, since) for command in host.commands(readers.FILES_COMMAND)])
-        output = next(iter(answer.outputs), Output(readers.FILES_COMMAND, state="not_run", reason=answer.reason))
+        answer = host.run([ensemble.requested(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)])
+        output = next(iter(answer.outputs), Output(topology_readers.FILES_COMMAND, state="not_run", reason=answer.reason))
         if output.state != "ok" or output.truncated:
             ensemble.add_failure(host.name, accepts, output, time.monotonic() - began)
         elif accepts == "unconfirmed":
             host.add_to_round_1(self._record, answer)
         else:
-            self._store_snapshot(host, accepts, replace(answer, outputs=(replace(output, item=readers.NSDB_COMMAND),)), progress)
+            self._store_snapshot(host, accepts, replace(answer, outputs=(replace(output, item=topology_readers.NSDB_COMMAND),)), progress)
 
-    def _store_snapshot(self, host: TaskHost, source: readers.Source, answer: HostAnswer, progress: readers.Progress) -> None:
+    def _store_snapshot(self, host: TaskHost, source: topology_readers.Source, answer: HostAnswer, progress: topology_readers.Progress) -> None:
         progress.add(host.name, "nsdb", host.add_to_round_1(self._record, answer), succeeded=True)
-        progress.of_files = readers.Attempt(host=host.name, source=source)
+        progress.of_files = topology_readers.Attempt(host=host.name, source=source)

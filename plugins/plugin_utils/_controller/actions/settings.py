@@ -24,13 +24,13 @@ from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
-from ..run import common, layers
+from ..run import loaders, layers
 from ..run import options as public
-from ..run.connections import WAIVABLE
+from ..run.connection_changes import WAIVABLE
 from ..run.errors import UserError
 from ..run.options import Options
 from ..run.record_dir import short_path
-from ..run.rules import with_own_checks
+from ..run.check_config import with_own_checks
 from ..run.state import Hosts, Invocation
 from ..run.steps import slices
 from ..schema import did_you_mean
@@ -44,7 +44,7 @@ _SLOW_HOSTS = 200  # print a progress message above this size
 _BUILTIN_TAGS = {"all", "always", "never", "tagged", "untagged"}
 
 
-@common.as_user_error()
+@loaders.as_user_error()
 def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Invocation:
     """Describe the run that the action plan is to begin. Raises UserError for anything wrong that can be seen without a host."""
     playbook = playbook_named(str(arguments["playbook"]))
@@ -202,7 +202,7 @@ class Settings:
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
         self._vars = task_vars
         self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
-        self._default_limits = common.default_limits()
+        self._default_limits = loaders.default_limits()
         public.refuse_unknown(self.extra_vars, self._default_limits)
         self.options = public.read(Options, task_vars, action.template)
         if dry_run.is_set(task_vars, action.template) and not self.options.dry_run:
@@ -229,7 +229,7 @@ class Settings:
         """The waivers as written, validated before the run."""
         if not self.options.waivers:
             return []
-        path = common.file_option("midonet_waivers", self.options.waivers)
+        path = loaders.file_option("midonet_waivers", self.options.waivers)
         self._validate_waivers(path)
         document: Any = yaml.safe_load(path.read_text("utf-8"))
         waivers: list[dict[str, Any]] = document["waivers"] if isinstance(document, dict) else document
@@ -260,7 +260,7 @@ class Settings:
     def _custom_check_files(self) -> list[Path]:
         files: list[Path] = []
         for name in self.options.check_paths:
-            path = common.file_option("midonet_check_paths", name)
+            path = loaders.file_option("midonet_check_paths", name)
             if path.is_dir():
                 files += sorted([*path.glob("*.yml"), *path.glob("*.yaml")])
             else:

@@ -14,7 +14,7 @@ from typing import Any, Literal
 
 from ..check_files.definition import AllowedValues, ConfirmationRule
 from ..model import Certainty, Finding
-from .fleet import FAILED, Fleet
+from .finding_index import FAILED, Fleet
 
 Side = Literal["cause", "effect"]
 Operator = Literal["in", "not_in", "contains_any", "at_least"]

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from ..model import Finding
 from .conditions import Condition, Match
 from .edges import Edge
-from .fleet import FAILED, Fleet
+from .finding_index import FAILED, Fleet
 from .groups import group_by
 from .joins import Key, cause_keys, effect_keys
 

@@ -33,7 +33,7 @@ from operator import attrgetter
 
 from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
-from .fleet import PASSED, Fleet
+from .finding_index import PASSED, Fleet
 from .groups import SEVERAL, FindingGroup, Grouped, findings_of, group_by, hosts_of, merge, sorted_union, without
 from .labels import hosts_by_label, label_order
 from .paths import group_connections, group_pairs, server_of

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from ..model import Finding
 from .conditions import Match, elements
-from .fleet import Fleet
+from .finding_index import Fleet
 
 Key = tuple[Hashable, ...]
 Keys = Callable[[Finding, Fleet], "list[Key]"]

@@ -12,7 +12,7 @@ from dataclasses import replace
 from itertools import chain
 
 from ..model import Cause, Finding, Message
-from .fleet import Fleet
+from .finding_index import Fleet
 from .graph import order
 from .groups import group_by
 

@@ -14,7 +14,7 @@ from dataclasses import replace
 from ..model import Finding
 from ..texts import t
 from .conditions import agrees
-from .fleet import PASSED, Fleet
+from .finding_index import PASSED, Fleet
 from .groups import SEVERAL, FindingGroup, Pair, findings_of, has_peer, merge, pairs_of, without
 from .labels import LOCATION_LABELS, hosts_by_label, other_side
 

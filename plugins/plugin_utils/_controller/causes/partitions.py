@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from ..model import EVALUATED, Finding
 from ..texts import t
 from .conditions import agrees
-from .fleet import FAILED, Fleet
+from .finding_index import FAILED, Fleet
 from .groups import Pair, has_peer, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
 

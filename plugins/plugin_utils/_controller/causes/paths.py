@@ -11,7 +11,7 @@ from itertools import chain
 
 from ..model import EVALUATED, Finding
 from ..texts import t
-from .fleet import FAILED, PASSED, Fleet
+from .finding_index import FAILED, PASSED, Fleet
 from .groups import SEVERAL, FindingGroup, Grouped, Pair, ends_of, group_by, hosts_of, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, distinguishing_label, hosts_by_label, label_order, other_side
 

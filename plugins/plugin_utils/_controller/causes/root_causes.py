@@ -30,7 +30,7 @@ from ..texts import t
 from . import titles
 from .conditions import confirmation, observers
 from .edges import Edges
-from .fleet import FAILED, Fleet, QuietOf, is_historic
+from .finding_index import FAILED, Fleet, QuietOf, is_historic
 from .graph import Graph, failed, order
 from .grouping import group_by_suspects, group_roots, is_widespread
 from .groups import FindingGroup, findings_of, merge, without

@@ -16,7 +16,7 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from ..model import Finding, PossibleCause
 from .conditions import AnyOf, Condition, HostCondition, Match, all_hold, elements, is_missing, value_of
 from .edges import Edge, Edges
-from .fleet import PASSED, Fleet, by_check
+from .finding_index import PASSED, Fleet, by_check
 from .joins import Key, cause_keys, effect_keys, links_of
 
 

@@ -22,7 +22,7 @@ from . import verdict
 from .check_details import CheckDetails
 from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
 from .entries import absent_hosts, finding_key, fix_with_former_value
-from .functions import Functions
+from .cloud_functions import Functions
 from .impact import affected_ports
 from .inputs import DiagnosisInput, HostSummary
 from .intermittent import minutes_to_watch, seconds_to_watch

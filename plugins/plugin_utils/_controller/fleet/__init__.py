@@ -19,7 +19,7 @@ import msgspec
 from ....module_utils._host.facts import HostFacts
 from ..schema import Schema, schema_of_fields
 from ..topology.model import Topology
-from . import plan, watch
+from . import round_two_plan, watch
 from .builders import BUILDERS, FleetFacts
 from .entry import About
 from .hosts import Host
@@ -81,5 +81,5 @@ def plan_slice(hosts: Iterable[Host], topology: Topology) -> dict[str, dict[str,
 
 
 def _plan_round_two(fleet: Fleet, sliced: bool) -> dict[str, dict[str, Any]]:
-    round_two = plan.parameters_by_host(fleet, tunnels.index_endpoints(tunnels.endpoints_of(fleet)), sliced)
+    round_two = round_two_plan.parameters_by_host(fleet, tunnels.index_endpoints(tunnels.endpoints_of(fleet)), sliced)
     return {name: dict(parameters) for name, parameters in round_two.items()}

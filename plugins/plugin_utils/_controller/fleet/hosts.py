@@ -25,7 +25,7 @@ from ....module_utils._host.underlay.ip_addr import Address
 from ....module_utils._host.underlay.links import Link
 from ....module_utils._host.underlay.listening import NamespaceSocket
 from ....module_utils._host.underlay.probes import Probes
-from ....module_utils._host.underlay.stack import Stack
+from ....module_utils._host.underlay.network_stack import Stack
 from ....module_utils._host.zookeeper.facts import Zookeeper
 from ....module_utils._host.zookeeper.zoo_cfg import Config as ZookeeperConfig
 from ..network import ip

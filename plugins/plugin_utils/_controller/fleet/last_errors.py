@@ -17,8 +17,8 @@ from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
-from .log_meanings import is_refuted, meaning_of, meaning_of_error
-from .stages import PROGRAMS, Service
+from .known_messages import is_refuted, meaning_of, meaning_of_error
+from .service_blockers import PROGRAMS, Service
 
 
 class LastError(Struct, kw_only=True):

@@ -23,8 +23,8 @@ from .builders import fleet_fact
 from .entry import Built, Facts, HostEntry, about
 from .hosts import Host
 from .index import Fleet
-from .log_meanings import Meaning, is_refuted, meaning_of, remedy_for
-from .stages import PROGRAMS, other_host
+from .known_messages import Meaning, is_refuted, meaning_of, remedy_for
+from .service_blockers import PROGRAMS, other_host
 from .underlay.kernel_messages import concerns_network, without_own_check
 
 Weight = Literal["lost", "unexplained", "context", "none"]

@@ -21,7 +21,7 @@ from .anonymous import Aliases
 from .archive import unpack
 from .manifest import NovaHosts
 from .names import safe_name
-from .numbers import Numbers
+from .secret_numbering import Numbers
 from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, CONFIRMATION_DIR, HostEntry, Record, RecordError, is_answer_file, to_json
 
 # Settings that must match for all slices to be checked consistently.

@@ -12,9 +12,9 @@ from ..diagnosis.impact import affected_ports
 from ..diagnosis.types import NumberedCause
 from ..texts import t
 from ..topology.explain import names
-from ..topology.links import shared_filters
+from ..topology.relations import shared_filters
 from ..topology.model import Topology
-from .drawing import Broken, Drawing, Drawings
+from .project_drawing import Broken, Drawing, Drawings
 
 # These limits keep the report small. affected.csv has everybody.
 _MOST_PROJECTS = 20

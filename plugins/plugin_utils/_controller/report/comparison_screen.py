@@ -9,10 +9,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.wording import label
+from ..diagnosis.check_descriptions import label
 from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, plain, shorten, value_text
-from .page import Page
+from .terminal_text import Page
 
 _CAUSES = 5  # of each kind
 _FACTS = 3  # findings per cause

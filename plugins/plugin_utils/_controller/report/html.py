@@ -27,7 +27,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, symptoms_of
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
-from ..diagnosis.wording import label, perhaps_from, why
+from ..diagnosis.check_descriptions import label, perhaps_from, why
 from ..model import STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
@@ -35,7 +35,7 @@ from ..texts.plain import hosts, moment, plain, value_text, with_commands
 from . import pictures, timeline
 from .affected_projects import AffectedProjects
 from .path_screen import Notes, described, step_state
-from .quotes import Quote, key_lines, quotes_of
+from .evidence_quotes import Quote, key_lines, quotes_of
 
 _TEMPLATES = Path(__file__).parent / "templates"
 # These limits keep the page small for any fleet. diagnosis.json has everything.

@@ -19,7 +19,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.types import Diagnosis, FunctionStatus
 from ..diagnosis.verdict import described
-from ..diagnosis.wording import perhaps_from
+from ..diagnosis.check_descriptions import perhaps_from
 from ..model import LAYERS, Finding, QuietCount, Subject
 from ..texts import t
 from ..texts.plain import plain

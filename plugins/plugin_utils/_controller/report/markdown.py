@@ -17,7 +17,7 @@ from ..diagnosis.types import Diagnosis, NumberedCause
 from ..diagnosis.verdict import described
 from ..texts import count, t
 from ..texts.plain import hosts, moment, plain, with_commands
-from .quotes import Quote, key_lines
+from .evidence_quotes import Quote, key_lines
 
 _CAUSES = 10
 _GAPS = 5

@@ -16,7 +16,7 @@ from ..texts import count, t
 from ..texts.plain import natural, plain
 from ..topology.matrix import Matrix
 from ..topology.model import Topology
-from .drawing import Drawing, Drawings, Mark, Node
+from .project_drawing import Drawing, Drawings, Mark, Node
 from .html import render
 
 _SOURCES = ("from_outside", "from_vms", "from_transits")

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, plain
-from .page import Page
+from .terminal_text import Page
 
 _SEEN = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
 _OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}

@@ -29,14 +29,14 @@ from ..diagnosis.types import (
     WarningGroup,
 )
 from ..diagnosis.verdict import coverage, headline, witnesses
-from ..diagnosis.wording import label, not_checked, perhaps_from
+from ..diagnosis.check_descriptions import label, not_checked, perhaps_from
 from ..host_access import access_problem
 from ..record.playbooks import playbook_named
 from ..texts import t
 from ..texts.clauses import split_details, without_names
 from ..texts.plain import hosts, plain, shorten, with_short_ids, wrap
 from ..topology.model import group_by
-from .page import Page
+from .terminal_text import Page
 
 _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all

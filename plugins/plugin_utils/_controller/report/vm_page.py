@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from ..diagnosis.check_details import CheckDetails
 from ..texts import t
 from ..topology.model import Topology
-from .drawing import Drawings
+from .project_drawing import Drawings
 from .html import render
 from .path_screen import Notes, described, reason
 

@@ -22,9 +22,9 @@ from ..record.findings import CheckResults, LatestState
 from ..record.playbooks import RESTRICTED_OPTIONS
 from ..record.record import ERROR_LOG, Record
 from ..topology.model import group_by
-from .differences import with_differences
+from .firewall_diff import with_differences
 from .facts import HostOverview
-from .rules import Rules, collection_checks, unneeded_commands
+from .check_config import Rules, collection_checks, unneeded_commands
 from .vm_names import with_late_names
 
 # In the error log, each entry begins with this, the time and a one-line summary.

@@ -13,11 +13,11 @@ from dataclasses import replace
 
 from ..record.record import Record
 from .confirmation.rounds import RoundPlan, Confirmation
-from .early import EarlyCauses
+from .early_causes import EarlyCauses
 from .facts import LoadedFacts
 from .intent_verification import Verification, is_large_run
-from .results import begin_confirmation, apply_new_rounds, keep_results
-from .rules import Rules, roles_of
+from .check_results import begin_confirmation, apply_new_rounds, keep_results
+from .check_config import Rules, roles_of
 
 
 def evaluate(

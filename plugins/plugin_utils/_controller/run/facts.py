@@ -17,7 +17,7 @@ from ..diagnosis.inputs import HostSummary
 from ..diagnosis.types import RecentChange, TimelineRow
 from ..fleet import probe_failures
 from ..fleet.index import Fleet, index_hosts
-from ..fleet.providers import providers, redundancy_groups
+from ..fleet.redundancy_groups import providers, redundancy_groups
 from ..fleet.topology.problems import recent_changes
 from ..fleet.topology.vms import all_vms, hosts_with_unknown_vms
 from ..model import Function, RedundancyGroup, Vm, crash_text
@@ -29,7 +29,7 @@ from ..topology.model import Topology
 from ..topology.model.history import as_datetime
 from .host_facts import facts_of_hosts, topology_of
 from .intent_verification import verified
-from .rules import Rules
+from .check_config import Rules
 
 T = TypeVar("T")
 

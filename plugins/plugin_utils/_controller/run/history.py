@@ -23,8 +23,8 @@ from ..record.names import records_in
 from ..record.record import Record, RecordError
 from ..texts import t
 from .diagnosis_input import gather_input
-from .follow_up import FollowUp, open_causes
-from .rules import Rules, roles, roles_of
+from .previous_causes import FollowUp, open_causes
+from .check_config import Rules, roles, roles_of
 
 _RECORDS_SEARCHED = 20
 _DAMAGE = (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError)

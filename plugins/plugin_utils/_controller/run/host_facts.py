@@ -18,7 +18,7 @@ from ..model import crash_text
 from ..record.record import Record, RecordError, evidence_file_of
 from ..topology import loading
 from ..topology.model import Topology
-from .garbage import without_garbage_collection
+from .gc_tuning import without_garbage_collection
 from .vm_names import directory_of
 
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from msgspec import Struct
 
 from ..inventory.nova_vms import Server
-from .readers import Source
+from .topology_readers import Source
 
 
 class _Job(Struct, tag=True):

@@ -24,7 +24,7 @@ import msgspec
 from msgspec import Meta, Struct
 
 from ..diagnosis.intermittent import LONGEST_WATCH_MINUTES
-from ..inventory.last_seen import state_directory
+from ..inventory.host_cache import state_directory
 from ..model import UUID, Function, Threshold
 from ..network.ip import is_ipv4_address
 from ..network.service import ANY, Service, parse_service

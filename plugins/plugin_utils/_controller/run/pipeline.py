@@ -31,24 +31,24 @@ from ..diagnosis.build import diagnosis
 from ..diagnosis.comparison import Side, comparison
 from ..diagnosis.containers import remedy_for
 from ..diagnosis.types import Diagnosis
-from ..fleet import coverage, providers, watch
-from ..fleet.agent import processing
+from ..fleet import coverage, redundancy_groups, watch
+from ..fleet.agent import packet_processing
 from ..model import Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
 from ..report.html import comparison_html
-from ..topology.diff.past import Past
+from ..topology.diff.history_window import Past
 from ..topology.model.history import as_datetime
-from .connections import connection_changes
+from .connection_changes import connection_changes
 from .diagnosis_input import gather_input
-from .early import EarlyCauses
+from .early_causes import EarlyCauses
 from .facts import HostOverview, LoadedFacts
-from .garbage import without_garbage_collection
+from .gc_tuning import without_garbage_collection
 from .history import diagnose_with_history
 from .host_facts import facts_of
 from .reports import write_reports
-from .results import results_by_role, results_for_trace
-from .rules import Rules, limits_of, roles_of
+from .check_results import results_by_role, results_for_trace
+from .check_config import Rules, limits_of, roles_of
 
 _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
@@ -116,7 +116,7 @@ def has_working_endpoints(record: Record, host: str) -> bool:
 
 def needs_watch(round_record: Record, host: str) -> bool:
     """Whether a look has yet to show what the host's agent does with its packets."""
-    return processing.needs_watch(fleet.Host(facts_of(round_record, host), is_asked_again=True))
+    return packet_processing.needs_watch(fleet.Host(facts_of(round_record, host), is_asked_again=True))
 
 
 def fix_on(record: Record, host: str, fix: str) -> str:
@@ -139,7 +139,7 @@ def unconfirmed_members(record: Record, left_out: Mapping[str, Sequence[str]]) -
     if not left_out:
         return {}
     asked = LoadedFacts(record).indexed()
-    by_group = {group: providers.unconfirmed_members(asked, group, hosts) for group, hosts in left_out.items()}
+    by_group = {group: redundancy_groups.unconfirmed_members(asked, group, hosts) for group, hosts in left_out.items()}
     return {group: hosts for group, hosts in by_group.items() if hosts}
 
 

@@ -23,14 +23,14 @@ from ..report.html import html
 from ..report.junit import junit
 from ..report.markdown import markdown
 from ..report.pictures import checks_drawn
-from ..report.quotes import Quote
+from ..report.evidence_quotes import Quote
 from ..report.screen import screen
 from ..report.spreadsheet import affected_csv
 from .diagnosis_input import latest_vms
 from .facts import HostOverview
 from .host_facts import topology_of
-from .results import results_by_role
-from .rules import Rules, roles_of
+from .check_results import results_by_role
+from .check_config import Rules, roles_of
 
 # A description goes on with special values after its first clause.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")

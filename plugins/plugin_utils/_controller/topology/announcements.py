@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ..network.ip import contains, is_ipv4
-from .links import subnet_of
+from .relations import subnet_of
 from .model import BgpNetwork, BgpPeer, Listing, Port, Route, Topology
 
 

@@ -7,12 +7,12 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import select
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import playbook_named
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import common
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders
 
 
 def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
-    params = {name: "1" for command in common.commands() for name in command.needs}
-    wanted = select(common.commands(), ["compute"], 2, params=params)
+    params = {name: "1" for command in loaders.commands() for name in command.needs}
+    wanted = select(loaders.commands(), ["compute"], 2, params=params)
     asked = collect.adapt_to_playbook(wanted, playbook_named("trace"))
     number = [one.id for one in asked].index("overlay.path")
     assert f"c_slow() {{\nc_run {number} " in compile_script(asked, "f" * 16, 30, params)
@@ -30,4 +30,4 @@ def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
     ],
 )
 def test_the_two_samples_of_a_datapath_are_seconds_apart(command_ids: set[str], age_s: float, pause_s: float) -> None:
-    assert collect.sample_pause_s([command for command in common.commands() if command.id in command_ids], age_s) == pause_s
+    assert collect.sample_pause_s([command for command in loaders.commands() if command.id in command_ids], age_s) == pause_s

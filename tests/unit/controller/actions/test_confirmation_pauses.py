@@ -7,8 +7,8 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent.processing import FLOW_LIFETIME_S
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, readers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent.packet_processing import FLOW_LIFETIME_S
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, topology_readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import confirm
 from nova_edits import NO_DOMAIN, no_tap, record_with
 from run_states import state_of
@@ -17,7 +17,7 @@ from run_states import state_of
 @pytest.mark.parametrize(("is_replayed", "pauses_s"), [(False, [3, FLOW_LIFETIME_S + 3, 3]), (True, [])], ids=["live", "replayed"])
 def test_only_a_live_run_waits_for_ports_and_flows(is_replayed, pauses_s, tmp_path, monkeypatch):
     record = record_with(tmp_path, [no_tap(), NO_DOMAIN])
-    readers.Progress(is_replayed=is_replayed).save(record)
+    topology_readers.Progress(is_replayed=is_replayed).save(record)
     first = next(evaluation.evaluate(record, record.hosts()))
     monkeypatch.setattr(evaluation, "evaluate", lambda *_given: [first, first._replace(waits_for_flow_expiry=True)])
 

@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import return_values
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import common
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
@@ -125,7 +125,7 @@ def test_what_the_facts_look_for_was_asked(name, monkeypatch):
 )
 def test_slow_programs_are_started_only_where_they_are_needed(name, programs):
     ids = info.commands_of(info.QUERIES[name])
-    commands = [str(item.commands) for item in common.commands() if item.id in ids]
+    commands = [str(item.commands) for item in loaders.commands() if item.id in ids]
     slow = [one for one in commands if any(tool in one for tool in ("mm-dpctl", "nodetool", "midonet-cli"))]
     assert len(slow) == programs
 
@@ -153,7 +153,7 @@ def test_a_host_that_could_not_be_asked(monkeypatch):
 
 
 def test_a_command_that_is_not_there_is_no_failure(monkeypatch):
-    item = next(one for one in common.commands() if one.id == "overlay.datapath")
+    item = next(one for one in loaders.commands() if one.id == "overlay.datapath")
     output = Output(item.id, 1, "failed", 127, 1, "", "sh: mm-dpctl: not found")
     monkeypatch.setattr(task_host, "ask", lambda *_arguments: HostAnswer("complete", outputs=(output,)))
     result = answer("datapath_info", {"inventory_hostname": "a"})

@@ -10,10 +10,10 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges, find
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.fleet import Fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import Fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, failed
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
 from broken_fleet import finding, healthy, names, ruin
 
 EDGES = collection_edges()

@@ -15,7 +15,7 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
 
 CONTROLLER = Path(pipeline.__file__).parents[1]
 READING_PACKAGES = ("run", "causes", "fleet", "report", "topology", "trace")

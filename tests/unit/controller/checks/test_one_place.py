@@ -16,8 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
     Reporting,
     Traits,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import known_messages
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks, collection_edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.known_messages import known_messages
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks, collection_edges
 
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.connectivity.own_objects import has_test_id, is_test_interface
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.connectivity.probe_resources import has_test_id, is_test_interface
 
 OBJECTS = runpy.run_path(str(Path(__file__).parents[4] / "roles/connectivity/files/objects.py"))
 RUN = "0123abc"

@@ -15,9 +15,9 @@ import topology_sketch
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import iptables, routing_rules
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import fleet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import values
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import majority
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import pings, tunnels
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import reachability, routing
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import server_pings, routing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
 from collected_hosts import Answered, fleet_facts, topology_of
@@ -147,7 +147,7 @@ def test_each_server_is_pinged_by_a_few_hosts(every: list[dict[str, Any]]) -> No
         one["host"]["name"] = one["host"]["hostname"] = f"c{100 + number}"
     asked = fleet_facts([*every, *agents])["round_two"]
     pinged = Counter(address for one in asked.values() for address in one.get("server_addresses", ()))
-    assert set(pinged.values()) == {reachability.CLIENTS_PER_SERVER}
+    assert set(pinged.values()) == {server_pings.CLIENTS_PER_SERVER}
 
 
 def _without_api(every: list[dict[str, Any]], mtus: dict[str, int]) -> dict[str, dict[str, Any]]:
@@ -406,4 +406,4 @@ def test_without_an_api_the_datapath_tells_the_protocol_of_tunnels(
     [([1500, 1500, 9000], 1500), ([], None), ([1, 2], 2), ([("a",), ("b",), ("b",)], ("b",))],
 )
 def test_most_common(samples: list[Any], common: Any) -> None:
-    assert values.most_common(samples) == common
+    assert majority.most_common(samples) == common

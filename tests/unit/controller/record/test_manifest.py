@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import PlannedHost, Run
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.playbooks import PLAYBOOKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, results
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, check_results
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import OFFLINE_STAGES, STAGES
 
 ODD_VALUES = [None, True, 10**30, 1.5, "x\ny", "\udcff", [], {}, [None, [1], {"\udcff": 1}], {"\udcff": {"\udcff": []}, "hosts": 1}]
@@ -72,4 +72,4 @@ def test_every_kind_of_run_is_in_the_table():
 
 def test_printed_commands_leave_out_the_options_that_troubleshoot_refuses(tmp_path):
     record = opened(tmp_path, kind="trace", given={"midonet_probe": "true", "midonet_since": "1h", "midonet_host_deadline": "90"})
-    assert results.command_line(record) == {"midonet_host_deadline": "90", "inventory": []}
+    assert check_results.command_line(record) == {"midonet_host_deadline": "90", "inventory": []}

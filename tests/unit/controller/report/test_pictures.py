@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     tree,
     tunnels,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
 from report_cases import broken_fleet, finding
 
 RACKS = {f"compute{number}": {"rack": f"rack{number % 10}", "role": "compute"} for number in range(300)}

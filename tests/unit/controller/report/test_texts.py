@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.rules import collection_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
 
 SCOPE = Scope({"name": Shape({"type": ["string", "null"]})}, {})
 

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.title import title_and_details
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Subject, Vm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import lookup, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import with_short_ids
 from nova_stand_in import openstack
 from real_records import real_records
@@ -63,7 +63,7 @@ def test_nova_names_the_affected_servers_that_no_host_has_named(tmp_path, monkey
     with openstack({vm["project"]: "acme"}, [{"id": vm["server"], "name": "billing", "tenant_id": vm["project"]}]) as nova:
         for name, value in nova.environment.items():
             monkeypatch.setenv(name, value)
-        assert lookup.ask_for_names(record, diagnosis, "", pytest.fail)
+        assert nova_lookup.ask_for_names(record, diagnosis, "", pytest.fail)
     [cause] = pipeline.diagnose(record)["causes"]
     assert cause["title"] == '"acme/billing" runs on gw1, but its port is bound to compute1'
     assert cause["impact"]["projects"][0]["name"] == "acme"

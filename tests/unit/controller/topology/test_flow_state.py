@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import sides_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import sides_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import Guests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, PortGroup, Rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps

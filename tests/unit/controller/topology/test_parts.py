@@ -11,14 +11,14 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.connections import connection_changes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.connection_changes import connection_changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronAnswer
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
     all_port_endpoints,
     resolve_endpoint,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.inquiry import Inquiry, needs_whole
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import Inquiry, needs_whole
 from part_and_whole import answer, read
 from recorded_nsdb import MODELS, recording
 from simulator.printers import nsdb

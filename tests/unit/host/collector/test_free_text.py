@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs, signatures
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.log_meanings import remedy_for
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.known_messages import remedy_for
 from hypothesis import given
 from hypothesis import strategies as st
 from test_allowlists import COMMANDS

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_fields, full_reader
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_fields, flow_parser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 
@@ -39,7 +39,7 @@ def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
     (tmp_path / "sleep").chmod(0o755)
     ends = [
         (addresses["src"], addresses["dst"], flow["packets"])
-        for flow in full_reader.flows(dump.read_text().partition("\n")[2])
+        for flow in flow_parser.flows(dump.read_text().partition("\n")[2])
         for view in [flow_fields.View(flow)]
         if view.ethertype == 0x0800 and flow["packets"] > 0
         for addresses in [{side: value for kind, side, value in view.shown if kind == "address"}]
@@ -87,7 +87,7 @@ def sampled(tmp_path: Path, dumps: list[str], dump: str = "yes") -> Any:
 def test_the_growth_of_all_flows_is_summed_by_port(generation: str, tmp_path: Path) -> None:
     dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
     grown = re.sub(r"packets=([0-9]+)", lambda found: f"packets={int(found[1]) + 2}", dump)
-    rows = [path_flows.traffic_of(flow) for flow in full_reader.flows(dump.partition("\n")[2])]
+    rows = [path_flows.traffic_of(flow) for flow in flow_parser.flows(dump.partition("\n")[2])]
     expected = Counter((row["in_port"], "received") for row in rows) + Counter((port, "sent") for row in rows for port in row["out_ports"])
     ports = sampled(tmp_path, [dump, grown])["ports"]
     assert {(one["number"], side): one[side] / 2 for one in ports for side in ("received", "sent") if one[side]} == expected

@@ -12,7 +12,7 @@ import read_datapath
 import sample_flows
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_parser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from support import Run, available_shells
@@ -119,7 +119,7 @@ def test_dropped_tunnel_packets_are_summed_by_key() -> None:
 def test_every_key_is_printed_as_the_reader_of_dumps_expects(kind: int) -> None:
     key, mask = attribute(kind, bytes(range(40))), attribute(kind, b"\xff" * 40)
     printed = read_datapath.describe_flow({1: key, 7: mask, 2: attribute(3, key), 3: struct.pack("=2Q", 3, 180)})
-    (flow,) = full_reader.flows(printed)
+    (flow,) = flow_parser.flows(printed)
     assert (flow["unknown"], flow["packets"], flow["bytes"]) == ([], 3, 180)
     assert flow["actions"] == [{"action": "SetKey", "key": flow["keys"][0]}]
     assert flow["masks_per_key"][0]["key"] == flow["keys"][0]["key"]

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import sections
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, summary
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_parser, summary
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import path_flows, tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 
@@ -73,7 +73,7 @@ def test_the_sums_are_those_of_flows_info(awk: list[str], tmp_path: Path) -> Non
 def test_flows_that_lead_nowhere(awk: list[str], generation: str, tmp_path: Path) -> None:
     path = ROOT / f"tests/golden/data/{generation}/dump-06.txt"
     expected: Counter[tuple[int, str]] = Counter()
-    for flow in full_reader.flows(path.read_text().partition("\n")[2]):
+    for flow in flow_parser.flows(path.read_text().partition("\n")[2]):
         row = path_flows.traffic_of(flow)
         expected.update({(port, "gone"): flow["packets"] for port in row["out_ports"] if port not in (1, 2, 3)})
         if not flow["actions"] and not row["tunnel_from"]:
@@ -88,7 +88,7 @@ def test_dropped_tunnel_packets_by_key(awk: list[str], generation: str, tmp_path
     path = ROOT / f"tests/golden/data/{generation}/dump-06.txt"
     expected: Counter[int] = Counter()
     for text in re.split(r"(?m)^(?=  Flow)", path.read_text())[1:]:
-        [flow] = full_reader.flows(text)
+        [flow] = flow_parser.flows(text)
         key = re.search(r"(?:tun_id|TunnelKey)=([0-9]+)", text)
         if key and not flow["actions"] and path_flows.traffic_of(flow)["tunnel_from"]:
             expected[int(key[1])] += flow["packets"]

@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader, layouts, summary
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_parser, layouts, summary
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -118,7 +118,7 @@ def test_the_reference_agrees(path, change, size):
 def test_every_line_of_a_flow_is_understood(path):
     data = path.read_bytes()
     for version in (data, without_masks(data), data.replace(b"\n", b"\r\n")):
-        flows = full_reader.flows(version.decode())
+        flows = flow_parser.flows(version.decode())
         assert all(flow["unknown"] == [] for flow in flows)
 
 
@@ -227,7 +227,7 @@ def test_damaged_dumps_are_read_as_the_reference_reads_them(data, damage, size):
 
 @given(st.sampled_from(TEXTS), st.lists(DAMAGE, max_size=6))
 def test_damaged_flows_are_read_in_full_without_an_error(data, damage):
-    full_reader.flows(damaged(data, damage).decode("utf-8", "replace"))
+    flow_parser.flows(damaged(data, damage).decode("utf-8", "replace"))
 
 
 @given(st.lists(st.one_of(st.sampled_from(LINES), st.binary(max_size=30)), max_size=60), st.sampled_from([64, 1 << 18]))

@@ -18,7 +18,7 @@ import zookeeper_client
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import nsdb_journal, script, sources, stream
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import nsdb_call
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import common
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders
 
 HEADER = 'reading\t\t{"listed": {"Port": 2}}'
 
@@ -34,7 +34,7 @@ def test_a_large_cloud_gets_more_time_and_a_higher_cap(monkeypatch):
         return stream.decode(ended.stdout, nonce, commands)
 
     tree = recorded_nsdb.recording("5.6.0-agents")["tree"]
-    (reader,) = [replace(command, cap_bytes=2000) for command in common.commands() if command.id == "topology.nsdb"]
+    (reader,) = [replace(command, cap_bytes=2000) for command in loaders.commands() if command.id == "topology.nsdb"]
     said = []
     with recorded_nsdb.served(tree) as server:
         answer = server.answer

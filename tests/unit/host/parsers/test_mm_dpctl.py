@@ -6,7 +6,7 @@ import random
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import full_reader
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import flow_parser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import values as _values
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl
 from formats import mm_dpctl as printer
@@ -135,12 +135,12 @@ def completed(flow: dict[str, Any]) -> dict[str, Any]:
 
 @given(st.lists(old_flow, max_size=4))
 def test_dump_of_2015(flows: list[dict[str, Any]]) -> None:
-    assert full_reader.flows(printer.dump_a(flows)) == [completed(flow) for flow in flows]
+    assert flow_parser.flows(printer.dump_a(flows)) == [completed(flow) for flow in flows]
 
 
 @given(st.lists(new_flow, max_size=4))
 def test_dump_of_5(flows: list[dict[str, Any]]) -> None:
-    assert full_reader.flows(printer.dump_b(flows)) == [completed(flow) for flow in flows]
+    assert flow_parser.flows(printer.dump_b(flows)) == [completed(flow) for flow in flows]
 
 
 @given(st.lists(old_flow, max_size=4), st.randoms(use_true_random=False), st.booleans())
@@ -158,7 +158,7 @@ def test_dump_with_lines_left_out(flows: list[dict[str, Any]], chance: random.Ra
     if not masks:
         for flow in flows:
             flow["masks_per_key"] = [None] * len(flow["keys"])
-    assert full_reader.flows(printer.dump_a(flows)) == [completed(flow) for flow in flows]
+    assert flow_parser.flows(printer.dump_a(flows)) == [completed(flow) for flow in flows]
 
 
 @given(datapath, st.sampled_from(["old", "new"]), st.data())
@@ -258,13 +258,13 @@ def test_errors_of_the_tool(text: str) -> None:
 
 def test_a_key_that_nobody_knows_is_named() -> None:
     keys = "      InPort{3}\n      Recirc{7}\n        mask: Recirc{-1}\n      VLAN{x}\n"
-    (flow,) = full_reader.flows(f"1 flows\n  Flow:\n    match keys:\n{keys}    actions: empty\n    lastUsedTime: 4\n")
+    (flow,) = flow_parser.flows(f"1 flows\n  Flow:\n    match keys:\n{keys}    actions: empty\n    lastUsedTime: 4\n")
     assert flow["unknown"] == ["Recirc{7}", "mask: Recirc{-1}", "VLAN{x}"]
     assert (flow["keys"], flow["actions"]) == ([{"key": "InPort", "port": 3}], [])
 
 
 def test_actions_that_were_not_understood_are_no_drop_flow() -> None:
-    (flow,) = full_reader.flows("1 flows\n  Flow:\n    match keys: empty\n    actions: none\n    lastUsedTime: 4\n")
+    (flow,) = flow_parser.flows("1 flows\n  Flow:\n    match keys: empty\n    actions: none\n    lastUsedTime: 4\n")
     assert flow["actions"] is None
 
 
@@ -279,4 +279,4 @@ def test_actions_that_were_not_understood_are_no_drop_flow() -> None:
     ],
 )
 def test_classes_that_no_dump_holds(text: str, wanted: dict[str, Any]) -> None:
-    assert full_reader.key(text) == wanted
+    assert flow_parser.key(text) == wanted

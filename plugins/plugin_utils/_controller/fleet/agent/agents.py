@@ -13,7 +13,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.zones import ZoneMembership, zone_memberships
-from ..values import most_common
+from ..majority import most_common
 from .zookeeper_settings import FleetSettings, ZookeeperSettings
 
 

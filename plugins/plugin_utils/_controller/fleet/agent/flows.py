@@ -17,7 +17,7 @@ from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, Handshake
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet
 from ...texts import t
-from ...topology.diff.past import Past
+from ...topology.diff.history_window import Past
 from ...topology.explain import drops, names
 from ...topology.explain.events import Event
 from ...topology.model import NotSimulated, Topology, group_by
@@ -28,7 +28,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from .processing import FLOW_LIFETIME_S, has_stopped
+from .packet_processing import FLOW_LIFETIME_S, has_stopped
 
 T = TypeVar("T")
 

@@ -13,7 +13,7 @@ from msgspec import Struct
 from ...network.ip import host_of, is_local
 from ..hosts import Host
 from ..index import Fleet
-from ..values import most_common
+from ..majority import most_common
 
 
 class ZookeeperSettings(Struct, kw_only=True):

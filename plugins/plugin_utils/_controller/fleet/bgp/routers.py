@@ -15,7 +15,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
-from . import announcements, session_ends
+from . import announcements, down_reasons
 from .daemons import (
     WORKING_STATES,
     as_numbers_by_router,
@@ -283,8 +283,8 @@ def _peers_refused_for_as(host: Host, daemon: Daemon) -> list[str] | None:
     """Peers whose session is refused because of an AS number mismatch."""
     if daemon["sessions"] is None:
         return None
-    ends = {peer["address"]: session_ends.of_session(host, daemon, peer) for peer in peers_of(daemon)}
-    return sorted(address for address, end in ends.items() if end and end.pattern == session_ends.BAD_AS)
+    ends = {peer["address"]: down_reasons.of_session(host, daemon, peer) for peer in peers_of(daemon)}
+    return sorted(address for address, end in ends.items() if end and end.pattern == down_reasons.BAD_AS)
 
 
 # --- routes

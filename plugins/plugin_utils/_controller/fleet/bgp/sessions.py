@@ -17,8 +17,8 @@ from ..builders import fleet_fact
 from ..entry import Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..values import lower
-from . import session_ends
+from ..majority import lower
+from . import down_reasons
 from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details, why_daemons_are_unknown
 from .route_stages import denier
 
@@ -91,7 +91,7 @@ def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
     if not host.is_in("gateway") and peer["address"]:
         entry.peer = fleet.named(peer["address"])
         entry.key = _plain_router_key(entry)
-    end = session_ends.of_session(host, daemon, peer)
+    end = down_reasons.of_session(host, daemon, peer)
     if end:
         entry.down_reason = end.reason
         entry.down_remedy = end.remedy

@@ -17,7 +17,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..values import most_common
+from ..majority import most_common
 
 
 class RingNode(HostEntry, kw_only=True):

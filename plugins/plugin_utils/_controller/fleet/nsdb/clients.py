@@ -13,7 +13,7 @@ from ..builders import fleet_fact
 from ..entry import NO_SECOND_ROUND, Built, PairEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..stages import listens_elsewhere
+from ..service_blockers import listens_elsewhere
 
 _Service = Literal["zookeeper", "cassandra"]
 _Result = Literal["open", "refused", "timeout", "unreachable", "unresolved"]

@@ -15,7 +15,7 @@ from ...topology.model import Topology, group_by
 from ...topology.simulation import Disposition, simulate
 from ..agent.conversations import Conversation, addresses_of, is_searched
 from ..agent.flows import Replay, from_samples
-from ..agent.processing import current_metrics
+from ..agent.packet_processing import current_metrics
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
 from ..hosts import Host

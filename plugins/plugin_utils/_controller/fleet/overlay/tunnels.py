@@ -22,7 +22,7 @@ from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
 from ..underlay.routing import RouteTable
-from ..values import most_common
+from ..majority import most_common
 from .tunnel_timing import period_of
 from .zones import overlay_zones, tunnel_address_candidates
 

@@ -26,7 +26,7 @@ from ..entry import Built, about
 from ..index import Fleet
 from . import neutron_kinds as kinds
 from .neutron_fixes import Fixes
-from .neutron_harm import Drift, Harm
+from .neutron_drift_impact import Drift, Harm
 from .neutron_kinds import NeutronObject
 
 

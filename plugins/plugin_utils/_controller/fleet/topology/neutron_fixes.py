@@ -19,7 +19,7 @@ from ...topology.model import GroupRule, NeutronObjects, NeutronPort, NotSimulat
 from ..agent.bindings import tap_name
 from ..index import Fleet
 from . import neutron_kinds as kinds
-from .neutron_harm import Drift
+from .neutron_drift_impact import Drift
 from .neutron_kinds import NeutronObject
 
 _NEUTRON_IS_BEHIND = "Neutron's database may have been restored from a backup."

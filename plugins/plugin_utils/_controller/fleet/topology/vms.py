@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator
 from ...model import Attachment, Vm
 from ...topology.explain import names
 from ...topology.vm_state import has_ended, unasked_hosts
-from ...topology.links import distances_from, floating_ips
+from ...topology.relations import distances_from, floating_ips
 from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
 from ..agent.bindings import tap_name
 from ..agent.vms import Guests, stopped_taps

@@ -12,7 +12,7 @@ from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.underlay.links import Growth, Link
 from ..agent.vms import condition_behind
-from ..agent.processing import has_stopped
+from ..agent.packet_processing import has_stopped
 from ..agent.transitional_states import TransitionalStates
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about

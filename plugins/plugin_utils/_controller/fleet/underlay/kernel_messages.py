@@ -15,7 +15,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..stages import PROGRAMS, Service
+from ..service_blockers import PROGRAMS, Service
 
 
 class KernelTroubles(HostEntry, kw_only=True):

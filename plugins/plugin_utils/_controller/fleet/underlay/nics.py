@@ -13,7 +13,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..values import most_common
+from ..majority import most_common
 from .links import LinkUses
 
 

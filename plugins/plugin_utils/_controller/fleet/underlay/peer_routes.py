@@ -13,7 +13,7 @@ from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
 from ..index import Fleet
 from ..overlay.tunnels import Endpoint
-from ..values import lower
+from ..majority import lower
 from .observed_traffic import Traffic
 from .routing import UNKNOWN_TABLES, RouteTable
 

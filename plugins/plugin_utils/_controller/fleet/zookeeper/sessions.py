@@ -15,7 +15,7 @@ from ..builders import fleet_fact
 from ..entry import NO_SECOND_ROUND, Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..log_meanings import remedy_for
+from ..known_messages import remedy_for
 from .config import configured_servers
 from .ensemble import NO_SERVER
 

@@ -19,11 +19,11 @@ from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.agent.bindings import tap_name
 from ...fleet.agent.flows import Replay, build_replays
-from ...fleet.agent.processing import FLOW_LIFETIME_S
+from ...fleet.agent.packet_processing import FLOW_LIFETIME_S
 from ...fleet.agent.transitional_states import PLUG_LIMIT_S, is_newly_bound
 from ...fleet.index import index_hosts
 from ...fleet.overlay.tunnels import is_in_datapath
-from ...fleet.providers import redundancy_groups
+from ...fleet.redundancy_groups import redundancy_groups
 from ...fleet.topology.problems import coverage_of
 from ...fleet.topology.vms import all_vms
 from ...model import AFFECTED_PORTS, CONFIRMATION, TRANSITIONAL_STATE, UUID, Finding, Vm
@@ -34,7 +34,7 @@ from ...topology.model import Topology, group_by
 from .. import intent_verification
 from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
-from ..rules import Rules
+from ..check_config import Rules
 from .concurrent_changes import ConcurrentChanges
 from .resampling import Resampling
 from .unconfirmed import (

@@ -18,7 +18,7 @@ from ...record.record import Record
 from ...topology.model import Topology
 from ...topology.sources import neutron
 from ..host_facts import topology_of
-from ..rules import Rules
+from ..check_config import Rules
 
 # Neutron makes some changes in several transactions, so a reading soon after one may show half of the change.
 _QUIET_S = 30

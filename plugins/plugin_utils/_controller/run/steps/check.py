@@ -16,7 +16,7 @@ from ...report.screen import screen
 from ...texts import count, plain, t
 from .. import layers, pipeline
 from ..jobs import LAYER_PLAYS, Step
-from ..rules import Rules, collection_checks, roles_of
+from ..check_config import Rules, collection_checks, roles_of
 from ..state import Invocation, RunState
 
 _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")

@@ -14,7 +14,7 @@ from ...model import SERVERS
 from ...network.ip import is_ipv4_address
 from ...record.record import RecordError
 from ...texts import t
-from .. import pipeline, readers
+from .. import pipeline, topology_readers
 from ..errors import UserError, logged_internal_errors
 from ..host_facts import facts_of
 from ..jobs import Counter, Job, ReadTopology, Round, Step
@@ -37,7 +37,7 @@ def round_1(run: RunState) -> Iterator[Step]:
 
 def topology(run: RunState) -> Iterator[Step]:
     """Let a few hosts try to read the topology, one after the other."""
-    yield Step(_READ_TOPOLOGY, then=snapshot_jobs(readers.plan(run.record, run.invocation.available)))
+    yield Step(_READ_TOPOLOGY, then=snapshot_jobs(topology_readers.plan(run.record, run.invocation.available)))
 
 
 def round_1_and_topology(run: RunState) -> Iterator[Step]:
@@ -58,7 +58,7 @@ def _round_1_beside_topology(run: RunState) -> Iterator[Step]:
     yield servers
     _record_errors(run, servers)
 
-    attempts = readers.plan(run.record, run.invocation.available)
+    attempts = topology_readers.plan(run.record, run.invocation.available)
     preparations = list(takewhile(lambda attempt: attempt["source"] == "root", attempts))
     yield Step(_READ_TOPOLOGY, then=snapshot_jobs(preparations))
 
@@ -102,7 +102,7 @@ def first_round(run: RunState, hosts: Sequence[str], addresses: Mapping[str, lis
     return {host: Round(1, params(host), replaces_earlier=replaces_earlier) for host in hosts}
 
 
-def snapshot_jobs(attempts: Iterable[readers.Attempt]) -> list[tuple[str, Job]]:
+def snapshot_jobs(attempts: Iterable[topology_readers.Attempt]) -> list[tuple[str, Job]]:
     return [(attempt["host"], ReadTopology(attempt["source"])) for attempt in attempts]
 
 

@@ -11,9 +11,9 @@ from ...record.record import Record
 from ...report.comparison_screen import comparison_screen
 from ...texts import t
 from ...texts.plain import moment
-from ...topology.diff.past import Past
+from ...topology.diff.history_window import Past
 from ...topology.model.history import LAST_HOUR
-from .. import common, errors, lookup, pipeline, readers
+from .. import loaders, errors, nova_lookup, pipeline, topology_readers
 from ..record_dir import short_path
 from ..state import RunState
 from .records import criteria_for
@@ -39,11 +39,11 @@ def _compare(run: RunState, before: Record | None, after: Record) -> dict[str, A
         raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
     for record in filter(None, (before, after)):
         record.assume({"judged_by": criteria_for(run, record, f"{short_path(record.path)}: ")})
-    earlier = before or common.past_of(after, options.since or LAST_HOUR)
+    earlier = before or loaders.past_of(after, options.since or LAST_HOUR)
     # Nova knows only the present, so it is not asked about a record of an earlier run.
-    is_live = not options.after and not readers.Progress.of(after).is_replayed
+    is_live = not options.after and not topology_readers.Progress.of(after).is_replayed
     if is_live and isinstance(earlier, Past):
-        lookup.ask_for_states(after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), run.invocation.cloud, run.note)
+        nova_lookup.ask_for_states(after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), run.invocation.cloud, run.note)
     return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
 
 
@@ -64,4 +64,4 @@ def _open_side(name: str, path: str) -> Record:
     if not path:
         example = "-e midonet_before=PATH -e midonet_after=PATH"
         raise errors.UserError(f"midonet_{name} is missing: specify two records with {example}, or a time with -e midonet_since=2h")
-    return common.open_record(path)
+    return loaders.open_record(path)

@@ -9,17 +9,17 @@ from collections.abc import Callable, Collection, Iterator
 
 from msgspec import structs
 
-from ...fleet.agent.processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
-from ...record.numbers import number_secrets
+from ...fleet.agent.packet_processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
+from ...record.secret_numbering import number_secrets
 from ...record.record import CONFIRMATION_DIR, Record
 from ...schema import FileError
 from ...texts import plain, t
-from .. import evaluation, lookup, nsdb_part, pipeline, intent_verification, readers
+from .. import evaluation, nova_lookup, nsdb_partial_read, pipeline, intent_verification, topology_readers
 from ..confirmation.rounds import RoundPlan
 from ..errors import one_line
 from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent
-from ..rules import Rules, roles_of
+from ..check_config import Rules, roles_of
 from ..state import RunState
 from .collect import first_round, known_params, snapshot_jobs
 
@@ -43,7 +43,7 @@ def check_and_confirm(run: RunState) -> Iterator[Step]:
     if record.run.plan:  # merge confirms for all slices
         return
     available = set(run.invocation.available).intersection(record.hosts())
-    can_collect = not readers.Progress.of(record).is_final
+    can_collect = not topology_readers.Progress.of(record).is_final
     collected_at = time.monotonic()
     number_secrets(record)  # it rewrites evidence, which would outdate the findings
     try:
@@ -59,14 +59,14 @@ def check_and_confirm(run: RunState) -> Iterator[Step]:
 def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collection[str]) -> Iterator[Step]:
     """Collect from the hosts in question. The topology comes last, so that their output lies between two snapshots."""
     record = run.record
-    part = plan.part if nsdb_part.can_search(plan.part) else []
-    attempts = readers.attempts_again(record, available, reads_part=bool(part)) if plan.reads_topology else []
+    part = plan.part if nsdb_partial_read.can_search(plan.part) else []
+    attempts = topology_readers.attempts_again(record, available, reads_part=bool(part)) if plan.reads_topology else []
     hosts = {host: record.planned(host) for host in (*plan.hosts, *(attempt["host"] for attempt in attempts))}
     number = len(record.confirmation_rounds()) + 1
     round_record = Record.create(record.path / CONFIRMATION_DIR / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
-    ensemble = structs.replace(readers.Progress.of(record).ensemble, failure="")
-    readers.Progress(wants_neutron=readers.wants_neutron(record), part=part, ensemble=ensemble).save(round_record)
-    lookup.ask_for_states(round_record, plan.servers, run.invocation.cloud, run.note)
+    ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
+    topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=part, ensemble=ensemble).save(round_record)
+    nova_lookup.ask_for_states(round_record, plan.servers, run.invocation.cloud, run.note)
     params = pipeline.plan(record).params if record.run.slices else {}
 
     title = f"Confirmation round {number}"
@@ -88,7 +88,7 @@ def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:
 
 def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
     """Give ports the time to become active, and flows from before the first pass the time to expire. A replay does not change."""
-    if readers.Progress.of(run.record).is_replayed:
+    if topology_readers.Progress.of(run.record).is_replayed:
         return
     if plan.waits_for_flow_expiry:
         began_s = (run.record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime

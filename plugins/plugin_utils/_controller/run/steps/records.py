@@ -34,12 +34,12 @@ from ...record.playbooks import DRY_RUN, playbook_named
 from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
-from .. import common, layers, lookup, readers
+from .. import loaders, layers, nova_lookup, topology_readers
 from .. import options as public
 from ..errors import NAME, UserError, one_line
 from ..options import Options
 from ..record_dir import free_path, has_room, last_healthy, short_path, unused_path
-from ..rules import unneeded_commands
+from ..check_config import unneeded_commands
 from ..state import Invocation, RunState
 from . import slices, watch
 
@@ -55,7 +55,7 @@ def create(run: RunState) -> None:
     invocation, options = run.invocation, run.options
     if invocation.playbook.question:
         run.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
-    commands = common.commands_of_run(options)
+    commands = loaders.commands_of_run(options)
     manifest = _manifest(invocation)
     record = Record.create(_new_path(run, len(manifest["hosts"])), manifest)
     run.skipped_commands = unneeded_commands(record) if invocation.playbook.diagnoses else ()
@@ -105,7 +105,7 @@ def _find_maintenance(run: RunState) -> None:
         if not fnfilter(known, pattern):
             run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, known, lists_known=False))
     if run.record.run.playbook.asks_fleet and not run.invocation.is_replay:
-        lookup.ask_for_maintenance(run.record, run.invocation.cloud, run.note)
+        nova_lookup.ask_for_maintenance(run.record, run.invocation.cloud, run.note)
 
 
 def open_unchanged(run: RunState) -> None:
@@ -170,7 +170,7 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
     note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
     if run.options.rules == "record":
         note = f"used: {differences} that came with the record"
-        criteria.limits = with_given(common.default_limits(), {**recorded.limits, **run.invocation.limits})
+        criteria.limits = with_given(loaders.default_limits(), {**recorded.limits, **run.invocation.limits})
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.maintenance = criteria.maintenance or recorded.maintenance
         criteria.checks = criteria.checks or recorded.checks
@@ -255,8 +255,8 @@ def record_named(options: Options) -> Record:
     path = options.record
     in_record_dir = public.record_dir(options.record_dir) / path
     if path and not Path(path).exists() and in_record_dir.is_dir():
-        return common.open_record(in_record_dir)
-    return common.open_record(path)
+        return loaders.open_record(in_record_dir)
+    return loaders.open_record(path)
 
 
 def raise_if_collector_is_broken(record: Record) -> None:
@@ -307,19 +307,19 @@ def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[P
     hosts_per_combination = Counter(tuple(sorted(host.groups)) for host in hosts)
     for groups, host_count in sorted(hosts_per_combination.items()):
         for round_number in (1, 2):
-            selected = readers.without_api_details(select(commands, groups, round_number, params=placeholders))
+            selected = topology_readers.without_api_details(select(commands, groups, round_number, params=placeholders))
             write(f"round-{round_number}-{'-'.join(groups)}", selected, host_count)
     if record.run.watch_s:
         write("watch", [command for command in commands if command.id == WATCH_COMMAND], hosts_per_combination.total())
     by_source = {
-        "nsdb": (readers.NSDB_COMMAND,),
-        "files": (readers.FILES_COMMAND,),
-        "api": readers.API_DETAILS,
-        "neutron": (readers.NEUTRON_COMMAND,),
+        "nsdb": (topology_readers.NSDB_COMMAND,),
+        "files": (topology_readers.FILES_COMMAND,),
+        "api": topology_readers.API_DETAILS,
+        "neutron": (topology_readers.NEUTRON_COMMAND,),
     }
     for source, command_ids in by_source.items():
         selected = [command for command in commands if command.id in command_ids]
-        if any(common.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
+        if any(loaders.runs_on(command, groups) for command in selected for groups in hosts_per_combination):
             write(f"topology-{source}", selected, 1)
     return lines
 

@@ -13,9 +13,9 @@ from ...diagnosis.verdict import UNEXPLAINED, checked_nothing, extent, unmet_req
 from ...record.record import ANSWERED, RecordError
 from ...report.screen import screen
 from ...texts import plain, t
-from .. import lookup, pipeline
+from .. import nova_lookup, pipeline
 from .. import options as public
-from ..early import EarlyCauses
+from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
 from ..state import RunState
 
@@ -25,7 +25,7 @@ def diagnose(run: RunState) -> None:
     record, invocation, options = run.record, run.invocation, run.options
     diagnosis = pipeline.diagnose(record)
     is_live = not (options.record or options.records or invocation.is_replay)
-    if is_live and lookup.ask_for_names(record, diagnosis, invocation.cloud, run.note):
+    if is_live and nova_lookup.ask_for_names(record, diagnosis, invocation.cloud, run.note):
         diagnosis = pipeline.diagnose(record)
 
     stored_report = f"{options.handover}/report.html" if options.handover else ""

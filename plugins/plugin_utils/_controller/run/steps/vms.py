@@ -24,15 +24,15 @@ from ...network.service import Service
 from ...record.manifest import Lookup, SoughtName
 from ...record.record import ANSWERED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
-from ...report.page import Page
+from ...report.terminal_text import Page
 from ...report.path_screen import path_screen, server_screen
 from ...report.vm_page import server_page
 from ...texts import t
 from ...texts.plain import hosts as list_hosts
 from ...texts.plain import plain
-from ...topology.diff.past import Past
+from ...topology.diff.history_window import Past
 from ...topology.model import Topology
-from ...trace import diagnose, earlier
+from ...trace import diagnose, topology_history
 from ...trace.conclude.causes import match_causes, unless_in_flux
 from ...trace.conclude.conclusion import downgrade_silence_without_probes
 from ...trace.conclude.firewall import add_firewall_rule
@@ -56,7 +56,7 @@ from ...trace.observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
 from ...trace.observe.tool_results import ToolResults, read_tool_results
 from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
 from ...trace.vm_status.verdict import PortEvidence, answer_ticket
-from .. import common, lookup, pipeline, readers, vm_names
+from .. import loaders, nova_lookup, pipeline, topology_readers, vm_names
 from ..diagnosis_input import command_line
 from ..errors import UserError
 from ..facts import LoadedFacts
@@ -66,7 +66,7 @@ from ..record_dir import short_path
 from ..state import Invocation, RunState
 from .collect import answering_hosts
 
-_TOPOLOGY_FILE = evidence_file_of(readers.NSDB_COMMAND)
+_TOPOLOGY_FILE = evidence_file_of(topology_readers.NSDB_COMMAND)
 _ROUND_OF_TOOLS = 3
 _FIREWALL_CHECK = "underlay.firewall.ports"
 _REPLAY_CHECK = "agent.flows.replayed"
@@ -78,9 +78,9 @@ _Ports = Sequence[ResolvedEndpoint]
 def resolve_names(run: RunState) -> Iterator[Step]:
     """Turn the names of VMs into UUIDs, because NSDB has no such names. Only the VMs that fit enter the record."""
     record = run.record
-    found = Lookup([SoughtName(name) for name in lookup.free_names(_names(run))])
+    found = Lookup([SoughtName(name) for name in nova_lookup.free_names(_names(run))])
     if found.unknown and run.invocation.has_live_host:
-        vms, found.gaps = lookup.ask_for_vms(found.unknown, run.invocation.cloud, run.note)
+        vms, found.gaps = nova_lookup.ask_for_vms(found.unknown, run.invocation.cloud, run.note)
         in_inventory = {host_key(host): host for host in record.hosts()}
         vm_names.resolve_names(found, [{**vm, "host": in_inventory.get(host_key(vm["host"]))} for vm in vms])
     if found.unknown:
@@ -105,8 +105,8 @@ def _search_libvirt(record: Record, names: list[str]) -> Generator[Step, None, t
 def choose_hosts(run: RunState) -> Iterator[Step]:
     """Find the VMs in the topology, and choose the hosts to collect from and the opt-in tools to run there."""
     record, options = run.record, run.options
-    if not readers.Progress.of(record).is_final:
-        lookup.ask_for_states(record, _servers_meant(_topology(record), _names(run)), run.invocation.cloud, run.note)
+    if not topology_readers.Progress.of(record).is_final:
+        nova_lookup.ask_for_states(record, _servers_meant(_topology(record), _names(run)), run.invocation.cloud, run.note)
     endpoints, _choices, _past = _resolve(run)
     hosts_by_id = _hosts_by_id(record)
     is_unplugged = any(port["server"] and (port["active"] is False or not port["host_id"]) for port in endpoints)
@@ -187,7 +187,7 @@ def show_status(run: RunState) -> None:
         stage["fix"] = with_login(stage["fix"], command_line(record))
 
     tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
-    of_past = _dated(past, earlier.of_server(past, [port.vm for port in evidence], options.service)) if past else []
+    of_past = _dated(past, topology_history.of_server(past, [port.vm for port in evidence], options.service)) if past else []
     notes = _notes(tool_results, diagnosis) + of_past
     run.say("\n" + server_screen(_page(run.invocation), ports, verdict, notes))
     _write_report(run, "locate.html", server_page(topology, ports, verdict, str(record.run.started), of_past))
@@ -223,7 +223,7 @@ def show_trace(run: RunState) -> None:
     if path["fix"] and len(path["hosts"]) == 1:
         path["fix"] = pipeline.fix_on(record, path["hosts"][0], path["fix"])
     traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
-    of_past = _dated(past, earlier.of_trace(past, endpoints, traffic)) if past else []
+    of_past = _dated(past, topology_history.of_trace(past, endpoints, traffic)) if past else []
     notes = _notes(tool_results, diagnosis) + of_past
 
     run.say("\n" + path_screen(_page(run.invocation), endpoints, path, causes, notes))
@@ -344,7 +344,7 @@ def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Diagnosis) -> lis
 def _resolve(run: RunState) -> tuple[list[ResolvedEndpoint], list[str], Past | None]:
     """Return the endpoints, notes on their choice, and the past. The UserError for an unknown one tells what became of it."""
     names, options, topology = _names(run), run.options, _topology(run.record)
-    past = common.past_of(run.record, options.since) if options.since else None
+    past = loaders.past_of(run.record, options.since) if options.since else None
     try:
         return *_resolve_endpoints(topology, names), past
     except UserError as error:
@@ -357,7 +357,7 @@ def _of_former_ends(past: Past, names: Sequence[str], service: Service) -> list[
         ends, _choices = _resolve_endpoints(past.then, names)
     except UserError:
         return []
-    clauses = earlier.of_trace(past, ends, Traffic(service)) if len(names) == 2 else earlier.of_server(past, ends, service)
+    clauses = topology_history.of_trace(past, ends, Traffic(service)) if len(names) == 2 else topology_history.of_server(past, ends, service)
     return [plain(f"{label}: {text}") for label, text in _dated(past, clauses)]
 
 
@@ -385,7 +385,7 @@ def _topology(record: Record) -> Topology:
 def _narrow_run(run: RunState, ends: Sequence[_Ports], attachments: Sequence[Attachment], with_gateways: bool) -> None:
     """Choose the hosts to query next, and the flows to search them for."""
     record = run.record
-    hosts_to_ask = {attachment.host for attachment in attachments if attachment.host} | lookup.hosts_with_servers(record)
+    hosts_to_ask = {attachment.host for attachment in attachments if attachment.host} | nova_lookup.hosts_with_servers(record)
     if with_gateways:
         hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
     kept = hosts_to_ask | {host for host in record.hosts() if record.was_asked(host)}

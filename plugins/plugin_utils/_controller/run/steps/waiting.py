@@ -17,10 +17,10 @@ from ...diagnosis.verdict import HEALTHY, UNEXPLAINED
 from ...host_access import REFUSALS, access_problem
 from ...record.record import Record
 from ...texts import plain, t
-from .. import pipeline, readers
+from .. import pipeline, topology_readers
 from ..jobs import Step
 from ..layers import GROUPS
-from ..readers import SNAPSHOT_COMMANDS
+from ..topology_readers import SNAPSHOT_COMMANDS
 from ..state import RunState
 from .collect import first_round, snapshot_jobs
 from .records import now
@@ -69,7 +69,7 @@ def _has_refused(record: Record, host: str) -> bool:
 
 def _pause(record: Record, diagnosis: Diagnosis, left_s: int, attempt: int) -> bool:
     """Sleep until the next attempt, and return whether it must read the topology."""
-    progress = readers.Progress.of(record)
+    progress = topology_readers.Progress.of(record)
     needs_snapshot = progress.source != "nsdb" or waits_for_topology(record, diagnosis)
     seconds = pause_s(left_s, attempt, progress.reading_s if needs_snapshot else 0)
     time.sleep(seconds)
@@ -80,7 +80,7 @@ def _pause(record: Record, diagnosis: Diagnosis, left_s: int, attempt: int) -> b
 def _collect_again(run: RunState, hosts: list[str], reads_topology: bool) -> Step:
     gc.collect()  # the facts and the topology of earlier attempts
     jobs = first_round(run, run.hosts, {}, replaces_earlier=True)
-    attempts = readers.plan(run.record, set(run.hosts), hosts) if reads_topology else []
+    attempts = topology_readers.plan(run.record, set(run.hosts), hosts) if reads_topology else []
     return Step("Wait for the cloud", {host: jobs[host] for host in hosts}, then=snapshot_jobs(attempts))
 
 

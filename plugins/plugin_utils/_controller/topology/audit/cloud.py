@@ -14,7 +14,7 @@ from ...network.ip import contains
 from ..explain.drops import Decision
 from ..explain.names import Named
 from ..running_vms import has_running_vm
-from ..links import subnet_of
+from ..relations import subnet_of
 from ..model import NeutronPort, Port, Topology, group_by
 
 

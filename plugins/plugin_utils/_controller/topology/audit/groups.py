@@ -12,7 +12,7 @@ from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild, resend
 from ..explain.changes import listed_in
 from ..explain.names import Named
 from ..explain.remedies import delete_rule, midonet_cli, remedy
-from ..links import floating_ips
+from ..relations import floating_ips
 from ..model import Port, Rule, Topology
 from .cloud import Cloud, Kind, Problem
 

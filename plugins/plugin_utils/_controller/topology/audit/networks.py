@@ -12,7 +12,7 @@ from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import Request, rebuild, repair, resend
 from ..explain.names import Named
 from ..explain.remedies import midonet_cli, remedy, route_addition
-from ..links import subnet_of
+from ..relations import subnet_of
 from ..model import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, Topology, is_neutrons_own
 from ..simulation.dhcp import settings_for
 from .cloud import Cloud, Kind, Problem

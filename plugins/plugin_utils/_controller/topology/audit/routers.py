@@ -15,7 +15,7 @@ from ..explain.changes import listed_in
 from ..explain.names import Named
 from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
-from ..links import is_default_route, subnet_of
+from ..relations import is_default_route, subnet_of
 from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology
 from ..simulation import balancer
 from ..simulation.nat import is_static

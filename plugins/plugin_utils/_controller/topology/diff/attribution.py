@@ -18,7 +18,7 @@ from ...network.ip import MalformedAddress
 from ..model import Rule
 from ..progress import tracked
 from ..simulation.conditions import port_range
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from ..symbolic import OUTSIDE, Connections, Space
 from ..symbolic.sets import AddressVariable
 from .edits import Edit, Found

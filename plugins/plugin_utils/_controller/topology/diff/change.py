@@ -13,9 +13,9 @@ from ...network.ip import PRIVATE_NETWORKS
 from ..explain import names
 from ..running_vms import Guest
 from ..model import group_by
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from ..symbolic import OUTSIDE, Connections
-from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
+from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, Wording
 from .attribution import Part
 from ..matrix.receivers import THE_OUTSIDE, each_address, receiver_name
 from ..matrix.symbolic_cloud import SymbolicCloud

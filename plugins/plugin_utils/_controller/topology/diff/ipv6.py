@@ -16,9 +16,9 @@ from ..explain import names
 from ..model import group_by
 from ..progress import tracked
 from ..simulation import Disposition, filter_outcome
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from ..symbolic import Connections
-from ..symbolic.wording import Addresses, Wording
+from ..symbolic.set_formatter import Addresses, Wording
 from .attribution import CONTRADICTED, headers_in_scope
 from .change import Change, Kind, NamedEndpoint
 from .edits import Edit, Found, Versions, find_edit

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from ...network.ip import parse_network
 from ...network.packet import ARP
-from ..links import external_network, has_static_uplinks, sharing_ports
+from ..relations import external_network, has_static_uplinks, sharing_ports
 from ..model import NeutronPort, Port, Rule, Topology
 from ..simulation import DropReason, Ending, Step, StepKind
 from ..simulation.conditions import set_fields
@@ -56,7 +56,7 @@ _PLAIN = {
 
 
 def explain(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decision:
-    """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to decision.py.
+    """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to drop_explainer.py.
 
     Raises NotSimulated or MalformedAddress.
     """

@@ -9,7 +9,7 @@ import textwrap
 from collections.abc import Container, Iterable, Sequence
 from typing import NamedTuple
 
-from .....module_utils._host.connectivity.own_objects import has_test_id
+from .....module_utils._host.connectivity.probe_resources import has_test_id
 from .....module_utils._host.parsing.json_text import get_objects, get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node
 from ...model import UUID

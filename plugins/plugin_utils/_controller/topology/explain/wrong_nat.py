@@ -10,7 +10,7 @@ from typing import NamedTuple
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
 from ...network.packet import ARP, TCP, UDP, Packet
-from ..links import device_of, nat_rules, neighbours, shared_filters, translated_prefixes
+from ..relations import device_of, nat_rules, neighbours, shared_filters, translated_prefixes
 from ..model import Rule, Topology
 from ..simulation import Outcome, Step, StepKind, nat
 from . import names

@@ -10,7 +10,7 @@ from math import inf
 
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private, parse_network
-from ..links import device_of, distances_from, is_default_route
+from ..relations import device_of, distances_from, is_default_route
 from ..model import Port, Route, Topology
 from ..simulation import DropReason, Outcome, Step, StepKind
 from . import names

@@ -26,7 +26,7 @@ from ..symbolic import Engine, NotComputed, header_space
 from . import dead_ends
 from .deleted_ports import DeletedPorts
 from .filters import Filters
-from .grants import Grants
+from .allowed_traffic import Grants
 from .paths import Paths
 from .violations import Violation, join, not_computed
 

@@ -19,7 +19,7 @@ from ..audit.cloud import Cloud
 from ..explain import drops, names
 from ..explain.remedies import remedy
 from ..running_vms import Guests
-from ..links import floating_ips, nearest_uplinks, sharing_ports
+from ..relations import floating_ips, nearest_uplinks, sharing_ports
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
 from ..traceroute import Decider
 from ..simulation import Disposition, DropReason, Ending, Outcome, StepKind, balancer, simulate

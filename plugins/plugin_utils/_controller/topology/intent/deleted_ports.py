@@ -15,7 +15,7 @@ from typing import NamedTuple
 from ..audit import Kind, Problem
 from ..explain import api_repairs, names
 from ..running_vms import Guests
-from ..links import floating_ips
+from ..relations import floating_ips
 from ..model import Group, Topology, group_by, is_neutrons_own
 from ..symbolic import Disposition, Engine
 

@@ -8,13 +8,13 @@ from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
 from ..explain import drops, wrong_nat
 from ..explain.drops import Decision
-from ..links import device_of, has_static_uplinks, is_default_route, subnet_of
+from ..relations import device_of, has_static_uplinks, is_default_route, subnet_of
 from ..model import Port, Route, Topology
 from ..traceroute import Question, RoundTrip
 from ..traceroute.next_hop import next_hop
 from ..simulation import DropReason, StepKind
 from .dead_ends import is_at_member
-from .grants import Grants
+from .allowed_traffic import Grants
 from .neutron_intents import Intent
 
 _ROUTE_DROPS = (DropReason.NO_ROUTE, DropReason.BLACKHOLE_ROUTE, DropReason.REJECT_ROUTE)

@@ -25,9 +25,9 @@ from ..progress import tracked
 from ..traceroute import Question, trace_command
 from ..simulation import Disposition, Ending, deciding_rule, dhcp
 from ..symbolic import Connections, Engine
-from ..symbolic.wording import Wording
-from .deliberate import essentials
-from .grants import Direction, Grants
+from ..symbolic.set_formatter import Wording
+from .deliberate_filters import essentials
+from .allowed_traffic import Direction, Grants
 from .neutron_intents import within_any
 from .violations import Disagreement, Violation, not_simulated
 

@@ -14,13 +14,13 @@ from ...network.service import Service
 from ..audit import Kind
 from ..explain import names
 from ..running_vms import Guest, Guests
-from ..links import distances_from, floating_ips, nat_rules, neighbours, translated_prefixes
+from ..relations import distances_from, floating_ips, nat_rules, neighbours, translated_prefixes
 from ..model import Port, Router, Rule, Topology, group_by
 from ..traceroute.next_hop import next_hop
 from ..simulation import balancer, dhcp, nat
 from ..simulation.conditions import port_range, set_fields
 from ..symbolic import Connections
-from .grants import Grants
+from .allowed_traffic import Grants
 from .neutron_intents import NeutronIntents, Intent
 
 _FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_ports", "protocol", "destination_ports"}

@@ -15,13 +15,13 @@ from ...network.ip import PRIVATE_NETWORKS, contains, is_ipv4
 from ...network.packet import UDP
 from ..audit import Kind
 from ..running_vms import Guest, Guests
-from ..links import is_default_route
+from ..relations import is_default_route
 from ..model import FloatingAddress, NeutronObjects, NeutronPort, NeutronRoute, NeutronRouter, NeutronSubnet
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Space
 from ..symbolic.reach import ClientUnion, Part
 from ..symbolic.sets import AddressVariable
-from .grants import Grants
+from .allowed_traffic import Grants
 
 
 @dataclass(frozen=True)

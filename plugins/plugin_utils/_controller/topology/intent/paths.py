@@ -15,19 +15,19 @@ from ...network.ip import PRIVATE_NETWORKS, MalformedAddress
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..running_vms import Guest, Guests
-from ..links import nearest_uplinks
+from ..relations import nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..progress import tracked
 from ..traceroute import Decider, Question, Reachability, round_trips, trace_command, worst
 from ..simulation import World
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Disposition, Engine, Reach
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER
-from .deliberate import DeliberateFilters
+from .deliberate_filters import DeliberateFilters
 from .exemptions import Loss
-from .experiments import Experiments
-from .grants import Grants
+from .what_if import Experiments
+from .allowed_traffic import Grants
 from .implied_intents import ImpliedIntents
 from .neutron_intents import NeutronIntents, Intent, within_any
 from .violations import Disagreement, Violation, not_computed, not_simulated

@@ -20,7 +20,7 @@ from ..model.gaps import gaps
 from ..progress import tracked
 from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space
 from ..symbolic.reach import Branch, FanOut
-from ..symbolic.wording import EVERY_ADDRESS, Addresses, Wording
+from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, Wording
 from .schema import CrowdedFanOut, Destination, FromVms, Home, Matrix, Result, ToFanOut, Traffic, Unknown, Vm
 from .outages import as_if_up, outages
 from .receivers import THE_OUTSIDE, each_address, receiver_kind, receiver_name

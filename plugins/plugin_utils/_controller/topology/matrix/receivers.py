@@ -11,7 +11,7 @@ from ..explain import names
 from ..model import Topology, is_neutrons_own
 from ..symbolic import OUTSIDE
 from ..symbolic.sets import AddressVariable
-from ..symbolic.wording import Addresses, Wording
+from ..symbolic.set_formatter import Addresses, Wording
 
 ReceiverKind = Literal["vm", "router", "service", "outside"]
 THE_OUTSIDE = "the outside"

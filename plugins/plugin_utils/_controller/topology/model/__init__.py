@@ -15,7 +15,7 @@ from __future__ import annotations
 from .chains import Chain, Condition, Group, NatTarget, PortGroup, Rule
 from .devices import ArpEntry, BgpNetwork, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .hosts import Binding, Host, Interface, Vtep, Zone, ZoneMember
-from .listing import Catalog, Listing, NotRead, NotSimulated, group_by
+from .partial_collections import Catalog, Listing, NotRead, NotSimulated, group_by
 from .neutron import (
     FloatingAddress,
     GroupRule,

@@ -11,7 +11,7 @@ from typing import Annotated, Any
 
 from ...network.ip import is_ipv4
 from .fields import PROJECT, InvertedBy, Keys, ip_address, ip_prefix, lower, named, positive
-from .listing import Listing, unread
+from .partial_collections import Listing, unread
 
 MAC_MASKS = {"source_mac": Keys("dl_src_mask", "ethSrcMask", "dlSrcMask"), "destination_mac": Keys("dl_dst_mask", "dlDstMask", "dlDstMask")}
 INVERTS_ALL = InvertedBy("conjunction_inv", "conjunctionInv", "condInvert")

@@ -12,7 +12,7 @@ from typing import Annotated
 from .....module_utils._host.bgp import vtysh_neighbors
 from ...network.ip import parse_network
 from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
-from .listing import Listing, group_by, unread
+from .partial_collections import Listing, group_by, unread
 
 _IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
 _OUT_FILTER = Keys("outbound_filter_id", "outboundFilter", "outboundFilterId")

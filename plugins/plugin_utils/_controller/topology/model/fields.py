@@ -19,7 +19,7 @@ from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, TypedDict, Union, get_args, get_origin, get_type_hints
 
 from ...network.ip import parse_address, parse_network
-from .listing import Catalog, Listing, OwnerCatalog
+from .partial_collections import Catalog, Listing, OwnerCatalog
 
 Dialect = Literal["v5", "legacy", "api"]
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Annotated, Any
 
 from .fields import Keys, ip_address, lower, named
-from .listing import Listing, unread
+from .partial_collections import Listing, unread
 
 _STATUS_UP = 0x1
 _STATUS_CARRIER = 0x2

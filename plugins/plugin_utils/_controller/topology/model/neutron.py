@@ -10,7 +10,7 @@ from typing import Annotated, Any
 
 from ...network.ip import contains, is_in_network
 from .fields import Keys, lower, named, shortest_address
-from .listing import Catalog, catalog, group_by
+from .partial_collections import Catalog, catalog, group_by
 
 _ADMIN_STATE = named("admin_state_up")
 _STATUS = named("status", lower)

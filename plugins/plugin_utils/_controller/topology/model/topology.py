@@ -15,7 +15,7 @@ from .chains import Chain, Group, PortGroup, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .history import History
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
-from .listing import Catalog, Listing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
+from .partial_collections import Catalog, Listing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
 from .neutron import NeutronAnswer, NeutronObjects, is_neutrons_own
 from .origin import BrokenObject, Change, Origin
 from .owners import Directory, Owner

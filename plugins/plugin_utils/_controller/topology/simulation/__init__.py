@@ -24,7 +24,7 @@ from __future__ import annotations
 
 from .outcome import Disposition, DropReason, Ending, Outcome, State, Step, StepKind
 from .simulator import deciding_rule, filter_outcome, simulate
-from .walk import World
+from .packet_context import World
 
 __all__ = [
     "Disposition",

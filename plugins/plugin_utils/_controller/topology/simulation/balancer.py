@@ -11,7 +11,7 @@ from ...network.packet import TCP
 from ..model import PoolMember, Topology, Vip
 from . import nat
 from .outcome import DropReason, StepKind
-from .walk import Walk
+from .packet_context import Walk
 
 
 def balance(walk: Walk, balancer: str | None) -> bool:

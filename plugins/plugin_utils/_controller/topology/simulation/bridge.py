@@ -9,7 +9,7 @@ from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, Packet, is_multic
 from ..model import Bridge, Device, NotSimulated, Port, Topology
 from .chains import run_filters
 from .outcome import DropReason, StepKind
-from .walk import Walk
+from .packet_context import Walk
 
 
 def forward(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:

@@ -10,7 +10,7 @@ from ..model import NotSimulated, Rule, Topology
 from . import nat
 from .conditions import matches
 from .outcome import StepKind
-from .walk import Walk
+from .packet_context import Walk
 
 _VERDICTS = ("accept", "drop", "reject")
 PLAIN_TYPES = (*_VERDICTS, "return", "jump", "continue")

@@ -13,7 +13,7 @@ from ...network.ip import contains
 from ...network.packet import ECHO_REPLY, ECHO_REQUEST, Packet
 from ..model import NatTarget, NotSimulated, Rule
 from .outcome import Binding, NatKey
-from .walk import Walk
+from .packet_context import Walk
 
 TYPES = ("dnat", "snat", "rev_dnat", "rev_snat")
 

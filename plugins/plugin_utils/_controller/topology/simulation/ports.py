@@ -13,7 +13,7 @@ from ..model import Bridge, NotSimulated, Port, Router, Topology
 from . import bridge, router
 from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, StepKind
-from .walk import Stop, Walk
+from .packet_context import Stop, Walk
 
 MOST_DEVICES = 12  # Simulator.MaxDevicesTraversed. A packet can enter the twelfth device, but not leave it (Port).
 

@@ -23,7 +23,7 @@ from ..model import NotSimulated, Port, Route, Router, Rule, Topology
 from . import balancer, bridge
 from .chains import run_filters
 from .outcome import DropReason, StepKind
-from .walk import Walk
+from .packet_context import Walk
 
 # Stands for the MAC address of a neighbour outside the cloud, which no listing has.
 UNKNOWN_MAC = "00:00:00:00:00:00"

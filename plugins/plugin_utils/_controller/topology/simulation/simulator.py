@@ -11,7 +11,7 @@ from ..model import Port, Rule, Topology
 from . import dhcp, ports, router
 from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, Outcome, State
-from .walk import Choices, GeneratedPacket, Walk, World
+from .packet_context import Choices, GeneratedPacket, Walk, World
 
 MOST_OUTCOMES = 64
 # After these drops the agent discards the NAT bindings that the packet made, so an ICMP error cannot return through them

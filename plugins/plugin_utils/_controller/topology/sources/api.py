@@ -43,7 +43,7 @@ from ..model import (
     Zone,
     ZoneMember,
 )
-from ..model.listing import OwnerCatalog, concatenate
+from ..model.partial_collections import OwnerCatalog, concatenate
 from .decoding import Malformed, Raw, checked, decode, is_test_object
 from .rules import RuleDecoder
 

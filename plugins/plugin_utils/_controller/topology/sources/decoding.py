@@ -10,7 +10,7 @@ from functools import cache, partial
 from types import UnionType
 from typing import Any, TypeVar, Union, get_origin
 
-from .....module_utils._host.connectivity.own_objects import has_test_id
+from .....module_utils._host.connectivity.probe_resources import has_test_id
 from ..model.fields import Dialect, Keys, declared_fields, inner_type
 
 T = TypeVar("T")

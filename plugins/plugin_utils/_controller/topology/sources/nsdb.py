@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from functools import cache
 
-from .....module_utils._host.connectivity.own_objects import has_test_id
+from .....module_utils._host.connectivity.probe_resources import has_test_id
 from .....module_utils._host.evidence import Evidence
 from .....module_utils._host.parsing.json_text import get_int, get_str
 from .....module_utils._host.topology import nsdb_nodes

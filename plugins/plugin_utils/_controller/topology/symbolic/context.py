@@ -17,7 +17,7 @@ from ..flow_state import FlowState
 from ..model import Device, NotSimulated, Port, Router, Rule, Topology
 from ..simulation import balancer
 from ..simulation.router import own_addresses
-from ..simulation.values import MaskedMac, Prefix
+from ..simulation.value_sets import MaskedMac, Prefix
 from .expressions import Address, PickedPort, Piecewise, TransportField, having
 from .flow import Flow, Socket, State
 from .matcher import Matcher

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from functools import cache, cached_property
 from typing import Any
 
-from ..simulation.values import Values
+from ..simulation.value_sets import Values
 from .sets import AddressVariable, Connections, Expression, Variable
 from .space import Space
 

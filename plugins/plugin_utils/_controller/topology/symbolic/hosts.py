@@ -13,7 +13,7 @@ from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, REMOTE_MAC
 from ..running_vms import Guest
 from ..model import Port, Topology
 from ..traceroute.next_hop import ON_LINK, routes_of
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from .expressions import having
 from .flow import Flow, State, merge
 from .leg import Leg

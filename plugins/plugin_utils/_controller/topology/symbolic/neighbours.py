@@ -12,7 +12,7 @@ from typing import NamedTuple
 from ...network.ip import contains, is_ipv4, overlap, parse_network
 from ..model import Bridge, NotSimulated, Port, Topology
 from ..simulation.bridge import accepted_destinations, arp_listeners, claimed_addresses, fixed_addresses
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from .expressions import Address, Piecewise
 from .sets import AddressVariable, Connections
 from .space import Space

@@ -10,7 +10,7 @@ from functools import partial
 from ...network.packet import TCP
 from ..model import NotSimulated, Port, Router
 from ..simulation.router import UNKNOWN_MAC
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from . import nat
 from .expressions import having
 from .flow import Flow, Socket, merge

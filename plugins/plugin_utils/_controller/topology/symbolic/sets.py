@@ -15,7 +15,7 @@ from oxidd.bcdd import BCDDFunction, BCDDManager
 from oxidd.util import BooleanOperator
 
 from ...network.ip import IPV4_BITS, parse_network
-from ..simulation.values import Prefix, Values
+from ..simulation.value_sets import Prefix, Values
 
 
 class Connections(Struct, frozen=True, gc=False):

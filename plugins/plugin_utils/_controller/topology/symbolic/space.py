@@ -17,7 +17,7 @@ from ...network.service import Service
 from ..model import Topology
 from ..simulation import dhcp
 from ..simulation.conditions import FRAGMENT_POLICIES
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from .sets import AddressVariable, Connections, NameVariable, Variable, unite
 
 FRAGMENTS: Sequence[Literal["first", "later"] | None] = (None, "first", "later")  # by the value of Space.fragment

@@ -19,7 +19,7 @@ from ..simulation.chains import rules_to_run
 from ..simulation.conditions import Match, Test, compile_condition, compile_rule
 from ..simulation.nat import is_static
 from ..simulation.router import is_local, is_plugged
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from .expressions import Address, NatTable, having
 from .matcher import Matcher
 from .sets import Connections

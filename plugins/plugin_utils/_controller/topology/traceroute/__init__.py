@@ -16,7 +16,7 @@ narration  the steps as sentences
 
 from __future__ import annotations
 
-from .decision import Decider, Undecided
+from .drop_explainer import Decider, Undecided
 from .narration import Line, Narration, narrate
 from .question import Question, trace_command, vm
 from .round_trip import Answer, Reachability, RoundTrip, ask, round_trips, verdict_of, worst

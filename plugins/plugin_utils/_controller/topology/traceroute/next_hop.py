@@ -9,7 +9,7 @@ from contextlib import suppress
 
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, parse_network
-from ..links import device_of
+from ..relations import device_of
 from ..model import NotSimulated, Topology
 from ..simulation.dhcp import settings_for
 

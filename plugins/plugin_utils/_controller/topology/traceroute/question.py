@@ -12,7 +12,7 @@ from ...network.ip import is_ipv4
 from ...network.packet import CLIENT_PORT
 from ...network.service import PING, Service
 from ..explain import names
-from ..links import device_of, floating_ips, neighbours
+from ..relations import device_of, floating_ips, neighbours
 from ..model import Topology
 
 # Ansible splits the value of -e at spaces and evaluates templates in it, so quoting for the shell would not be enough.

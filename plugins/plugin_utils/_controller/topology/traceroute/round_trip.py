@@ -19,12 +19,12 @@ from ..explain.drops import Decision
 from ..explain.names import Named
 from ..explain.remedies import remedy
 from ..flow_state import ReturnPath
-from ..links import device_of, nearest_uplinks, subnet_of
+from ..relations import device_of, nearest_uplinks, subnet_of
 from ..model import NotSimulated, Port, Topology
 from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
 from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
-from .decision import Decider, Undecided
+from .drop_explainer import Decider, Undecided
 from .next_hop import next_hop
 from .question import Question, destination_address
 

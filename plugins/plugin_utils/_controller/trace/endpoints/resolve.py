@@ -14,10 +14,10 @@ from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, free
 from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_name
 from ...texts import t
 from ...topology.explain import names as object_names
-from ...topology.links import sharing_ports, subnets_of
+from ...topology.relations import sharing_ports, subnets_of
 from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutrons_own
 from . import vm_macs
-from .further_addresses import holder_of, likeliest_holder, may_share, translations
+from .secondary_addresses import holder_of, likeliest_holder, may_share, translations
 
 _MAX_CANDIDATES = 10  # that are listed for an ambiguous name
 _NO_NEUTRON_PORT = NeutronPort(id="")

@@ -3,7 +3,7 @@
 """Localize a loss by following single packets through the captures.
 
 Captures show exactly which packets were lost between which two points, whatever else is on the path. capture_losses.py names where they
-are lost, capture_replies.py what the receiver does with the others, and capture_silence.py why there are none.
+are lost, capture_replies.py what the receiver does with the others, and empty_captures.py why there are none.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ..observe.packet_traces import PacketTrace, Point, captured_at_sender, deli
 from ..phrases import Text, phrase
 from .capture_losses import MIN_CAPTURED_PACKETS, PacketSample, find_captured_losses, summarize_packet_traces
 from .capture_replies import check_tap_queue_drops, find_unanswered
-from .capture_silence import explain_missing_replies, explain_missing_requests
+from .empty_captures import explain_missing_replies, explain_missing_requests
 from .hops import trace_by_flows
 from .localization import Localization, Lost, delivered, lost
 from .loss_reason import Loss, LossReason

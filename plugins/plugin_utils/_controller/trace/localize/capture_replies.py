@@ -26,7 +26,7 @@ from ..observe.packet_traces import (
 from ..phrases import phrase
 from . import taps
 from .capture_losses import MIN_CAPTURED_PACKETS, MIN_CAPTURED_SHARE, PacketSample, describe_icmp_error, summarize_packet_traces
-from .capture_silence import explain_missing_replies
+from .empty_captures import explain_missing_replies
 from .localization import Localization, Lost, lost
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace

@@ -19,7 +19,7 @@ from ...network.ip import is_ipv4
 from ...network.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, IPV4, TCP
 from ...network.service import PING, Service
 from ..endpoints.resolve import ResolvedEndpoint
-from ..needs import Needs
+from ..vm_prerequisites import Needs
 
 _RESULT = re.compile(
     r"^(\S+) ([0-9.]+) ([0-9.]+) (arp|icmp|tcp/[0-9]+) sent ([0-9]{1,9}) taken ([0-9]{1,19}) "

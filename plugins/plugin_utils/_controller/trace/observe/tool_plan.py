@@ -17,7 +17,7 @@ from ...texts import t
 from ...topology.model import Topology
 from ...topology.traceroute import Undecided
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
-from ..needs import simulate_needs
+from ..vm_prerequisites import simulate_needs
 from .attachment import Attachment
 from .probes import PROBE_ID, build_guest_probes, build_probe_frame, can_probe
 

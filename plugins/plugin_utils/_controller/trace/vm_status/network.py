@@ -15,11 +15,11 @@ from ...topology.explain import drops, names, security_groups
 from ...topology.explain.drops import Decision
 from ...topology.explain.remedies import remedy
 from ...topology.vm_state import Party
-from ...topology.links import external_network, subnet_of
+from ...topology.relations import external_network, subnet_of
 from ...topology.model import NeutronSubnet, Topology
 from ...topology.traceroute import Answer, Reachability
 from ..endpoints.resolve import ResolvedEndpoint
-from ..needs import Needs, group_rules
+from ..vm_prerequisites import Needs, group_rules
 from .faults import Faults
 from .owners import is_disabled, party_of
 from .stage import Stage, Status

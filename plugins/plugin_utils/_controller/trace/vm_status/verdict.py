@@ -16,7 +16,7 @@ from ...topology.vm_state import GuestState, Party
 from ...topology.model import Topology, group_by
 from ...topology.traceroute import Decider
 from ..endpoints.resolve import ResolvedEndpoint
-from ..needs import simulate_needs
+from ..vm_prerequisites import simulate_needs
 from ..observe.probes import GuestProbe
 from .attachment import HostedPort, server_stage
 from .faults import Faults

@@ -11,7 +11,7 @@ from ....network.ip import contains
 from ....network.packet import Packet
 from ...announcements import Announcements
 from ...explain import names
-from ...links import subnet_of
+from ...relations import subnet_of
 from ...model import Device, LoadBalancer, Pool, PoolMember, Port, Route, Topology, Vip
 from . import neutron
 from .versions import Edit, Versions

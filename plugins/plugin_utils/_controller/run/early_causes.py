@@ -21,8 +21,8 @@ from ..texts.plain import plain
 from .confirmation.rounds import Confirmation
 from .diagnosis_input import gather_input, with_suppression
 from .facts import LoadedFacts
-from .results import findings_of
-from .rules import Rules, checks_of_trace, roles_of
+from .check_results import findings_of
+from .check_config import Rules, checks_of_trace, roles_of
 from .cache_keys import findings_key
 
 _MOST_AT_ONCE = 5

@@ -23,10 +23,10 @@ from ..report.pictures import checks_drawn
 from .confirmation.rounds import ConfirmationRound, Confirmation
 from .diagnosis_input import checks_needing_quiet_subjects, command_line, with_suppression
 from .facts import HostOverview, LoadedFacts
-from .garbage import without_garbage_collection
+from .gc_tuning import without_garbage_collection
 from .history import checks_to_follow_up
 from .host_facts import topology_of
-from .rules import Rules, checks_of_trace, roles_of
+from .check_config import Rules, checks_of_trace, roles_of
 
 
 def results_by_role(record: Record, roles: Sequence[str], rules: Rules, every: bool = False) -> dict[str, CheckResults]:

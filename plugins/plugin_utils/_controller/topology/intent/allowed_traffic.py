@@ -12,7 +12,7 @@ from ...network.packet import ICMP
 from ..explain import security_groups
 from ..running_vms import Guests
 from ..model import GroupRule, Topology
-from ..simulation.values import Prefix
+from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Space
 from ..symbolic.sets import AddressVariable
 

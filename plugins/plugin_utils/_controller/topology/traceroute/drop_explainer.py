@@ -18,7 +18,7 @@ from ..explain import drops, names, port_groups, security_groups, wrong_nat, wro
 from ..explain.drops import Decision
 from ..explain.remedies import Command, midonet_cli, remedy
 from ..flow_state import FlowState
-from ..links import device_of, external_network, floating_ips, neighbours, subnet_of
+from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..model import GroupRule, Rule, Topology
 from ..simulation import DropReason, Ending, Outcome, Step, StepKind
 

@@ -12,10 +12,10 @@ from ...network.packet import TCP, UDP
 from ...network.service import Service
 from ..audit import Kind
 from ..running_vms import Guests
-from ..links import shared_filters
+from ..relations import shared_filters
 from ..model import Rule, Topology
 from ..symbolic import Connections, Disposition, Reach, Space
-from .grants import Direction, Grants
+from .allowed_traffic import Direction, Grants
 from .neutron_intents import Intent
 
 _EPHEMERAL_PORTS = range(32768, 65536)

@@ -17,7 +17,7 @@ from ...network.ip import contains
 from ..explain import drops, names
 from ..explain.drops import Decision
 from ..explain.remedies import delete_rule, midonet_cli, remedy, rules_query
-from ..links import nat_rules, translated_prefixes
+from ..relations import nat_rules, translated_prefixes
 from ..model import Condition, Route, Rule, Topology
 from ..traceroute import Reachability, Undecided, round_trips, verdict_of
 from ..simulation import Step, World

@@ -24,7 +24,7 @@ from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import group_by
 from .host_facts import facts_of, topology_of
-from .rules import Rules
+from .check_config import Rules
 
 # Otherwise a host that was removed for good would be mentioned for ever.
 _KEPT_OPEN_S = 3 * 86400

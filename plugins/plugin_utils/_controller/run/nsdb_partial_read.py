@@ -8,9 +8,9 @@ from collections.abc import Iterable
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
-from ..trace.inquiry import Inquiry
+from ..trace.partial_read import Inquiry
 from .nsdb_files import preceded_by
-from .readers import NSDB_COMMAND
+from .topology_readers import NSDB_COMMAND
 
 # The names must fit into a command line. The part for more would be much of the cloud anyway.
 _LONGEST_QUESTION = 4000

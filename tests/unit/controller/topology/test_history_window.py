@@ -18,10 +18,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.past import OutOfReach, Past
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.history_window import OutOfReach, Past
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Since, Transaction, Write
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import earlier
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import topology_history
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
 from real_records import real_records
@@ -113,12 +113,12 @@ def test_a_damaged_history_is_never_no_change(pattern, replacement):
 )
 def test_a_trace_tells_whether_it_passed_then(past, service, words):
     ends = [resolve_endpoint(past.now, name) for name in ("external", "web1")]
-    (clause,) = earlier.of_trace(past, ends, Traffic(options.service(service)))
+    (clause,) = topology_history.of_trace(past, ends, Traffic(options.service(service)))
     assert words in clause
 
 
 def test_a_server_tells_of_the_floating_ip_that_it_had(past):
-    assert "203.0.113.22 was changed at 16:29:15" in str(earlier.of_server(past, [resolve_endpoint(past.now, "web2")], ANY))
+    assert "203.0.113.22 was changed at 16:29:15" in str(topology_history.of_server(past, [resolve_endpoint(past.now, "web2")], ANY))
 
 
 def test_sessions_that_expired_together_are_one_event():

@@ -10,7 +10,7 @@ import pytest
 import real_fixes
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.one_object import port_state, sides_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state, sides_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     State,
     World,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.walk import Choices, Walk
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.packet_context import Choices, Walk
 
 from .support import (
     MAC,

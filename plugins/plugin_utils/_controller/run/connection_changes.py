@@ -22,14 +22,14 @@ from ..texts.plain import natural
 from ..topology import diff
 from ..topology.diff import Cause, Edit, NamedEndpoint
 from ..topology.diff.change import Block
-from ..topology.diff.past import Past
+from ..topology.diff.history_window import Past
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.symbolic import NotComputed
-from ..topology.symbolic.wording import ALL, EVERY_ADDRESS
+from ..topology.symbolic.set_formatter import ALL, EVERY_ADDRESS
 from .facts import LoadedFacts
 from .host_facts import topology_of
-from .rules import Rules, roles_of
+from .check_config import Rules, roles_of
 
 # What a waiver names in place of a check. opened: newly open to the outside.
 WAIVABLE = {"lost": "compare.connection.lost", "opened": "compare.connection.opened", "unknown": "compare.connection.unknown"}

@@ -21,9 +21,9 @@ from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import Directory, group_by
 from ..trace.endpoints.resolve import host_key
-from . import common
+from . import loaders
 from .errors import one_line
-from .rules import Rules
+from .check_config import Rules
 from .vm_names import directory_of, late_names, owner_of
 
 Note = Callable[[str], None]
@@ -100,7 +100,7 @@ def directory_for_module(record_path: str, asked: Iterable[str] | None, cloud: s
     asked  the ends of its questions; None for the names of all servers
     """
     if record_path:
-        return directory_of(common.open_record(record_path))
+        return directory_of(loaders.open_record(record_path))
     directory = Directory()
     names = None if asked is None else free_names(asked)
     if names is None or names:

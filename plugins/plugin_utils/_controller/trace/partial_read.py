@@ -16,7 +16,7 @@ from ..topology.traceroute import Answer, Decider, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
 from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_server
 from .expected import Traffic, build_question
-from .needs import simulate_needs
+from .vm_prerequisites import simulate_needs
 
 _FAULTS = (audit.Kind.MISSING_CHAIN, audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.BROKEN)
 

@@ -10,13 +10,13 @@ from contextlib import suppress
 from ..network.service import Service
 from ..texts import t
 from ..topology.diff.edits import Edit, Versions, find_edit
-from ..topology.diff.past import Past
+from ..topology.diff.history_window import Past
 from ..topology.explain import names
 from ..topology.model import group_by
 from ..topology.traceroute import Answer, Decider, Reachability, ask
 from .endpoints.resolve import EndpointNotFound, ResolvedEndpoint, resolve_endpoint
 from .expected import Traffic, build_question
-from .needs import simulate_needs
+from .vm_prerequisites import simulate_needs
 
 
 def of_trace(past: Past, ends: Sequence[ResolvedEndpoint], traffic: Traffic) -> list[str]:

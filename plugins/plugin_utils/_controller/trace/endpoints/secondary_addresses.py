@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import NamedTuple
 
 from ...network import ip
-from ...topology.links import subnet_of
+from ...topology.relations import subnet_of
 from ...topology.model import Bridge, NotSimulated, Port, Router, Rule, Topology
 from ...topology.simulation.nat import is_static
 

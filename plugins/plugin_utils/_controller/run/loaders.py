@@ -17,9 +17,9 @@ from ..checks import load_limits
 from ..record.commands import load_commands
 from ..record.record import Record
 from ..schema import FileError, did_you_mean
-from ..topology.diff.past import OutOfReach, Past
+from ..topology.diff.history_window import OutOfReach, Past
 from ..topology.model.history import Since
-from . import layers, readers
+from . import layers, topology_readers
 from .errors import UserError
 from .host_facts import topology_of
 from .options import CommandOptions
@@ -81,7 +81,7 @@ def open_record(path: object) -> Record:
 def past_of(record: Record, since: Since) -> Past:
     """The time since midonet_since. Raises UserError if the reading does not reach back so far."""
     try:
-        return Past(topology_of(record), since, readers.Progress.of(record).ensemble.failure)
+        return Past(topology_of(record), since, topology_readers.Progress.of(record).ensemble.failure)
     except OutOfReach as error:
         raise UserError(f"midonet_since: {error}") from None
 

@@ -20,7 +20,7 @@ from ..check_files import role_files
 from ..checks import Check, CheckError, load_checks
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.waivers import WaiverRule, load_waivers
-from ..fleet.log_meanings import known_messages
+from ..fleet.known_messages import known_messages
 from ..model import Finding
 from ..record.commands import only_for_other_layers
 from ..record.names import safe_name
@@ -28,7 +28,7 @@ from ..record.record import Record, to_json
 from ..report.pictures import checks_drawn
 from ..schema import FileError
 from . import cache_keys
-from .garbage import without_garbage_collection
+from .gc_tuning import without_garbage_collection
 
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"

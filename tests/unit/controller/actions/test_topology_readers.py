@@ -16,16 +16,16 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer, TaskHost, unanswered
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.read_topology import TopologyReader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import readers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 from run_states import state_of
 
 GROUP_OF_INITIAL = {"a": "api", "z": "zookeeper", "g": "gateway", "c": "compute"}
 HOSTS = ("a1", "a2", "c1", "c2", "g1", "z1", "z2")
-NSDB = readers.NSDB_COMMAND
-FILES = readers.FILES_COMMAND
-NEUTRON = readers.NEUTRON_COMMAND
-FROM_THE_API = {readers.LISTING_COMMAND, *readers.API_DETAILS}
+NSDB = topology_readers.NSDB_COMMAND
+FILES = topology_readers.FILES_COMMAND
+NEUTRON = topology_readers.NEUTRON_COMMAND
+FROM_THE_API = {topology_readers.LISTING_COMMAND, *topology_readers.API_DETAILS}
 
 
 class Run:
@@ -42,7 +42,7 @@ class Run:
 
     def round_1(self, **listings: str) -> None:
         for host in HOSTS:
-            outputs = [Output(item, state=listings.get(host, "ok")) for item in readers.API_LISTS if host.startswith("a")]
+            outputs = [Output(item, state=listings.get(host, "ok")) for item in topology_readers.API_LISTS if host.startswith("a")]
             self.record.write_answer(host, groups_of(host), 1, "complete", "", outputs)
 
     def fail_nsdb(self, *hosts: str, state: str = "failed", duration_ms: int = 10) -> None:
@@ -51,7 +51,7 @@ class Run:
     def read(self, asked_again: list[str] | None = None, **variables: str) -> None:
         self.asked.clear()
         action = Mock(template=lambda value: value, note=print)
-        for attempt in readers.plan(self.record, HOSTS, asked_again):
+        for attempt in topology_readers.plan(self.record, HOSTS, asked_again):
             task_vars = {"inventory_hostname": attempt["host"], "group_names": groups_of(attempt["host"]), **variables}
             reader = TopologyReader(Record.for_writing(self.record.path), self.record.run.playbook)
             reader.read(TaskHost.of(action, task_vars), attempt["source"])
@@ -106,7 +106,7 @@ def test_hosts_that_did_not_answer_are_not_tried(run):
     run.round_1()
     for host in ("a1", "z1", "z2"):
         run.record.write_answer(host, groups_of(host), 1, "not_reached", "no route", ())
-    attempts = [(attempt["host"], attempt["source"]) for attempt in readers.plan(run.record, HOSTS)]
+    attempts = [(attempt["host"], attempt["source"]) for attempt in topology_readers.plan(run.record, HOSTS)]
     assert attempts == [("a2", "nsdb"), ("g1", "nsdb"), ("c1", "nsdb"), ("c2", "nsdb"), ("a2", "api")]
 
 
@@ -129,7 +129,7 @@ def test_a_slow_zookeeper_is_not_read_again_from_another_host(run, capsys):
 def test_without_round_1_the_api_is_asked_for_its_lists_too(run):
     run.fail_nsdb(*HOSTS)
     run.read()
-    assert run.asked[-1] == ("a1", {*readers.API_LISTS, *readers.API_DETAILS})
+    assert run.asked[-1] == ("a1", {*topology_readers.API_LISTS, *topology_readers.API_DETAILS})
     assert run.record.host("a1").state == "complete"
 
 
@@ -154,18 +154,18 @@ def test_lists_of_an_earlier_run_are_renewed_if_nsdb_fails(run):
     run.fail_nsdb(*HOSTS)
     run.read(asked_again=["c2"])
     assert run.record.outputs("a1")[NSDB, 1].state == "failed"
-    assert run.asked[-1] == ("a1", {*readers.API_LISTS, *readers.API_DETAILS})
+    assert run.asked[-1] == ("a1", {*topology_readers.API_LISTS, *topology_readers.API_DETAILS})
 
 
 def test_the_role_of_a_database_needs_no_topology(run):
     run.record.update_manifest({"roles": ["zookeeper"]})
-    assert readers.plan(run.record, HOSTS) == []
+    assert topology_readers.plan(run.record, HOSTS) == []
 
 
 def test_a_host_that_is_asked_again_keeps_its_snapshot(run):
     run.round_1()
     run.read()
-    run.record.forget_answer("a1", keep=readers.SNAPSHOT_COMMANDS)
+    run.record.forget_answer("a1", keep=topology_readers.SNAPSHOT_COMMANDS)
     assert list(run.record.outputs("a1")) == [(NSDB, 1), (NEUTRON, 1)]
 
 
@@ -179,7 +179,7 @@ def test_a_run_that_waits_reads_again_only_for_what_rests_on_the_topology(run, e
 def test_a_run_that_waits_pauses_longer_after_a_slow_snapshot(run):
     run.round_1()
     run.read()
-    assert waiting.pause_s(100, 0, readers.Progress.of(run.record).reading_s) == 18
+    assert waiting.pause_s(100, 0, topology_readers.Progress.of(run.record).reading_s) == 18
 
 
 def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch):
@@ -223,7 +223,7 @@ def test_the_files_are_the_default_and_are_read_under_the_clients_root(run):
     run.files = lambda _host, request: Output(FILES) if (request["root"], request["generation"]) == ("/east", "v5") else refusal()
     run.read()
     assert (run.asked, run.holders(NSDB), run.holders(FILES)) == ([], ["z1"], [])
-    again = readers.attempts_again(run.record, HOSTS)
+    again = topology_readers.attempts_again(run.record, HOSTS)
     assert list(dict.fromkeys(attempt["source"] for attempt in again)) == ["root", "whole", "nsdb", "api"]
     assert [attempt["host"] for attempt in again if attempt["source"] == "whole"] == ["z1"]
     assert "api" in run.record.planned(again[0]["host"]).groups  # it asks Neutron

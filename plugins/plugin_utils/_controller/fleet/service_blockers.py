@@ -23,7 +23,7 @@ from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
-from .log_meanings import meaning_of
+from .known_messages import meaning_of
 from .server_ports import api_port, cassandra_port, zookeeper_port
 
 Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]

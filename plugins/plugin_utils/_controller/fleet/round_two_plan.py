@@ -17,7 +17,7 @@ from .hosts import Host
 from .index import Fleet
 from .overlay import pings
 from .overlay.tunnels import Endpoint
-from .underlay import reachability
+from .underlay import server_pings as reachability
 from .underlay.routing import egress
 from .zookeeper.ensemble import election_address, other_voters
 

@@ -13,7 +13,7 @@ import cloud_cases
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.affected_projects import affected_projects
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.drawing import Drawing, Drawings, Node
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.project_drawing import Drawing, Drawings, Node
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.vm_page import Row
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
