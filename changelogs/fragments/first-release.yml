@@ -11,7 +11,7 @@ major_changes:
     A malformed object is a finding about that object.
   - A simulation of the virtual topology says who can reach whom, and where MidoNet differs from Neutron's intent.
   - The playbook ``trace`` finds where packets between two VMs, or a VM and the outside, are lost. ``locate`` tells whether a server
-    works, and whose move it is. Both take a project's and a server's name. On MidoNet 5.x
+    works, and who has to act. Both take a project's and a server's name. On MidoNet 5.x
     they read only the part of the topology that the question needs.
   - The playbook ``connectivity`` sends real packets through the tunnels, over a test network that it removes again.
 minor_changes:

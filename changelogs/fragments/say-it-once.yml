@@ -4,7 +4,7 @@ minor_changes:
   - The report links each check to the manual if the environment variable ``MIDONET_MANUAL_URL`` is set.
   - The screen leaves out findings' messages and changes that only repeat a cause, and says so if the affected VMs are not known.
 bugfixes:
-  - A failed test of the way out affects all VMs that have one. It used to say that no VM is affected.
+  - A failed test of external connectivity affects all VMs that use it. It used to say that no VM is affected.
   - A function that fails only on hosts without VMs names them, instead of being shown as working on all hosts.
   - The ``trace`` commands of the matrix page have the inventory and login, or the record.
   - If no security group rule allows a service, ``trace`` no longer cites logged changes of rules for other services.

@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.stage import Stage, Status
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.verdict import (
     PortEvidence,
-    answer_ticket,
+    evaluate_vm_status,
     decide,
 )
 from real_records import real_records
@@ -30,18 +30,18 @@ from simulator import generate, simulate
 
 pytestmark = pytest.mark.newest_only
 
-OPERATOR, TENANT, GUEST = "the operator's", "the tenant's settings", "inside the guest"
+OPERATOR, TENANT, GUEST = "operator", "tenant", "inside the VM"
 
 
 def locate(in_process, record, vm: str) -> tuple[int, str, str]:
     """The exit code, the stages and the verdict."""
     ended = in_process.read_record("locate", {"midonet_record": str(record), "midonet_vm": vm})
-    stages, _found, verdict = " ".join(ended.output.split()).partition("Whose move: ")
+    stages, _found, verdict = " ".join(ended.output.split()).partition("Action: ")
     return ended.code, stages, verdict
 
 
 @pytest.mark.parametrize(
-    ("name", "vm", "code", "move", "stage"),
+    ("name", "vm", "code", "action", "stage"),
     [
         ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- way out no egress rule"),
         ("cloud-guest-without-address", "db1", 2, f"probably {GUEST}", "! address 19 frames went to the guest in 23 s, and none came back"),
@@ -54,10 +54,10 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
         ("cloud2-tunnel-one-way", "web1", 2, "not known yet", "? tunnels"),
     ],
 )
-def test_the_whole_real_cloud(name, vm, code, move, stage, in_process):
+def test_the_whole_real_cloud(name, vm, code, action, stage, in_process):
     record = real_records()[name].unpack(in_process.path / name)
     ended, stages, verdict = locate(in_process, record, vm)
-    assert (ended, verdict[: len(move)]) == (code, move), verdict
+    assert (ended, verdict[: len(action)]) == (code, action), verdict
     assert stage in stages
     assert "r-alpha" in (record / "locate.html").read_text("utf-8")
 
@@ -87,8 +87,8 @@ def test_a_port_that_is_down_in_midonet_only_is_the_operators():
     assert first_problem(topology, "db1", "") == ("binding", Status.BROKEN, "operator")
 
 
-@pytest.mark.parametrize(("is_in_neutron", "party"), [(True, "tenant"), (False, "operator")])
-def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, party):
+@pytest.mark.parametrize(("is_in_neutron", "owner"), [(True, "tenant"), (False, "operator")])
+def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, owner):
     topology = recorded_cloud.topology_of(recorded_cloud.listings())
     router = recorded_cloud.uuid("router:r-alpha")
     route = topology.routers[router].routes.known[0]
@@ -98,21 +98,21 @@ def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, party):
     finding = {"check": "topology.promises", "subject": subject, "values": {"vm_ports": [vm["port"]]}, "message": "", "remedy": ""}
     diagnosis = {"functions": [], "causes": [{"findings": [finding]}], "warnings": [], "unknown": [], "in_flux": []}
     [stage] = Faults(topology, diagnosis, vm, None, []).of_port("topology")
-    assert (stage.status, stage.party) == (Status.BROKEN, party)
+    assert (stage.status, stage.owner) == (Status.BROKEN, owner)
 
 
 def first_problem(topology, vm: str, service: str):
     port = PortEvidence(resolve_endpoint(topology, vm), None, [], None, None, [])
     no_findings = {"functions": [], "causes": [], "warnings": [], "unknown": [], "in_flux": []}
-    [stages] = answer_ticket(topology, no_findings, [port], parse_service(service) if service else ANY).stages
-    return next(((stage.name, stage.status, stage.party) for stage in stages if stage.party), None)
+    [stages] = evaluate_vm_status(topology, no_findings, [port], parse_service(service) if service else ANY).stages
+    return next(((stage.name, stage.status, stage.owner) for stage in stages if stage.owner), None)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("state", "probe", "code", "move", "words"),
+    ("state", "probe", "code", "action", "words"),
     [
-        ("running", "sent 1 taken 1 answer {mac}", 0, "nobody's", "has its address"),
+        ("running", "sent 1 taken 1 answer {mac}", 0, "none", "has its address"),
         ("running", "sent 6 taken 6 answer none", 2, GUEST, "does not have that address"),
         ("running", "sent 6 taken 1 answer none", 2, GUEST, "does not read"),
         ("running", "sent 1 taken 1 answer 02:00:00:00:00:01", 2, GUEST, "back to {mac}"),
@@ -121,7 +121,7 @@ def first_problem(topology, vm: str, service: str):
         ("link_down", "sent 6 taken 6 answer none", 2, OPERATOR, "domif-setlink"),
     ],
 )
-def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, move, words, in_process):
+def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, action, words, in_process):
     world, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
     for host in world.fleet.of("compute"):
         for guest in host.vms:
@@ -132,7 +132,7 @@ def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, move, 
     printed = f"{vm['interface']} 0.0.0.0 {vm['addresses'][0]} arp {probe.format_map(vm)}\n"
     record.add_evidence("compute01", [Output("vm.ask", 3, exit_code=0, stdout=printed)])
     ended, stages, verdict = locate(in_process, record.path, "t0/web1")
-    assert (ended, verdict[: len(move)]) == (code, move), verdict
+    assert (ended, verdict[: len(action)]) == (code, action), verdict
     assert words.format_map(vm) in stages + verdict
 
 
@@ -155,14 +155,14 @@ def test_what_a_guests_replies_show(to_gateway, to_outside, sought, expected):
     probes = [GuestProbe("tap", source, "10.0.1.11", "tcp/80", 6, 12, answer) for source, answer in answers.items()]
     probes += [GuestProbe("tap", "10.0.1.11", sought, "arp", 3, 12, None)] if sought else []
     stage = reply_stage(Network(topology, vm, None, simulate_needs(topology, vm, ANY, Decider(topology)), ANY), probes)
-    assert (stage.status, stage.party) == expected[:2]
+    assert (stage.status, stage.owner) == expected[:2]
     assert expected[2] in stage.text
 
 
 def test_a_tenants_mistake_does_not_hide_an_outage():
-    parties = ("tenant", "tenant", "operator")
-    verdict = decide([Stage("gateway", Status.BROKEN, "", party) for party in parties])
-    assert [stage.party for stage in verdict.deciding] == ["tenant", "operator"]
+    owners = ("tenant", "tenant", "operator")
+    verdict = decide([Stage("gateway", Status.BROKEN, "", owner) for owner in owners])
+    assert [stage.owner for stage in verdict.deciding] == ["tenant", "operator"]
 
 
 @pytest.mark.parametrize("status", Status)
@@ -191,4 +191,4 @@ def test_a_guest_without_an_egress_rule_still_has_its_replies_checked(in_process
 
 def test_one_port_with_a_floating_ip_is_enough():
     private, public = Stage("way_in", Status.LIMITED, "", "tenant"), Stage("way_in", Status.WORKS, "")
-    assert [decide(stages).party for stages in ([private], [private, public])] == ["tenant", None]
+    assert [decide(stages).owner for stages in ([private], [private, public])] == ["tenant", None]

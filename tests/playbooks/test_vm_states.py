@@ -27,7 +27,7 @@ pytestmark = pytest.mark.newest_only
 
 NOWHERE = [UNBOUND, INACTIVE, no_tap(), NO_DOMAIN]
 MIGRATING = [ON_GW1, written(20), in_nova("MIGRATING", "migrating")]
-OPERATOR, TENANT, NOBODY_YET, NO_FAULT = "the operator's", "the tenant's", "nobody's yet", "not known yet; no fault"
+OPERATOR, TENANT, NOBODY_YET, NO_FAULT = "operator", "tenant", "none yet", "not known yet; no fault"
 
 STATES = {
     "building": ([*NOWHERE, in_nova("BUILD", "spawning")], NOBODY_YET, "is starting"),
@@ -54,17 +54,17 @@ def answer(in_process: InProcess, edits: list, playbook: str, **variables: str) 
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("state", STATES)
-def test_whose_move_it_is(state: str, in_process: InProcess) -> None:
-    edits, party, words = STATES[state]
+def test_the_verdict_names_who_has_to_act(state: str, in_process: InProcess) -> None:
+    edits, owner, words = STATES[state]
     screen = answer(in_process, edits, "locate", midonet_vm=SERVER)
-    assert f"Whose move: {party}" in screen and words in screen
+    assert f"Action: {owner}" in screen and words in screen
     assert ("--bind-port" in screen) == (words == "--bind-port")
 
 
 def test_a_server_in_error_has_no_port(in_process: InProcess) -> None:
     server = "f4711d87-a6e7-4955-82f7-1bed6bf90235"
     screen = answer(in_process, [in_nova("ERROR", fault="No valid host was found", server=server)], "locate", midonet_vm=server)
-    assert f"Whose move: {OPERATOR}" in screen and "No valid host" in screen
+    assert f"Action: {OPERATOR}" in screen and "No valid host" in screen
 
 
 @pytest.mark.parametrize(("edits", "binds"), [(MIGRATING, False), ([ON_GW1], True)])

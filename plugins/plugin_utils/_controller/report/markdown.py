@@ -45,7 +45,7 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
         yield f"\n### {cause['number']}. {_text(cause['title'])}\n"
         yield from (f"- {line}" for line in _cause(cause, quote, CheckDetails.of(diagnosis)))
     if len(causes) > _CAUSES:
-        yield "\n" + t("ticket.more_causes", n=len(causes) - _CAUSES)
+        yield "\n" + t("markdown.more_causes", n=len(causes) - _CAUSES)
     if causes:
         yield from _section(t("page.changes"), [change["text"] for change in diagnosis.get("changes", ())])
     yield from _section(t("page.functions"), list(map(described, diagnosis["functions"])))
@@ -72,7 +72,7 @@ def _subtitle(diagnosis: Diagnosis) -> str:
     coverage = diagnosis["coverage"]["hosts"]
     parts = [
         moment(started) if started else "",
-        t("ticket.coverage", n=coverage["total"], complete=coverage["complete"]),
+        t("markdown.coverage", n=coverage["total"], complete=coverage["complete"]),
         diagnosis["verdict"]["scope"],
     ]
     return " · ".join(map(_text, filter(None, parts)))
@@ -80,31 +80,31 @@ def _subtitle(diagnosis: Diagnosis) -> str:
 
 def _cause(cause: NumberedCause, quote: Quote | None, details: CheckDetails) -> Iterator[str]:
     yield from map(_text, cause["details"])
-    yield from (t("ticket.prove", command=_code(command)) for command in cause["prove"])
+    yield from (t("markdown.prove", command=_code(command)) for command in cause["prove"])
     if cause["prove"] and cause["look_for"]:
-        yield t("ticket.look_for", what=_text(cause["look_for"]))
+        yield t("markdown.look_for", what=_text(cause["look_for"]))
     if cause["remedy"]:
         yield _fix(cause["remedy"])
-    yield from (t("ticket.confirm", command=_code(command)) for command in cause["confirm"])
+    yield from (t("markdown.confirm", command=_code(command)) for command in cause["confirm"])
     evidence = key_lines(cause, quote, details) if quote else None
     if evidence:
         host, lines = evidence
-        yield t("ticket.evidence", host=_text(host), line=" ".join(map(_code, lines)))
-    yield from (t("ticket.log", title=_text(message["title"])) for message in cause["quotes"][:_MESSAGES])
+        yield t("markdown.evidence", host=_text(host), line=" ".join(map(_code, lines)))
+    yield from (t("markdown.log", title=_text(message["title"])) for message in cause["quotes"][:_MESSAGES])
     if age := age_of(cause):
         yield _text(age)
-    yield t("ticket.impact", impact=_text(impact_of(cause)))
+    yield t("markdown.impact", impact=_text(impact_of(cause)))
     at_fault = hosts_at_fault(cause)
     if at_fault:
-        yield t("ticket.hosts", hosts=_text(hosts(at_fault, 12)))
+        yield t("markdown.hosts", hosts=_text(hosts(at_fault, 12)))
     if cause["explains"]["findings"]:
-        yield t("ticket.explains", n=cause["explains"]["findings"], hosts=_text(hosts(cause["explains"]["hosts"], 12)))
-    yield t("ticket.certainty", certainty=t(f"certainty.{cause['certainty']}"))
+        yield t("markdown.explains", n=cause["explains"]["findings"], hosts=_text(hosts(cause["explains"]["hosts"], 12)))
+    yield t("markdown.certainty", certainty=t(f"certainty.{cause['certainty']}"))
 
 
 def _fix(remedy: str) -> str:
     pieces = [_code(piece) if is_command else _escaped(piece) for piece, is_command in with_commands(remedy)]
-    return t("ticket.fix", fix="".join(pieces))
+    return t("markdown.fix", fix="".join(pieces))
 
 
 def _text(value: object) -> str:

@@ -35,7 +35,7 @@ Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
 def server_screen(page: Page, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
-    """Each port of a server with its stages, and then who must act (the verdict's "move") and why."""
+    """Each port of a server with its stages, and then who must act (the verdict's "action") and why."""
     shown = {stage["text"] for port in ports for stage in port["stages"]}
     for port in ports:
         _machine(page, port)
@@ -46,9 +46,9 @@ def server_screen(page: Page, ports: Sequence[Mapping[str, Any]], verdict: Mappi
             page.put(f"{mark}{name:<12}", plain(stage["text"]), style)
         page.blank()
     _notes(page, notes)
-    page.put("", plain(verdict["move"]), _VERDICT_STYLES[verdict["outcome"]])
+    page.put("", plain(verdict["action"]), _VERDICT_STYLES[verdict["outcome"]])
     for index, stage in enumerate(verdict["deciding"]):
-        text = t("move.see_above", stage=t(f"stage_name.{stage['name']}")) if stage["text"] in shown else stage["text"]
+        text = t("action.see_above", stage=t(f"stage_name.{stage['name']}")) if stage["text"] in shown else stage["text"]
         page.put("    ", plain(reason({**stage, "text": text}, is_first=index == 0)))
         page.fix(stage["fix"])
     return page.text()
@@ -57,8 +57,8 @@ def server_screen(page: Page, ports: Sequence[Mapping[str, Any]], verdict: Mappi
 def reason(stage: Mapping[str, Any], is_first: bool) -> str:
     """The line for a stage that decided the verdict. It names who must act, except for the first stage, where the verdict does."""
     if is_first:
-        return t("move.because", text=stage["text"])
-    return t("move.also", text=stage["text"], party=stage["party"] and t(f"party.{stage['party']}"))
+        return t("action.because", text=stage["text"])
+    return t("action.also", text=stage["text"], owner=stage["owner"] and t(f"owner.{stage['owner']}"))
 
 
 def path_screen(

@@ -30,7 +30,7 @@ def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict:
     """A complete HTML document. ports and verdict are as for server_screen(); date is in ISO 8601."""
     # A backtick in a tenant's name must not start a command.
     reasons = [reason(stage, index == 0).replace("`", "'") + f". {stage['fix']}" for index, stage in enumerate(verdict["deciding"])]
-    answer = Row(verdict["move"], _SIGN_OF_OUTCOME[verdict["outcome"]], " ".join(reasons))
+    answer = Row(verdict["action"], _SIGN_OF_OUTCOME[verdict["outcome"]], " ".join(reasons))
     sections = [(", ".join(port["addresses"]), _rows(port)) for port in ports]
     if of_past:
         sections.append((t("past.title"), [Row(when, "", text) for when, text in of_past]))

@@ -959,7 +959,7 @@ locate:
   chosen_port: '{vm} has {n} ports, and this is {port}. To follow another, give its UUID: {others}'
   portless: '{server} has no port in MidoNet'
   attach_port: >-
-    {portless}, so it has no network. If `openstack port list --device-id {server}` shows none either, it is the tenant's move to attach
+    {portless}, so it has no network. If `openstack port list --device-id {server}` shows none either, the tenant has to attach
     one; otherwise it is the operator's
   ask_for_uuid:
     - ". No server is known by that name ({gaps}): give the server's UUID"
@@ -1015,21 +1015,21 @@ stage_name:
   topology: topology
   host: host
 
-party: {operator: the operator's, tenant: the tenant's settings, guest: inside the guest}
+owner: {operator: operator, tenant: tenant, guest: inside the VM}
 
-move:
-  certain: 'Whose move: {party}'
-  probable: 'Whose move: probably {party}'
-  possible: 'Whose move: not known yet, but possibly {party}'
-  limited: 'Whose move: {party}, unless this is intended'
-  unknown: 'Whose move: not known yet'
-  unconfirmed: 'Whose move: not known yet; no fault was found in the cloud'
-  in_flux: 'Whose move: nobody''s yet; the server is in a transitional state'
-  nobody: 'Whose move: nobody''s, as far as the cloud can tell'
+action:
+  certain: 'Action: {owner}'
+  probable: 'Action: probably {owner}'
+  possible: 'Action: not known yet, but possibly {owner}'
+  limited: 'Action: {owner}, unless this is intended'
+  unknown: 'Action: not known yet'
+  unconfirmed: 'Action: not known yet; no fault was found in the cloud'
+  in_flux: 'Action: none yet; the server is in a transitional state'
+  nobody: 'Action: none, as far as the cloud can tell'
   no_server: ['It is no VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
   see_above: see "{stage}" above
-  also: ['Also ({party}): {text}', 'Also: {text}']
+  also: ['Also ({owner}): {text}', 'Also: {text}']
   summary: ['{move} (stage: {stage})', '{move}']
 
 stage_text:
@@ -1204,7 +1204,7 @@ guard:
   add_to_play: "Not asked: {hosts}. If the check needs them, add them to the play's `hosts`, and use `serial` to go one host at a time."
   add_to_limit: "Not asked: {hosts}. If the check needs them, add them to --limit and the play's `hosts`, and use `serial` to go one host at a time."
 
-ticket:
+markdown:
   log: "**Log:** {title}"
   coverage: "{n:host}, {complete} with a complete answer"
   more_causes: "{n:more cause} in report.html."

@@ -12,7 +12,7 @@ from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
 from .explain import names
 from .model import Topology
 
-Party = Literal["operator", "tenant", "guest"]
+ActionOwner = Literal["operator", "tenant", "guest"]
 Outcome = Literal["pass", "info", "warn", "fail", "unknown"]
 
 
@@ -32,7 +32,7 @@ class GuestPort(NamedTuple):
 class GuestState(NamedTuple):
     condition: str  # a key of _CONDITIONS
     outcome: Outcome  # for the fleet, which a tenant's choice or a guest's insides never make faulty
-    party: Party | None  # None if nobody has to act, or it is not known who
+    owner: ActionOwner | None  # None if nobody has to act, or it is not known who
     text: str  # follows the server's name: "is paused on compute1"
     remedy: str  # whole sentences; empty if there is nothing to do
     domain: Domain
@@ -45,7 +45,7 @@ class GuestState(NamedTuple):
 
 class _Condition(NamedTuple):
     outcome: Outcome
-    party: Party | None
+    owner: ActionOwner | None
     text: str
     remedy: str = ""
 
@@ -182,7 +182,7 @@ def guest_state(libvirt: Libvirt | None, port: GuestPort) -> GuestState | None:
     if domain is None:
         return None
     name = _condition(libvirt, domain, interface, port)
-    outcome, party, text, remedy = _CONDITIONS[name]
+    outcome, owner, text, remedy = _CONDITIONS[name]
     if name in ("stopped", "suspended") and port.unseen:
         outcome = "unknown"
         text += "; whether it runs on {unseen} was not checked"
@@ -190,7 +190,7 @@ def guest_state(libvirt: Libvirt | None, port: GuestPort) -> GuestState | None:
     remedy = remedy.format_map(words).strip()
     if "`" in "".join(map(str, (domain["name"], domain["uuid"], domain["reason"], libvirt["version"], port))):
         remedy = remedy.replace("`", "'")  # a value from a host must not start a command
-    return GuestState(name, outcome, party, text.format_map(words), remedy, domain)
+    return GuestState(name, outcome, owner, text.format_map(words), remedy, domain)
 
 
 def _find(libvirt: Libvirt, port: GuestPort) -> tuple[Domain | None, Interface | None]:

@@ -20,4 +20,4 @@ demo-broken-locate:
   playbook: locate
   vars: {midonet_vm: db2}
   exit: 2
-  says: ["Whose move: the operator's"]
+  says: ["Action: operator"]

@@ -82,49 +82,49 @@ nova-ticket-works:
   playbook: locate
   vars: {midonet_vm: "acme/web1"}
   exit: 0
-  says: ["Whose move: nobody's"]
+  says: ["Action: none"]
 nova-ticket-works-after-live-migration:
   truth: >-
     healthy (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "acme/Billing (prod) v1.2+"}
   exit: 0
-  says: ["Whose move: nobody's"]
+  says: ["Action: none"]
 nova-ticket-default-group:
   truth: >-
     only the default group (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "globex/shop"}
   exit: 2
-  says: [the tenant's settings]
+  says: ["Action: tenant"]
 nova-ticket-no-router:
   truth: >-
     its subnet has no router (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "globex/batch"}
   exit: 2
-  says: [the tenant's settings]
+  says: ["Action: tenant"]
 nova-ticket-shelved:
   truth: >-
     shelved by its owner (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "acme/shop"}
   exit: 2
-  says: [the tenant's settings, probably shelved]
+  says: ["Action: tenant", probably shelved]
 nova-ticket-other-address:
   truth: >-
     the guest has set 10.0.3.77 (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "globex/app1"}
   exit: 2
-  says: ["Whose move: inside the guest"]
+  says: ["Action: inside the VM"]
 nova-ticket-plug-failed:
   truth: >-
     mm-ctl failed at boot; Nova says ACTIVE (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "acme/wiki"}
   exit: 2
-  says: ["Whose move: the operator's", --bind-port]
+  says: ["Action: operator", --bind-port]
 nova-ticket-bound-too-late:
   truth: >-
     the operator bound the port 13 minutes after the boot, a minute before this run; the guest's DHCP client had given up by then
@@ -132,14 +132,14 @@ nova-ticket-bound-too-late:
   playbook: locate
   vars: {midonet_vm: "acme/wiki"}
   exit: 2
-  says: ["Whose move: inside the guest", may have given up DHCP]
+  says: ["Action: inside the VM", may have given up DHCP]
 nova-ticket-qemu-killed:
   truth: >-
     QEMU was killed; Nova then stopped the server (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "globex/b1"}
   exit: 2
-  says: ["Whose move: the operator's", has crashed]
+  says: ["Action: operator", has crashed]
 
 # Of the second cloud, with confirmation rounds and Nova's states.
 nova-second-look-booting:
@@ -165,11 +165,11 @@ nova-ticket-migrating:
   playbook: locate
   vars: {midonet_vm: acme/a1}
   exit: 2
-  says: ["Whose move: nobody's yet"]
+  says: ["Action: none yet"]
   never: [--bind-port]
 nova-ticket-error:
   truth: Nova found no host for the server, which has no port (locate)
   playbook: locate
   vars: {midonet_vm: acme/err1}
   exit: 2
-  says: ["Whose move: the operator's", No valid host was found]
+  says: ["Action: operator", No valid host was found]

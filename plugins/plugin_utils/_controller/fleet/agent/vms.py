@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Annotated
 
 from ...topology.explain import names
-from ...topology.vm_state import GuestPort, GuestState, Outcome, Party, guest_state, has_ended, is_live, unasked_hosts
+from ...topology.vm_state import GuestPort, GuestState, Outcome, ActionOwner, guest_state, has_ended, is_live, unasked_hosts
 from ...topology.model import Owner, Port
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
@@ -26,7 +26,7 @@ class Guest(HostEntry, kw_only=True):
     domain: Annotated[str | None, "Its name in libvirt."] = None
     condition: Annotated[str | None, "Its state in a word, such as running, stopped, paused, crashed, cut_off or link_down."] = None
     outcome: Annotated[Outcome | None, "What that means for the fleet: pass, info, warn or fail."] = None
-    party: Annotated[Party | None, "Whose matter it is: operator, tenant or guest; null if nobody has to act."] = None
+    party: Annotated[ActionOwner | None, "Who has to act: operator, tenant or guest; null if nobody."] = None
     text: Annotated[str | None, "Its state as a clause that follows the server's name."] = None
     fix: Annotated[str | None, "What to do."] = None
 
@@ -191,7 +191,7 @@ def _guest(binding: NsdbBinding, state: GuestState) -> Guest:
         domain=domain["name"],
         condition=state.condition,
         outcome=None if is_unknown else state.outcome,
-        party=state.party,
+        party=state.owner,
         text=state.text,
         fix=state.remedy,
         reason=f"a server {state.text}" if is_unknown else None,

@@ -55,7 +55,7 @@ from ...trace.observe.probes import can_probe
 from ...trace.observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
 from ...trace.observe.tool_results import ToolResults, read_tool_results
 from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
-from ...trace.vm_status.verdict import PortEvidence, answer_ticket
+from ...trace.vm_status.verdict import PortEvidence, evaluate_vm_status
 from .. import loaders, nova_lookup, pipeline, topology_readers, vm_names
 from ..diagnosis_input import command_line
 from ..errors import UserError
@@ -180,9 +180,9 @@ def show_status(run: RunState) -> None:
     topology, ports_with_hosts, past = _resolve_to_show(run)
     diagnosis = pipeline.diagnose(record)
     evidence = _port_evidence(record, ports_with_hosts)
-    ticket = answer_ticket(topology, diagnosis, evidence, options.service)
-    ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, ticket.stages, strict=True)]
-    verdict = ticket.verdict.as_dict()
+    vm_status = evaluate_vm_status(topology, diagnosis, evidence, options.service)
+    ports = [{**port.vm, "stages": [stage.as_dict() for stage in stages]} for port, stages in zip(evidence, vm_status.stages, strict=True)]
+    verdict = vm_status.verdict.as_dict()
     for stage in verdict["deciding"]:
         stage["fix"] = with_login(stage["fix"], command_line(record))
 
@@ -192,8 +192,8 @@ def show_status(run: RunState) -> None:
     run.say("\n" + server_screen(_page(run.invocation), ports, verdict, notes))
     _write_report(run, "locate.html", server_page(topology, ports, verdict, str(record.run.started), of_past))
 
-    outcome = "faults" if ticket.has_warning and options.fail_on == "warn" else ticket.verdict.outcome
-    _conclude(run, diagnosis, outcome, ticket.verdict.summary)
+    outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_status.verdict.outcome
+    _conclude(run, diagnosis, outcome, vm_status.verdict.summary)
 
 
 def show_trace(run: RunState) -> None:

@@ -43,9 +43,9 @@ def find_receiver_fault(measured: Measurements) -> HopResult | None:
 def find_guest_down(measured: Measurements, attachment: Attachment) -> HopResult | None:
     """The hop at a guest that, by libvirt, can neither send nor receive; else None. A short pause may be over by now."""
     guest = attachment.guest
-    if guest is None or guest.party is None:
+    if guest is None or guest.owner is None:
         return None
-    reason = LossReason.GUEST_BROKEN if guest.party == "operator" else LossReason.GUEST_IDLE
+    reason = LossReason.GUEST_BROKEN if guest.owner == "operator" else LossReason.GUEST_IDLE
     loss = Loss(reason, at_receiver=attachment is measured.receiver, detail=guest.text, fix=guest.remedy)
     return missed(measured, attachment, phrase("hop.guest", tap=attachment.interface), LIBVIRT, loss)
 

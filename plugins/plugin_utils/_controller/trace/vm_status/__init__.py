@@ -6,6 +6,6 @@ stage       one thing that a server needs, and its state
 faults      the diagnosis as far as it concerns one port
 attachment  its state in Nova, and the stages on its host: guest, agent, tap, binding, tunnels
 liveness    whether the guest has its address; replies: whether it answers requests
-network     the stages in the virtual topology; parties: whose matter a drop there is
+network     the stages in the virtual topology; owners: whose matter a drop there is
 verdict     all stages, and the one that decides
 """

@@ -18,7 +18,7 @@ from ...topology.vm_state import GuestState, unasked_hosts
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from .faults import Faults
-from .owners import party_of
+from .owners import drop_owner
 from .stage import Stage, Status
 
 # The statuses in which its tenant has put a server to rest, each with the command that ends it.
@@ -100,10 +100,10 @@ class HostedPort:
         text = t("stage_text.guest", state=state.text)
         if state.outcome == "pass":
             return Stage("guest", Status.WORKS, text)
-        if state.outcome == "unknown" and state.party is None:
+        if state.outcome == "unknown" and state.owner is None:
             return Stage("guest", Status.UNKNOWN, text, fix=state.remedy)
         status = Status.SUSPECT if state.outcome == "unknown" else Status.BROKEN
-        return Stage("guest", status, text, state.party, state.remedy)
+        return Stage("guest", status, text, state.owner, state.remedy)
 
     def _unseen_guest(self) -> Stage:
         if self.facts is None:
@@ -143,7 +143,7 @@ class HostedPort:
         if self.vm["admin_up"] is not False:
             return []
         decision = drops.disabled_port(self.topology, self.vm["port"])
-        return [Stage("binding", Status.BROKEN, decision.text, party_of(self.topology, self.vm, decision), decision.fix, self.vm["port"])]
+        return [Stage("binding", Status.BROKEN, decision.text, drop_owner(self.topology, self.vm, decision), decision.fix, self.vm["port"])]
 
     def _unbound(self) -> list[Stage]:
         """The stage "binding" of an unbound port. A shelved server's is rightly unbound, so blaming the operator takes more evidence."""

@@ -13,7 +13,7 @@ from ...diagnosis.impact import affected_ports
 from ...diagnosis.types import Diagnosis, FindingEntry, NumberedCause, WarningGroup
 from ...model import AFFECTED_PORTS, Function
 from ...texts import t
-from ...topology.vm_state import Party
+from ...topology.vm_state import ActionOwner
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from .owners import is_extra_route, owner_of
@@ -115,17 +115,17 @@ class Faults:
     def _as_stage(self, name: str, status: Status, finding: FindingEntry) -> Stage:
         """The stage for a finding. A warning about a tenant's setting becomes LIMITED: harmless to the fleet, it restricts this server."""
         uuid = finding["subject"]["key"]
-        party = self._party(finding["check"], uuid)
-        if party == "tenant" and status is Status.WARNING:
+        owner = self._owner(finding["check"], uuid)
+        if owner == "tenant" and status is Status.WARNING:
             status = Status.LIMITED
-        return Stage(name, status, finding["message"].replace(f"the VM of port {uuid}", "the server"), party, finding["remedy"], uuid)
+        return Stage(name, status, finding["message"].replace(f"the VM of port {uuid}", "the server"), owner, finding["remedy"], uuid)
 
-    def _party(self, check: str, uuid: str) -> Party | None:
+    def _owner(self, check: str, uuid: str) -> ActionOwner | None:
         """Who must fix a finding about an object. None for a dead end, such as a pool member, that either side may have caused."""
         if is_extra_route(self._topology, self._vm, uuid):
             return "tenant"
         if check == "topology.disabled":
-            return owner_of(self._topology, self._vm, uuid)
+            return object_owner(self._topology, self._vm, uuid)
         return None if check == "topology.dead_ends" else "operator"
 
     def _root_for_port(self, group: NumberedCause | WarningGroup) -> FindingEntry | None:

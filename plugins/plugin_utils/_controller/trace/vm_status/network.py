@@ -14,14 +14,14 @@ from ...texts import t
 from ...topology.explain import drops, names, security_groups
 from ...topology.explain.drops import Decision
 from ...topology.explain.remedies import remedy
-from ...topology.vm_state import Party
+from ...topology.vm_state import ActionOwner
 from ...topology.relations import external_network, subnet_of
 from ...topology.model import NeutronSubnet, Topology
 from ...topology.traceroute import Answer, Reachability
 from ..endpoints.resolve import ResolvedEndpoint
 from ..vm_prerequisites import Needs, group_rules
 from .faults import Faults
-from .owners import is_disabled, party_of
+from .owners import is_disabled, drop_owner
 from .stage import Stage, Status
 
 
@@ -41,7 +41,7 @@ class Network:
         subnet = self._subnet()
         if subnet and subnet.dhcp is False:
             fix = t("stage_fix.no_dhcp", command=remedy("`openstack subnet set --dhcp {}`", subnet.id))
-            return [Stage("dhcp", Status.LIMITED, t("stage_text.no_dhcp", subnet=subnet.prefix), self._owner_of(subnet), fix)]
+            return [Stage("dhcp", Status.LIMITED, t("stage_text.no_dhcp", subnet=subnet.prefix), self._subnet_owner(subnet), fix)]
         return self._with_host_faults("dhcp", self._unreached("dhcp", self.needs.dhcp) or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
 
     def gateway(self) -> list[Stage]:
@@ -59,7 +59,7 @@ class Network:
 
     def way_out(self) -> list[Stage]:
         simulated = self._outside_stage("way_out", self.needs.way_out, "egress")
-        stays_inside = simulated.party == "tenant" and not self.needs.way_in
+        stays_inside = simulated.owner == "tenant" and not self.needs.way_in
         return [simulated] if stays_inside else self._with_host_faults("outside", simulated)
 
     def way_in(self) -> list[Stage]:
@@ -104,7 +104,7 @@ class Network:
         """
         causes = self.faults.breaking(simulated.name, function)
         if causes:
-            return [*causes, simulated] if simulated.party == "tenant" else causes
+            return [*causes, simulated] if simulated.owner == "tenant" else causes
         if simulated.status is not Status.WORKS:
             return [simulated]
         return self.faults.unless_doubted(simulated, function)
@@ -116,7 +116,7 @@ class Network:
         if not failures:
             return Stage(name, Status.WORKS, t(f"stage_text.{name}", address=address, services=", ".join(passing)))
         worst = min(failures, key=lambda stage: list(Status).index(stage.status))
-        if worst.party == "tenant" and all(map(self._is_denied_by_groups, answers.values())):
+        if worst.owner == "tenant" and all(map(self._is_denied_by_groups, answers.values())):
             service = "" if self.service == ANY else self.service
             return worst._replace(text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction))
         return worst
@@ -136,9 +136,9 @@ class Network:
         return stage._replace(text=answer.summary) if answer.verdict is Reachability.DEPENDS else stage
 
     def _stopped_by(self, name: str, decision: Decision, is_partial: bool = False) -> Stage:
-        party = party_of(self.topology, self.vm, decision)
-        is_outage = decision.is_fault or is_disabled(self.topology, decision.subject.id) or (party == "operator" and not is_partial)
-        return Stage(name, Status.BROKEN if is_outage else Status.LIMITED, decision.text, party, decision.fix, decision.subject.id)
+        owner = drop_owner(self.topology, self.vm, decision)
+        is_outage = decision.is_fault or is_disabled(self.topology, decision.subject.id) or (owner == "operator" and not is_partial)
+        return Stage(name, Status.BROKEN if is_outage else Status.LIMITED, decision.text, owner, decision.fix, decision.subject.id)
 
     def _no_router(self, address: str) -> Stage:
         """The stage when no router has the gateway address: LIMITED if it is the subnet's and no port has it, else left to way_out()."""
@@ -148,7 +148,7 @@ class Network:
         if subnet is None or subnet.gateway != address or any(address in (port.addresses or ()) for port in neighbours):
             return Stage("gateway", Status.SKIPPED, text)
         fix = t("stage_fix.no_router", command=remedy("`openstack router add subnet ROUTER {}`", subnet.id))
-        return Stage("gateway", Status.LIMITED, text, self._owner_of(subnet), fix)
+        return Stage("gateway", Status.LIMITED, text, self._subnet_owner(subnet), fix)
 
     def _no_public_address(self) -> Stage:
         if self.vm["port"] not in self.topology.neutron.ports:
@@ -166,5 +166,5 @@ class Network:
     def _subnet(self) -> NeutronSubnet | None:
         return subnet_of(self.topology, self.vm["network"], next(filter(is_ipv4, self.vm["addresses"]), None))
 
-    def _owner_of(self, subnet: NeutronSubnet) -> Party:
+    def _subnet_owner(self, subnet: NeutronSubnet) -> ActionOwner:
         return "tenant" if subnet.project == self.vm["project"] else "operator"

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from ...topology.explain.drops import Decision
 from ...topology.explain.names import Named
-from ...topology.vm_state import Party
+from ...topology.vm_state import ActionOwner
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 
 _TENANTS_FILTERS = ("security group", "firewall")
 
 
-def party_of(topology: Topology, vm: ResolvedEndpoint, decision: Decision) -> Party | None:
+def drop_owner(topology: Topology, vm: ResolvedEndpoint, decision: Decision) -> ActionOwner | None:
     """Who can change what drops a packet. None without Neutron, where nothing tells a tenant's rule from an operator's."""
     subject = decision.subject
     if decision.is_fault or _is_infrastructure(topology, subject):
@@ -22,10 +22,10 @@ def party_of(topology: Topology, vm: ResolvedEndpoint, decision: Decision) -> Pa
         return None
     if subject.kind in _TENANTS_FILTERS or is_extra_route(topology, vm, subject.id):
         return "tenant"
-    return owner_of(topology, vm, subject.id) or "operator"
+    return object_owner(topology, vm, subject.id) or "operator"
 
 
-def owner_of(topology: Topology, vm: ResolvedEndpoint, uuid: str) -> Party | None:
+def object_owner(topology: Topology, vm: ResolvedEndpoint, uuid: str) -> ActionOwner | None:
     """The tenant for its own project's objects, unless they are disabled in MidoNet only; else the operator. None if not in Neutron."""
     listed = next((catalog[uuid] for catalog in topology.neutron.catalogs.values() if uuid in catalog), None)
     if listed is None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import NamedTuple
 
-from ...topology.vm_state import Party
+from ...topology.vm_state import ActionOwner
 
 
 class Status(Enum):
@@ -29,7 +29,7 @@ class Stage(NamedTuple):
 
     name     a key of "stage_name" in en.yml
     text     a clause, without a full stop
-    party    who can change it; None if nobody has to, or it is not known who
+    owner    who can change it; None if nobody has to, or it is not known who
     fix      whole sentences on what to do, or on what would tell
     subject  UUID of the virtual object that decides, if one does
     """
@@ -37,7 +37,7 @@ class Stage(NamedTuple):
     name: str
     status: Status
     text: str
-    party: Party | None = None
+    owner: ActionOwner | None = None
     fix: str = ""
     subject: str = ""
 

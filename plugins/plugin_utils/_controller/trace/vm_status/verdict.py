@@ -12,7 +12,7 @@ from .....module_utils._host.facts import HostFacts
 from ...diagnosis.types import Diagnosis
 from ...network.service import Service
 from ...texts import t
-from ...topology.vm_state import GuestState, Party
+from ...topology.vm_state import GuestState, ActionOwner
 from ...topology.model import Topology, group_by
 from ...topology.traceroute import Decider
 from ..endpoints.resolve import ResolvedEndpoint
@@ -52,24 +52,24 @@ class PortEvidence(NamedTuple):
 
 
 class Verdict(NamedTuple):
-    """move: who must act next, in words. deciding: the stages that give the reason, the main one first."""
+    """action: who must act next, in words. deciding: the stages that give the reason, the main one first."""
 
     outcome: Outcome
-    party: Party | None
-    move: str
+    owner: ActionOwner | None
+    action: str
     deciding: list[Stage]
 
     @property
     def summary(self) -> str:
         """The last line of a run. It only names the stage, whose text stands just above."""
         name = self.deciding[0].name if self.deciding else ""
-        return t("move.summary", move=self.move, stage=name and t(f"stage_name.{name}"))
+        return t("action.summary", action=self.action, stage=name and t(f"stage_name.{name}"))
 
     def as_dict(self) -> dict[str, Any]:
         return {**self._asdict(), "deciding": [stage.as_dict() for stage in self.deciding]}
 
 
-class Ticket(NamedTuple):
+class VmStatus(NamedTuple):
     """stages: a list for each port."""
 
     stages: list[list[Stage]]
@@ -80,7 +80,7 @@ class Ticket(NamedTuple):
         return any(stage.status is Status.WARNING for stage in chain.from_iterable(self.stages))
 
 
-def answer_ticket(topology: Topology, diagnosis: Diagnosis, ports: Sequence[PortEvidence], service: Service) -> Ticket:
+def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence[PortEvidence], service: Service) -> VmStatus:
     """Whether the server with these ports works. service: what should get in, or ANY. Never raises."""
     if ports[0].vm["kind"] != "vm":
         return _no_server(ports[0].vm)
@@ -93,19 +93,19 @@ def answer_ticket(topology: Topology, diagnosis: Diagnosis, ports: Sequence[Port
         hosted = HostedPort(topology, port.vm, faults, port.facts, port.guest_state)
         network = Network(topology, port.vm, faults, simulate_needs(topology, port.vm, service, decider), service)
         by_port.append(_without_repeats(_stages(hosted, network, port.probes)))
-    return Ticket(by_port, decide(list(chain.from_iterable(by_port))))
+    return VmStatus(by_port, decide(list(chain.from_iterable(by_port))))
 
 
-def _no_server(end: ResolvedEndpoint) -> Ticket:
+def _no_server(end: ResolvedEndpoint) -> VmStatus:
     troubles = [Stage("address", Status.BROKEN, trouble) for trouble in end["troubles"]]
-    return Ticket([[]], Verdict("faults" if troubles else "healthy", None, t("move.no_server", role=end["role"]), troubles))
+    return VmStatus([[]], Verdict("faults" if troubles else "healthy", None, t("action.no_server", role=end["role"]), troubles))
 
 
-def _portless(topology: Topology, vm: ResolvedEndpoint) -> Ticket:
+def _portless(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:
     stage = server_stage(topology, vm)
     if stage is None or stage.status is Status.WORKS:
         stage = Stage("server", Status.BROKEN, vm["troubles"][0])
-    return Ticket([[stage]], decide([stage]))
+    return VmStatus([[stage]], decide([stage]))
 
 
 def _stages(hosted: HostedPort, network: Network, probes: Sequence[GuestProbe]) -> list[Stage]:
@@ -126,10 +126,10 @@ def _stages(hosted: HostedPort, network: Network, probes: Sequence[GuestProbe]) 
 
 
 def _after_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
-    """The address stage. If it failed and DHCP has a problem, it takes DHCP's party and fix, because the guest is not to blame."""
+    """The address stage. If it failed and DHCP has a problem, it takes DHCP's owner and fix, because the guest is not to blame."""
     if address.status not in _FAILED or not dhcp or dhcp[0].status in _QUIET:
         return address
-    return address._replace(text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), party=dhcp[0].party, fix=dhcp[0].fix)
+    return address._replace(text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), owner=dhcp[0].owner, fix=dhcp[0].fix)
 
 
 def _first_of_each(stages: Iterable[Stage], key: Callable[[Stage], str | None]) -> list[Stage]:
@@ -149,12 +149,12 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     unconfirmed = by_status[Status.UNCONFIRMED]
     warnings = by_status[Status.WARNING]
     if broken:
-        # One for each party, so that a tenant's mistake does not hide an outage.
-        return _verdict("faults", "certain", _first_of_each(broken, lambda stage: stage.party))
+        # One for each owner, so that a tenant's mistake does not hide an outage.
+        return _verdict("faults", "certain", _first_of_each(broken, lambda stage: stage.owner))
     if suspect:
         return _verdict("incomplete", "probable", [suspect[0], *limited])
     if in_flux := by_status[Status.IN_FLUX]:
-        return Verdict("incomplete", None, t("move.in_flux"), in_flux[:1])
+        return Verdict("incomplete", None, t("action.in_flux"), in_flux[:1])
     if unknown:
         return _verdict("incomplete", "certain", [unknown[0], *limited])
     outcome: Outcome = "incomplete" if unconfirmed else "healthy"
@@ -163,8 +163,8 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     if warnings:
         return _verdict(outcome, "possible", [*warnings, *unconfirmed])
     if unconfirmed:
-        return Verdict(outcome, None, t("move.unconfirmed"), unconfirmed)
-    return Verdict(outcome, None, t("move.nobody"), [Stage("", Status.WORKS, t("stage_text.works"), fix=t("stage_fix.works"))])
+        return Verdict(outcome, None, t("action.unconfirmed"), unconfirmed)
+    return Verdict(outcome, None, t("action.nobody"), [Stage("", Status.WORKS, t("stage_text.works"), fix=t("stage_fix.works"))])
 
 
 def _limits(stages: Sequence[Stage]) -> list[Stage]:
@@ -175,7 +175,7 @@ def _limits(stages: Sequence[Stage]) -> list[Stage]:
 
 
 def _verdict(outcome: Outcome, wording: str, deciding: list[Stage]) -> Verdict:
-    """The verdict that names the first stage's party as the one to act. wording: a key under "move" in en.yml."""
-    party = deciding[0].party
-    move = t(f"move.{wording}", party=t(f"party.{party}")) if party else t("move.unknown")
-    return Verdict(outcome, party, move, deciding)
+    """The verdict that names the first stage's owner as the one to act. wording: a key under "action" in en.yml."""
+    owner = deciding[0].owner
+    action = t(f"action.{wording}", owner=t(f"owner.{owner}")) if owner else t("action.unknown")
+    return Verdict(outcome, owner, action, deciding)
