@@ -67,7 +67,7 @@ checks:
       # Seen on a real gateway, whose learned routes outlasted the binding.
       - checks: [topology.promises]
         join: all
-        because: Without any uplink, the edge router's way out ends at an unbound port.
+        because: Without any uplink, the edge router's egress path ends at an unbound port.
         when: [{cause: share, at_least: 1}, {cause: bound, in: [false]}, {effect: function, in: [outside]}]
       - checks: [connectivity.gateway.outside]
         join: all

@@ -286,7 +286,7 @@ checks:
       - "{target} does not answer {address} through the gateways (tested from {host})"
     remedy:
       - when: is_erratic
-        text: repeat the test with another midonet_external_target; if that changes nothing, look for random loss on the way out
+        text: repeat the test with another midonet_external_target; if that changes nothing, look for random loss on the egress path
       - when: not gateway_answers
         text: Check that the external network, the edge router and the port between them are administratively up.
       - when: answered or paths != ''
@@ -295,7 +295,7 @@ checks:
           check each of the upstream routers' routes to {address}.
       - Check that {target} answers others, then the edge router's routes and filters, and that the upstream routers have a route to {address}.
     report:
-      label: no way out
+      label: no external connectivity
       needed_for: [outside]
       shows: {outside: test packets}
       volatile: [lost, paths]

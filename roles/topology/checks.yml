@@ -262,7 +262,7 @@ checks:
     explains:
       - checks: [bgp.uplink.replies, connectivity.gateway.outside, connectivity.gateway.replies]
         join: all
-        because: The virtual topology has no way out and back.
+        because: The virtual topology provides no external connectivity.
         when: [{cause: function, in: [outside]}]
 
   - id: topology.disabled

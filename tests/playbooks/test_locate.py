@@ -43,14 +43,14 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
 @pytest.mark.parametrize(
     ("name", "vm", "code", "action", "stage"),
     [
-        ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- way out no egress rule"),
+        ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- egress no egress rule"),
         ("cloud-guest-without-address", "db1", 2, f"probably {GUEST}", "! address 19 frames went to the guest in 23 s, and none came back"),
         ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding the server runs on gw1"),
         ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent the agent on compute1 handles no packets"),
         ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata compute1: the firewall"),
         ("cloud-metadata-rejected-by-firewall", "web2", 2, "not known yet; no fault", "ok metadata"),
         ("cloud-path-mtu-1400", "web1", 2, OPERATOR, "!! tunnels full-size packets"),
-        ("cloud2-uplink-unbound", "web1", 2, OPERATOR, "!! way out gw1 has no uplink binding"),
+        ("cloud2-uplink-unbound", "web1", 2, OPERATOR, "!! egress gw1 has no uplink binding"),
         ("cloud2-tunnel-one-way", "web1", 2, "not known yet", "? tunnels"),
     ],
 )
@@ -67,14 +67,14 @@ def test_the_whole_real_cloud(name, vm, code, action, stage, in_process):
     ("variant", "vm", "service", "expected"),
     [
         ("healthy", "web1", "tcp/80", None),
-        ("healthy", "web1", "tcp/25", ("way_in", Status.BROKEN, "tenant")),
-        ("rule-missing", "web1", "", ("way_in", Status.BROKEN, "operator")),
+        ("healthy", "web1", "tcp/25", ("ingress", Status.BROKEN, "tenant")),
+        ("rule-missing", "web1", "", ("ingress", Status.BROKEN, "operator")),
         ("port-down", "db1", "", ("binding", Status.BROKEN, "tenant")),
         ("router-down", "web1", "", ("gateway", Status.BROKEN, "tenant")),
         ("dhcp-disabled", "web1", "", ("dhcp", Status.LIMITED, "tenant")),
-        ("snat-disabled", "web2", "", ("way_out", Status.LIMITED, "tenant")),
-        ("blackhole-route", "db1", "", ("way_out", Status.BROKEN, "operator")),
-        ("chains-by-hand", "web1", "", ("way_in", Status.LIMITED, "operator")),
+        ("snat-disabled", "web2", "", ("egress", Status.LIMITED, "tenant")),
+        ("blackhole-route", "db1", "", ("egress", Status.BROKEN, "operator")),
+        ("chains-by-hand", "web1", "", ("ingress", Status.LIMITED, "operator")),
     ],
 )
 def test_only_what_neutron_was_told_is_the_tenants(variant, vm, service, expected):
@@ -167,7 +167,7 @@ def test_a_tenants_mistake_does_not_hide_an_outage():
 
 @pytest.mark.parametrize("status", Status)
 def test_what_is_limited_or_unconfirmed_is_not_healthy(status):
-    is_healthy = decide([Stage("way_in", status, "", "tenant")]).outcome == "healthy"
+    is_healthy = decide([Stage("ingress", status, "", "tenant")]).outcome == "healthy"
     assert is_healthy == (status in (Status.WORKS, Status.SKIPPED, Status.WARNING))
 
 
@@ -190,5 +190,5 @@ def test_a_guest_without_an_egress_rule_still_has_its_replies_checked(in_process
 
 
 def test_one_port_with_a_floating_ip_is_enough():
-    private, public = Stage("way_in", Status.LIMITED, "", "tenant"), Stage("way_in", Status.WORKS, "")
+    private, public = Stage("ingress", Status.LIMITED, "", "tenant"), Stage("ingress", Status.WORKS, "")
     assert [decide(stages).owner for stages in ([private], [private, public])] == ["tenant", None]

@@ -97,7 +97,7 @@ def test_an_inactive_uplink_is_not_taken(in_process: InProcess) -> None:
         ("healthy", "203.0.113.21", 2, [f"compute1 · tap{uuid('port:web1')[:11]}", "r-alpha", "ok DHCP", "Action: not known yet"]),
         ("healthy", "10.0.1.50", 0, ["It is no VM, but an address of load balancer"]),
         ("healthy", "10.0.1.11", 4, ["matches 2 VMs"]),
-        ("no-default-route", "web2", 2, ["!! way out", "Action: operator", "no default route in MidoNet"]),
+        ("no-default-route", "web2", 2, ["!! egress", "Action: operator", "no default route in MidoNet"]),
     ],
 )
 @pytest.mark.newest_only
@@ -158,7 +158,7 @@ def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
         ("trace", question("app1 web1 tcp/80"), "The virtual topology delivers tcp/80"),
         ("trace", question("external db1 tcp/22"), "no rule in the security groups of port db1"),
         ("trace", question("tool1 10.0.1.50 tcp/80"), "The virtual topology delivers tcp/80 from tool1 to 10.0.1.50"),
-        ("locate", {"midonet_vm": "web1"}, "ok way out"),
+        ("locate", {"midonet_vm": "web1"}, "ok egress"),
     ],
 )
 def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, str], words: str, in_process: InProcess) -> None:

@@ -61,7 +61,7 @@ Layer = Literal["underlay", "overlay", "simulation", "topology"]
 # Lowest first, as in MidoNet's troubleshooting guide.
 LAYERS: tuple[Layer, ...] = ("underlay", "overlay", "simulation", "topology")
 
-# What users need from the network: traffic between hosts, new connections, the way out and in, DHCP, metadata, and making changes.
+# What users need from the network: traffic between hosts, new connections, external connectivity, DHCP, metadata, and making changes.
 Function = Literal["tunnels", "connections", "outside", "dhcp", "metadata", "changes"]
 FUNCTIONS: tuple[Function, ...] = get_args(Function)
 
@@ -221,7 +221,7 @@ class Vm(NamedTuple):
     network_id: str
     network: str
     floating_ips: Sequence[str]
-    has_way_out: bool = False  # it can exchange packets with the outside while the gateways work
+    has_external_connectivity: bool = False  # it can exchange packets with the outside while the gateways work
     server: str | None = None
     server_name: str | None = None
     project: str | None = None

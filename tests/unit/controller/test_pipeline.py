@@ -334,7 +334,7 @@ def test_the_report_describes_the_values_of_a_views_source(record: Record) -> No
     assert "The fraction of non-reserved space in use" in (record.path / "report.html").read_text()
 
 
-def test_a_stale_edge_of_an_own_check_names_the_way_out(record: Record) -> None:
+def test_a_stale_edge_of_an_own_check_names_the_fix(record: Record) -> None:
     own = {"id": "site.disk", "asserts": "Disks are empty.", "subjects": "fleet.used_filesystems", "subject": {"kind": "disk"}}
     own |= {"fails_when": "filesystem.used_ratio > 0.2", "message": "it is used"}
     own |= {"explains": [{"checks": ["agent.gone"], "join": "same", "because": "It was removed."}]}

@@ -181,8 +181,8 @@ class Impact:
 
     def _losses_towards(self, host: str, peer: str, failure: Finding) -> list[Loss]:
         """Return what a host's own VMs lose with the path to one peer. The VMs of other hosts do not use it."""
-        is_way_out = any(peer not in group.down for group in self.groups_of(peer, "gateway"))
-        return list(self._losses_of_own_vms(host, self._with_dependents(failure) if is_way_out else self.functions_of(failure)))
+        peer_is_gateway = any(peer not in group.down for group in self.groups_of(peer, "gateway"))
+        return list(self._losses_of_own_vms(host, self._with_dependents(failure) if peer_is_gateway else self.functions_of(failure)))
 
     def _with_dependents(self, failure: Finding) -> list[Function]:
         """Return the functions that a failure breaks. External connectivity needs the tunnels to the gateways."""
@@ -234,7 +234,7 @@ class Impact:
     def _users(self, function: Function, vms: Sequence[Vm]) -> Sequence[Vm]:
         """Return those of the VMs that have the function while the cloud works."""
         if function == "outside":
-            return [vm for vm in vms if vm.has_way_out or vm.floating_ips]
+            return [vm for vm in vms if vm.has_external_connectivity or vm.floating_ips]
         return [] if self.providers.get(function, ()) is None else vms
 
     # Causes

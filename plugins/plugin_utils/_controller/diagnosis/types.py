@@ -309,7 +309,7 @@ class NotChecked(TypedDict):
 class FunctionStatus(TypedDict):
     """One thing that users need from the network."""
 
-    name: Annotated[Function, "Traffic between hosts, new connections, the way out and in, DHCP, metadata, or making changes."]
+    name: Annotated[Function, "Traffic between hosts, new connections, external connectivity, DHCP, metadata, or making changes."]
     state: Annotated[
         FunctionState,
         "configured: all that it needs was checked, but no traffic showed it; left_out: by the run's layers or hosts.",

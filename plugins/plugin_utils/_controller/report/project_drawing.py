@@ -90,7 +90,7 @@ class Drawings:
         self._vips_by_router = group_by(topology.vips.values(), lambda vip: topology.pool_routers.get(vip.pool_id))
         self._members_by_pool = group_by(topology.pool_members.values(), lambda member: member.pool_id)
         self._neighbours = {device.id: _neighbours(device) for device in self._devices.values()}
-        self._way_out = self._parents(topology.uplinks, among=set(self._devices), deepest=len(self._devices))
+        self._upstream_device = self._parents(topology.uplinks, among=set(self._devices), deepest=len(self._devices))
 
     def projects(self) -> list[str]:
         """The IDs of the projects that have a device or a port."""
@@ -141,7 +141,7 @@ class Drawings:
             device_id = pending.pop()
             if device_id and device_id not in drawn:
                 drawn.add(device_id)
-                pending.append(self._way_out.get(device_id, ""))
+                pending.append(self._upstream_device.get(device_id, ""))
         return drawn
 
     def _forest(self, devices: set[str]) -> dict[str, str]:

@@ -268,7 +268,7 @@ verdict:
 
 # What users need from the network.
 function:
-  {tunnels: traffic between hosts, connections: new connections, outside: the way out and in, dhcp: DHCP, metadata: metadata, changes: making changes}
+  {tunnels: traffic between hosts, connections: new connections, outside: external connectivity, dhcp: DHCP, metadata: metadata, changes: making changes}
 function_state: {seen_working: seen working, configured: configured, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
 function_detail:
   vms: ["for {n:VM}", ""]
@@ -824,7 +824,7 @@ trace_fix:
     - Run again while the traffic is running, once all hosts of the path answer and have tcpdump.
   hidden_outside: Run again with -e midonet_capture=true while the traffic is running, to see whether packets for {b} arrive at the uplink.
     If none do, check routes and firewalls outside the cloud, starting at the upstream router.
-  no_way_in: Check routes and firewalls outside the cloud in both directions, starting at the upstream router, and that the destination answers.
+  no_reply_from_outside: Check routes and firewalls outside the cloud in both directions, starting at the upstream router, and that the destination answers.
   foreign_mac: 'Give {vm} the MAC address of its port, or allow the other one: `openstack port set {options}`.'
   no_zone: 'Add {x} to the tunnel zone, with the address that its peers reach: `midonet-cli -e tunnel-zone {zone} add member host {host_id}
     address {address}` on an API host.'
@@ -1007,8 +1007,8 @@ stage_name:
   address: address
   gateway: gateway
   tunnels: tunnels
-  way_out: way out
-  way_in: floating IP
+  egress: egress
+  ingress: floating IP
   groups: groups
   metadata: metadata
   replies: replies
@@ -1070,10 +1070,10 @@ stage_text:
     - the guest was idle for {seconds} s, so nothing shows whether it has its address
   gateway: '{address} is {router}'
   no_router: no router on its network has the gateway address {address}
-  way_out: the topology lets {services} out, and the replies back
-  way_out_closed: no egress rule of its security groups is open to the whole internet
-  way_in: the topology lets {services} in through {address}, and the replies out
-  way_in_closed:
+  egress: the topology lets {services} out, and the replies back
+  egress_closed: no egress rule of its security groups is open to the whole internet
+  ingress: the topology lets {services} in through {address}, and the replies out
+  ingress_closed:
     - '{address} leads to it, but no rule of its security groups lets {service} in from the whole internet'
     - '{address} leads to it, but its security groups let no TCP, UDP or ping in from the whole internet'
   no_floating_ip: it has no floating IP to be reached at from outside
@@ -1331,7 +1331,7 @@ drawing:
   floating: floating IP
   fail: broken or affected
   "off": disabled or not running
-  foreign: another project's, on the way out or shared
+  foreign: another project's, upstream or shared
   port_id: "port {id}"
   interface: ["{address} on {device}", "link to {device}"]
   vip: ["balances {address} to {members}", "balances {address} to no member"]

@@ -26,23 +26,23 @@ class Needs(NamedTuple):
     """The answers for one port. None or empty: the need does not apply.
 
     gateway  the next hop to the outside, which is not pinged: a tenant's rules may forbid that
-    way_out  for one packet of each egress rule that is open to everybody
-    way_in   the same for ingress rules, by public address
+    egress  for one packet of each egress rule that is open to everybody
+    ingress   the same for ingress rules, by public address
     named    the services that the user or a rule names singly, and not as part of a range
     """
 
     dhcp: Answer | None
     gateway: str | None
     metadata: Answer | None
-    way_out: dict[Service, Answer]
-    way_in: dict[str, dict[Service, Answer]]
+    egress: dict[Service, Answer]
+    ingress: dict[str, dict[Service, Answer]]
     named: set[Service]
 
     @property
     def published(self) -> list[tuple[str, Service]]:
         """The named pings and TCP ports that get in from outside, each with the fixed address at which it arrives."""
         found = []
-        for by_service in self.way_in.values():
+        for by_service in self.ingress.values():
             for service, answer in by_service.items():
                 arrival = answer.round_trip.arrival
                 if arrival and service in self.named and (service == PING or service.protocol == TCP):
@@ -51,8 +51,8 @@ class Needs(NamedTuple):
 
     @property
     def answers(self) -> list[Answer]:
-        inbound = (answer for by_service in self.way_in.values() for answer in by_service.values())
-        return [*filter(None, (self.dhcp, self.metadata)), *self.way_out.values(), *inbound]
+        inbound = (answer for by_service in self.ingress.values() for answer in by_service.values())
+        return [*filter(None, (self.dhcp, self.metadata)), *self.egress.values(), *inbound]
 
 
 def simulate_needs(topology: Topology, vm: ResolvedEndpoint, service: Service, decider: Decider) -> Needs:
@@ -75,8 +75,8 @@ def simulate_needs(topology: Topology, vm: ResolvedEndpoint, service: Service, d
         dhcp=None if has_no_lease else answer(to("dhcp")),
         gateway=_gateway(topology, to("external")),
         metadata=None if has_no_lease else answer(to("metadata")),
-        way_out={sent: answer(to("external", sent)) for sent in outbound},
-        way_in={address: {sent: answer(from_outside(address, sent)) for sent in inbound} for address in _public_addresses(topology, vm)},
+        egress={sent: answer(to("external", sent)) for sent in outbound},
+        ingress={address: {sent: answer(from_outside(address, sent)) for sent in inbound} for address in _public_addresses(topology, vm)},
         named=_named_services(group_rules(topology, vm, "ingress") or ()) if service == ANY else {service},
     )
 

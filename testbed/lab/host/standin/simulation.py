@@ -25,12 +25,12 @@ def forward(objects, port, frame, is_reply):
     """The bound port at which an IPv4 frame leaves, and the frame as it does; None if it is dropped."""
     flow, bridge = frames.flow(frame), port["deviceId"]
     if gateway := _router_port(objects, bridge, portMac=frames.destination(frame)):
-        way_out = _route(objects, gateway["deviceId"], flow.destination)
-        bridge = find(objects, "ports", id=way_out.get("peerId")).get("deviceId")
+        egress_port = _route(objects, gateway["deviceId"], flow.destination)
+        bridge = find(objects, "ports", id=egress_port.get("peerId")).get("deviceId")
         mac = _resolve(objects, bridge, flow.destination)
         if not mac:
             return None
-        frame = frames.addressed(frame, mac, way_out["portMac"])
+        frame = frames.addressed(frame, mac, egress_port["portMac"])
     entry = find(objects, "mac_ports", bridgeId=bridge, macAddr=frames.destination(frame))
     receiver = find(objects, "ports", id=entry.get("portId"))
     chains = port.get("inboundFilterId"), receiver.get("outboundFilterId")

@@ -79,7 +79,7 @@ def evil() -> DiagnosisInput:
 
 
 @pytest.mark.parametrize("inputs", [broken_fleet(), healthy_fleet(), evil(), DiagnosisInput(hosts=[], findings=[])])
-def test_one_file_without_a_way_out(inputs: DiagnosisInput) -> None:
+def test_one_file_without_external_references(inputs: DiagnosisInput) -> None:
     text = html(
         diagnosis(inputs), lambda host, item: (EVIL, EVIL * 3) if inputs.run.kind == EVIL else quote(host, item), LABELS, PROBES
     )

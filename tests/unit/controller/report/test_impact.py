@@ -21,9 +21,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from report_cases import finding, symptoms
 
 VMS = [
-    Vm("p1", "web1", "compute1", "tap1", "n1", "web", ["203.0.113.21"], has_way_out=True),
+    Vm("p1", "web1", "compute1", "tap1", "n1", "web", ["203.0.113.21"], has_external_connectivity=True),
     Vm("p2", "web2", "compute1", "tap2", "n1", "web", []),
-    Vm("p3", "db1", "compute2", "tap3", "n2", "db", [], has_way_out=True),
+    Vm("p3", "db1", "compute2", "tap3", "n2", "db", [], has_external_connectivity=True),
     Vm("p4", "unbound", "", "", "n2", "db", []),
 ]
 CUTS_OFF = "overlay.datapath.exists"
@@ -46,11 +46,11 @@ def test_a_broken_tap_affects_one_vm() -> None:
     assert affected_by(finding(CUTS_OFF, "compute1", name="tap2", kind="link")) == ["web2"]
 
 
-def test_a_broken_gateway_affects_the_vms_with_a_way_out() -> None:
+def test_a_broken_gateway_affects_the_vms_with_external_connectivity() -> None:
     assert affected_by(finding(CUTS_OFF, "gateway1", name="eth0", kind="link")) == ["web1", "db1"]
 
 
-def test_a_failed_test_of_the_way_out_affects_its_users_whichever_host_sent_it() -> None:
+def test_a_failed_egress_test_affects_its_users_whichever_host_sent_it() -> None:
     assert affected_by(finding("connectivity.gateway.outside", "compute9")) == ["web1", "db1"]
 
 

@@ -38,7 +38,7 @@ def page_of(drawing: Drawing, *chosen: str) -> str:
     )
 
 
-def test_a_project_is_drawn_with_its_way_out_and_without_its_neighbours():
+def test_a_project_is_drawn_with_its_egress_path_and_without_its_neighbours():
     topology = CLOUDS["5.6.0"]()
     drawing = Drawings(topology, {}).of(topology.ports[WEB1].project)
     [tree] = drawing.trees

@@ -28,7 +28,7 @@ def record_named(tmp_path):
         ("connectivity-tcp-dropped", ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "seen working except on gw1"]),
         ("connectivity-delayed", ["took 1350 ms", "took 1328 ms"]),
         ("connectivity-udp-rate-limit", ["fix Check first whether the firewall rules that only compute2 has"]),
-        ("connectivity-no-route-back", ["the way out and in broken"]),
+        ("connectivity-no-route-back", ["external connectivity broken"]),
         ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),
         ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),
         ("cloud-changed-while-cluster-down", ["Changed in the topology in the last hour"]),

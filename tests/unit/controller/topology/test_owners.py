@@ -24,7 +24,7 @@ def real_record(name, tmp_path) -> Record:
     return Record.open(next(tmp_path.rglob("hosts")).parent)
 
 
-def test_a_real_gateway_fault_affects_the_six_vms_that_had_a_way_out(tmp_path):
+def test_a_real_gateway_fault_affects_the_six_vms_that_had_external_connectivity(tmp_path):
     [cause] = pipeline.diagnose(real_record("default-route-withdrawn", tmp_path))["causes"]
     assert {vm["name"] for vm in cause["impact"]["vms"]} == {"web1", "web2", "app1", "app2", "db1", "pub1"}
     assert [project["vm_count"] for project in cause["impact"]["projects"]] == [3, 2, 1]

@@ -200,7 +200,7 @@ def test_packets_outside_the_window_are_not_silence() -> None:
 
 
 @pytest.mark.parametrize(("syns", "outcome"), [(3, "works"), (6, "broken")])
-def test_a_passing_scanner_does_not_break_the_way_in(syns: int, outcome: str) -> None:
+def test_a_passing_scanner_does_not_break_ingress(syns: int, outcome: str) -> None:
     def uplink(told: Any, _facts: Any) -> None:
         told["ports"][0]["kind"] = "router"
         told["subnets"][0]["network"] = "10.0.0.2/32"

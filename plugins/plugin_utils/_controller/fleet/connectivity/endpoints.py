@@ -34,7 +34,7 @@ class ProbedAgent(HostEntry, kw_only=True):
     forward_ms: Annotated[float | None, "Its round trip, in milliseconds."] = None
 
 
-class WayOut(HostEntry, kw_only=True):
+class EgressProbe(HostEntry, kw_only=True):
     address: Annotated[str | None, "The endpoint's address on the external network."] = None
     target: Annotated[str | None, "What it probed."] = None
     gateway_answers: Annotated[bool | None, "The edge router answered ARP."] = None
@@ -56,12 +56,12 @@ def build_probed_agents(fleet: Fleet) -> Built[list[ProbedAgent] | None]:
 
 
 @fleet_fact("ways_out")
-def build_ways_out(fleet: Fleet, gateway_pairs: list[GatewayPair] | None) -> Built[list[WayOut] | None]:
+def build_egress_probes(fleet: Fleet, gateway_pairs: list[GatewayPair] | None) -> Built[list[EgressProbe] | None]:
     """The connectivity test's probe through the gateways; null without midonet_external_address."""
     for host in _hosts_in_test(fleet):
         test = host.facts["connectivity"]
         if test and test["outside"]:
-            return [_way_out(host, test, test["outside"], gateway_pairs or [])], about(evidence=[START, PROBE])
+            return [_egress_probe(host, test, test["outside"], gateway_pairs or [])], about(evidence=[START, PROBE])
     return None, about("not_applicable", NO_EXTERNAL_TEST)
 
 
@@ -91,11 +91,11 @@ def _probed_agent(host: Host) -> ProbedAgent:
     )
 
 
-def _way_out(host: Host, test: Connectivity, outside: Outside, pairs: list[GatewayPair]) -> WayOut:
+def _egress_probe(host: Host, test: Connectivity, outside: Outside, pairs: list[GatewayPair]) -> EgressProbe:
     if outside["target"] is None:
-        return WayOut(host=host.name, reason=outside["error"] or why_unfinished(host))
+        return EgressProbe(host=host.name, reason=outside["error"] or why_unfinished(host))
     endpoint = test["endpoints"][-1]
-    return WayOut(
+    return EgressProbe(
         host=host.name,
         address=endpoint["address"],
         target=outside["target"],
@@ -137,7 +137,7 @@ class StepTimes(Struct, kw_only=True):
 
 @fleet_fact("test_times")
 def build_test_times(
-    probed_agents: list[ProbedAgent] | None, probed_paths: Iterable[ProbedPath] | None, ways_out: list[WayOut] | None
+    probed_agents: list[ProbedAgent] | None, probed_paths: Iterable[ProbedPath] | None, ways_out: list[EgressProbe] | None
 ) -> Built[list[StepTimes] | None]:
     """The times of the connectivity test: one entry. Null without a test."""
     if not probed_agents:

@@ -119,7 +119,7 @@ def _vms_in_use(fleet: Fleet, running: Collection[str]) -> list[Vm]:
             network_id=port.device_id,
             network=port.device.name or port.device_id,
             floating_ips=addresses,
-            has_way_out=is_public or (port.device_id in linked and _may_send_out(topology, port)),
+            has_external_connectivity=is_public or (port.device_id in linked and _may_send_out(topology, port)),
             **topology.owner(port.id)._asdict(),
         )
         vms.append(vm)

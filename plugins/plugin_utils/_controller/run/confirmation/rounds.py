@@ -103,7 +103,7 @@ class ConfirmationRound:
             return vms
         # A part does not show whether a network is linked to the outside.
         earlier = self._earlier_vms
-        read = {port: vm._replace(has_way_out=earlier.get(port, vm).has_way_out) for port, vm in vms.items()}
+        read = {port: vm._replace(has_external_connectivity=earlier.get(port, vm).has_external_connectivity) for port, vm in vms.items()}
         return {port: vm for port, vm in earlier.items() if port not in self.topology.ports} | read
 
     @property

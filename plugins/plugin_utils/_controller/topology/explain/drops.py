@@ -125,7 +125,7 @@ def _missing_route_fix(topology: Topology, router: str) -> str:
     if any(port.is_uplink for port in topology.device(router).ports.all()):
         return "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
     if router in topology.neutron.edge_routers:
-        return "It is the way out of an external network, but has no uplink. Bind one of its ports to an interface of a gateway host."
+        return "It is the edge router of an external network, but has no uplink. Bind one of its ports to an interface of a gateway host."
     command = Command.of("openstack", "router", "set", "--external-gateway", external_network(topology), router)
     return remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
 

@@ -93,13 +93,13 @@ class _Router:
             yield self._fault(f"sends {request.before.destination} to {request.after.destination} instead of {goal.address}", dnat)
         if not dnat and not is_direct:
             yield from self._skipped("dnat", request, request.before.destination)
-        yield from self._skipped_on_the_way_out()
+        yield from self._skipped_on_egress()
 
     def faults_of_round_trip(self, reply: _Passage | None) -> Iterator[Decision]:
         """The NAT faults when a reply was sent: a translation is skipped, not undone, or unwanted. reply: None if it never gets here."""
         request = self._request
         snat, dnat = request.applied("snat"), request.applied("dnat")
-        yield from self._skipped_on_the_way_out()
+        yield from self._skipped_on_egress()
         if reply is None:
             yield from self._reply_misses_router(snat, dnat)
             return
@@ -154,7 +154,7 @@ class _Router:
 
     # The decisions
 
-    def _skipped_on_the_way_out(self) -> Iterator[Decision]:
+    def _skipped_on_egress(self) -> Iterator[Decision]:
         request = self._request
         wanted = self._topology.neutron.routers.get(self._id)
         port = self._topology.ports.get(request.out_port or "")

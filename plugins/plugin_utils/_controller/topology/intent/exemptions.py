@@ -53,7 +53,7 @@ class Loss:
     def is_exempt(self, intent: Intent, grants: Grants) -> bool:
         return not self.round_trip.lacks_state and (
             self._is_disabled_on_a_host()
-            or self._edge_has_no_way_out()
+            or self._edge_has_no_egress()
             or self._misses_member()
             or self._takes_tenants_route()
             or self._is_denied_by_unknown_groups(grants)
@@ -67,7 +67,7 @@ class Loss:
             return self._topology.port(self.ending.port).is_bound
         return self.ending.reason is DropReason.ROUTER_DOWN and self.ending.device in self._topology.uplinks
 
-    def _edge_has_no_way_out(self) -> bool:
+    def _edge_has_no_egress(self) -> bool:
         """Whether an edge router has no route to the outside, and either routes only some networks or has no static uplinks.
 
         The checks of uplinks and BGP report the cause. A static edge with next hops for some networks is meant to reach only those.

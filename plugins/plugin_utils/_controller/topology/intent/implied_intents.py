@@ -52,7 +52,7 @@ class ImpliedIntents:
         topology = self._topology
         bridge = topology.ports[guest.port_id].device_id
         sendable = self._grants.of_port(guest.port_id, "egress").required & self._space.two_way
-        if not self._neutron.decides_way_out(guest) and self._has_way_out(guest, bridge):
+        if not self._neutron.decides_egress(guest) and self._has_egress(guest, bridge):
             yield Intent(guest, sendable & self._neutron.to_internet, is_implied=True)
         if (bridge, next_hop(topology, guest.endpoint(), METADATA_ADDRESS)) in self._proxies:
             # Only a warning, because the agents may serve metadata themselves.
@@ -62,7 +62,7 @@ class ImpliedIntents:
             if names.device(topology, router.id).kind == "load balancer" and bridge in neighbours(topology, router.id):
                 yield from self._to_balancer(guest, router, sendable)
 
-    def _has_way_out(self, guest: Guest, bridge: str) -> bool:
+    def _has_egress(self, guest: Guest, bridge: str) -> bool:
         """Whether a VM's gateway is a router from which links lead to an uplink."""
         hop = next_hop(self._topology, guest.endpoint(), str(outside().address))
         gateway = self._topology.bridges.resolve(bridge).router_port_with(hop)

@@ -170,7 +170,7 @@ class NeutronIntents:
         router = self._neutron.routers.get(str(floating.router_id))
         return router is not None and bool(self._on_gateway(router, [floating.address]))
 
-    def decides_way_out(self, guest: Guest) -> bool:
+    def decides_egress(self, guest: Guest) -> bool:
         """Whether Neutron tells if a VM reaches the outside. Without NAT at a gateway, that depends on routes beyond it."""
         router = self.router_of(guest)
         if guest in self._subnets and self._is_routed(guest):

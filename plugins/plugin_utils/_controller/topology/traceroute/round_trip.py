@@ -333,7 +333,7 @@ class _Conversation:
         inactive = self._why_inactive(self.topology.port(arrival.port)) if arrival else None
         if inactive:
             return RoundTrip(Reachability.BLOCKED, request, None, arrival, inactive, conditions)
-        return self._check_way_in(RoundTrip(Reachability.REACHES, request, None, arrival, None, conditions))
+        return self._check_ingress(RoundTrip(Reachability.REACHES, request, None, arrival, None, conditions))
 
     def _send_reply(self, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[RoundTrip]:
         port = self.topology.port(arrival.port)
@@ -409,13 +409,13 @@ class _Conversation:
         if back is None:
             return replace(self._conclude_failure(request, reply, conditions), arrival=arrival)
         if back.packet.flow == request.steps[0].packet.flow.reversed():
-            return self._check_way_in(RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions))
+            return self._check_ingress(RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions))
         subject = names.device(self.topology, back.device)
         mismatch = Decision(subject, f"it comes back as {names.headers(back.packet)}, which {source.label} does not expect")
         decision = self.decider.explain_misdelivery([request, reply], source, mismatch)
         return RoundTrip(Reachability.BLOCKED, request, reply, arrival, decision, conditions)
 
-    def _check_way_in(self, round_trip: RoundTrip) -> RoundTrip:
+    def _check_ingress(self, round_trip: RoundTrip) -> RoundTrip:
         """Mark a successful round trip as blocked if its request or reply comes from outside to an address that is not announced."""
         if self.world.routed_upstream:
             return round_trip

@@ -135,7 +135,7 @@ def _choose_fix(lost: Lost) -> str:
     if lost.reason is LossReason.UNLOCATED and measured.sender.outside and _why_unchecked(lost) == phrase("unseen.no_flow"):
         return "hidden_outside"
     if lost.reason is LossReason.NOTHING_FROM_OUTSIDE and not measured.is_forward:
-        return "no_way_in"
+        return "no_reply_from_outside"
     return lost.reason.key
 
 

@@ -45,7 +45,7 @@ class Network:
         return self._with_host_faults("dhcp", self._unreached("dhcp", self.needs.dhcp) or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
 
     def gateway(self) -> list[Stage]:
-        """The stage "gateway": whether an enabled router has that address. Empty without a gateway, which way_out() covers."""
+        """The stage "gateway": whether an enabled router has that address. Empty without a gateway, which egress() covers."""
         address = self.needs.gateway
         if address is None:
             return []
@@ -57,17 +57,17 @@ class Network:
             return [self._stopped_by("gateway", drops.disabled_device(self.topology, router))]
         return [Stage("gateway", Status.WORKS, t("stage_text.gateway", address=address, router=names.device(self.topology, router)))]
 
-    def way_out(self) -> list[Stage]:
-        simulated = self._outside_stage("way_out", self.needs.way_out, "egress")
-        stays_inside = simulated.owner == "tenant" and not self.needs.way_in
+    def egress(self) -> list[Stage]:
+        simulated = self._outside_stage("egress", self.needs.egress, "egress")
+        stays_inside = simulated.owner == "tenant" and not self.needs.ingress
         return [simulated] if stays_inside else self._with_host_faults("outside", simulated)
 
-    def way_in(self) -> list[Stage]:
-        if not self.needs.way_in:
+    def ingress(self) -> list[Stage]:
+        if not self.needs.ingress:
             return [self._no_public_address()]
         stages = []
-        for address, answers in self.needs.way_in.items():
-            simulated = self._outside_stage("way_in", answers, "ingress", address)
+        for address, answers in self.needs.ingress.items():
+            simulated = self._outside_stage("ingress", answers, "ingress", address)
             if simulated.status is Status.LIMITED and self.service != ANY:
                 simulated = simulated._replace(status=Status.BROKEN)
             stages += self._with_host_faults("outside", simulated)
@@ -110,7 +110,7 @@ class Network:
         return self.faults.unless_doubted(simulated, function)
 
     def _outside_stage(self, name: str, answers: Mapping[Service, Answer], direction: str, address: str = "") -> Stage:
-        """The stage "way_out" or "way_in", from the worst answer. A filter that lets some service pass is taken to be deliberate."""
+        """The stage "egress" or "ingress", from the worst answer. A filter that lets some service pass is taken to be deliberate."""
         passing = [str(service) for service, answer in answers.items() if answer.verdict is Reachability.REACHES]
         failures = list(filter(None, (self._unreached(name, answer, is_partial=bool(passing)) for answer in answers.values())))
         if not failures:
@@ -141,7 +141,7 @@ class Network:
         return Stage(name, Status.BROKEN if is_outage else Status.LIMITED, decision.text, owner, decision.fix, decision.subject.id)
 
     def _no_router(self, address: str) -> Stage:
-        """The stage when no router has the gateway address: LIMITED if it is the subnet's and no port has it, else left to way_out()."""
+        """The stage when no router has the gateway address: LIMITED if it is the subnet's and no port has it, else left to egress()."""
         text = t("stage_text.no_router", address=address)
         subnet = self._subnet()
         neighbours = (port for port in self.topology.neutron.ports.values() if port.network_id == self.vm["network"])
@@ -152,9 +152,9 @@ class Network:
 
     def _no_public_address(self) -> Stage:
         if self.vm["port"] not in self.topology.neutron.ports:
-            return Stage("way_in", Status.SKIPPED, t("stage_text.no_elastic_address"))
+            return Stage("ingress", Status.SKIPPED, t("stage_text.no_elastic_address"))
         command = remedy("`openstack floating ip create --port {} {}`", self.vm["port"], external_network(self.topology))
-        return Stage("way_in", Status.LIMITED, t("stage_text.no_floating_ip"), "tenant", t("stage_fix.no_floating_ip", command=command))
+        return Stage("ingress", Status.LIMITED, t("stage_text.no_floating_ip"), "tenant", t("stage_fix.no_floating_ip", command=command))
 
     def _fix_to_allow(self, direction: str) -> str:
         groups = self.vm["security_groups"]

@@ -32,7 +32,7 @@ def reply_stage(network: Network, probes: Sequence[GuestProbe]) -> Stage | None:
         return Stage("replies", Status.SUSPECT, text, "operator", t("stage_fix.troubleshoot"))
     if any(probe.answer for probe in requests):
         # A port without a public address may be a second one, which rightly has no default route.
-        status = Status.SUSPECT if network.needs.way_in else Status.LIMITED
+        status = Status.SUSPECT if network.needs.ingress else Status.LIMITED
         text = t("stage_text.only_local", sought=", ".join(sought[:2]))
         return Stage("replies", status, text, "guest", t("stage_fix.only_local", gateway=network.needs.gateway))
     return _services(network, from_outside)

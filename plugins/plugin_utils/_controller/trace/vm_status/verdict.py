@@ -32,9 +32,9 @@ _QUIET = (Status.WORKS, Status.SKIPPED)
 # A limit does not matter if this stage works: on another port of the server, or with a static address.
 _MADE_UP_BY = {
     "dhcp": "address",
-    "gateway": "way_out",
-    "way_out": "way_out",
-    "way_in": "way_in",
+    "gateway": "egress",
+    "egress": "egress",
+    "ingress": "ingress",
     "metadata": "metadata",
     "replies": "replies",
 }
@@ -116,7 +116,7 @@ def _stages(hosted: HostedPort, network: Network, probes: Sequence[GuestProbe]) 
     dhcp = network.dhcp()
     address = [_after_dhcp(with_late_binding(hosted, stage), dhcp) for stage in address_stages(hosted, probes)]
     gateway = network.gateway()
-    paths = [*gateway, *hosted.tunnels(), *network.way_out(), *network.way_in(), *network.groups(), *network.metadata()]
+    paths = [*gateway, *hosted.tunnels(), *network.egress(), *network.ingress(), *network.groups(), *network.metadata()]
     named = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
     objects = [stage for stage in network.faults.of_port("topology") if stage.subject not in named - {""}]
     # Without its address or a router, a guest cannot reply whatever it runs.
@@ -168,10 +168,10 @@ def decide(stages: Sequence[Stage]) -> Verdict:
 
 
 def _limits(stages: Sequence[Stage]) -> list[Stage]:
-    """The LIMITED stages that no working stage makes up for. "way_in" comes last, because most servers are not meant to be public."""
+    """The LIMITED stages that no working stage makes up for. "ingress" comes last, because most servers are not meant to be public."""
     working = {stage.name for stage in stages if stage.status is Status.WORKS}
     limits = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
-    return sorted(_without_repeats(limits), key=lambda stage: stage.name == "way_in")
+    return sorted(_without_repeats(limits), key=lambda stage: stage.name == "ingress")
 
 
 def _verdict(outcome: Outcome, wording: str, deciding: list[Stage]) -> Verdict:

@@ -98,7 +98,7 @@ def test_the_most_exact_fix_is_chosen():
             lost("UNLOCATED", outside, no_flow),
             [lost("UNLOCATED", outside), lost("UNLOCATED", None, no_flow), lost(ALL_LOST, outside, no_flow)],
         ),
-        ("no_way_in", lost("NOTHING_FROM_OUTSIDE", back()), [lost("NOTHING_FROM_OUTSIDE"), lost(ALL_LOST, back())]),
+        ("no_reply_from_outside", lost("NOTHING_FROM_OUTSIDE", back()), [lost("NOTHING_FROM_OUTSIDE"), lost(ALL_LOST, back())]),
     ):
         assert said([describe_loss(one).fix for one in (special, *usual)]) == [key, *(one.reason.key for one in usual)]
     assert described(DROPPED, fix="exact").fix == "exact"
