@@ -58,7 +58,7 @@ def reason(stage: Mapping[str, Any], is_first: bool) -> str:
     """The line for a stage that decided the verdict. It names who must act, except for the first stage, where the verdict does."""
     if is_first:
         return t("action.because", text=stage["text"])
-    return t("action.also", text=stage["text"], owner=stage["owner"] and t(f"owner.{stage['owner']}"))
+    return t("action.also", text=stage["text"], owner=stage["owner"] and t(f"action_owner.{stage['owner']}"))
 
 
 def path_screen(

@@ -1015,7 +1015,7 @@ stage_name:
   topology: topology
   host: host
 
-owner: {operator: operator, tenant: tenant, guest: inside the VM}
+action_owner: {operator: operator, tenant: tenant, guest: inside the VM}
 
 action:
   certain: 'Action: {owner}'

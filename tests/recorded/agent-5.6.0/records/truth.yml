@@ -87,6 +87,6 @@ locate-beside-a-broken-vm:
   truth: 10.0.1.13 is healthy; the tap of another VM on its host is not in the datapath
   playbook: locate
   vars: {midonet_vm: 10.0.1.13}
-  exit: 2    # the record shows neither its address nor its way out
+  exit: 2    # the record shows neither its address nor its egress
   says: [no fault was found in the cloud]
   never: [tap3f10dbe8-4c]

@@ -177,5 +177,5 @@ def _limits(stages: Sequence[Stage]) -> list[Stage]:
 def _verdict(outcome: Outcome, wording: str, deciding: list[Stage]) -> Verdict:
     """The verdict that names the first stage's owner as the one to act. wording: a key under "action" in en.yml."""
     owner = deciding[0].owner
-    action = t(f"action.{wording}", owner=t(f"owner.{owner}")) if owner else t("action.unknown")
+    action = t(f"action.{wording}", owner=t(f"action_owner.{owner}")) if owner else t("action.unknown")
     return Verdict(outcome, owner, action, deciding)
