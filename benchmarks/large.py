@@ -105,7 +105,7 @@ class Scene:
     def _measure(self, build: Build, command: list[object], home: Path) -> tuple[list[tuple[float, str]], float]:
         """Return each line of output with its time, and the peak of memory."""
         self.hosts.rewind()
-        with calls.received(self.hosts.answer) as of_calls, ThreadPoolExecutor() as threads:
+        with calls.received(self.hosts.respond) as of_calls, ThreadPoolExecutor() as threads:
             environment = {name: value for name, value in build.environment.items() if not name.startswith("OS_")} | of_calls
             environment |= {"HOME": str(home), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{self.port}", "ZOO_CFG": str(self.config)}
             streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}

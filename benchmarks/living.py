@@ -179,8 +179,8 @@ class Benchmark:
         command = [Path(sys.executable).with_name("ansible-playbook"), f"midonet.diagnostics.{self.given.playbook}", "-i", inventory]
         environment = {name: value for name, value in build.environment.items() if not name.startswith("OS_")}
         environment |= {"HOME": str(work), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{scene.zookeeper_port}"}
-        answering = hosts.Hosts(scene.cloud, lag_s, self.given.neutron)
-        with calls.received(answering.answer) as of_calls, (work / "log").open("w") as log:
+        simulated_hosts = hosts.Hosts(scene.cloud, lag_s, self.given.neutron)
+        with calls.received(simulated_hosts.respond) as of_calls, (work / "log").open("w") as log:
             streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
             began, used = time.monotonic(), whole.children_seconds()
             code = subprocess.call(command, cwd=work, env=environment | of_calls, **streams)

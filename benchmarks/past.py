@@ -117,13 +117,13 @@ class Client(Session):
         self._socket.sendall(_sized(struct.pack("!iqiq", 0, 0, timeout_ms, 0) + _sized(bytes(16)) + b"\0"))
         self._reply()
 
-    def ask(self, operation: int, body: bytes = b"") -> bytes:
+    def request(self, operation: int, body: bytes = b"") -> bytes:
         self._socket.sendall(_sized(struct.pack("!ii", 1, operation) + body))
         return self._reply()[16:]
 
     def stat(self, path: str) -> tuple[int, ...]:
         """mzxid, mtime, the number of children and pzxid."""
-        return struct.unpack("!8xq8xq24xiq", self.ask(EXISTS, _sized(path.encode()) + b"\0") or bytes(68))
+        return struct.unpack("!8xq8xq24xiq", self.request(EXISTS, _sized(path.encode()) + b"\0") or bytes(68))
 
 
 class Event(NamedTuple):
@@ -235,11 +235,11 @@ class Writer:
         is_taken = self.random.random() < 0.3 and self.commit(self.client, [Write(DELETE, entry), Write(CREATE, entry)])
         self.agents[marker] = [active] if is_taken else [active, entry]
         if self.random.random() < 0.4:
-            agent.ask(CLOSE_SESSION)
+            agent.request(CLOSE_SESSION)
             self.counts["sessions closed"] += 1
         if self.options.containers:
             create = _packed(Write(CREATE, f"/other/{host}", Node(SECRET.encode())))[9:-4]  # without a multi's header, and the flags
-            self.counts["containers"] += bool(self.client.ask(CREATE_CONTAINER, create + struct.pack("!i", 4)))
+            self.counts["containers"] += bool(self.client.request(CREATE_CONTAINER, create + struct.pack("!i", 4)))
             self.commit(self.client, [Write(CREATE, f"/other/{host}/lock"), Write(DELETE, f"/other/{host}/lock")])
 
     def run(self) -> None:

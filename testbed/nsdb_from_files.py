@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer, TaskHost
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput, TaskHost
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.read_topology import TopologyReader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
@@ -88,11 +88,11 @@ def _run(program: str, python: str, member: Member, command: Command) -> Output:
 
 
 def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callable[[Member, Command], Output]) -> NsdbSnapshot:
-    def ask(_action: object, _variables: object, host: str, commands: list[Command], *_rest: object) -> HostAnswer:
-        return HostAnswer("complete", outputs=(run(members[host], commands[0]),))
+    def collect(_action: object, _variables: object, host: str, commands: list[Command], *_rest: object) -> HostOutput:
+        return HostOutput("complete", outputs=(run(members[host], commands[0]),))
 
     variables = {"midonet_since": as_datetime(int(since_s * 1000)).isoformat()} if since_s else {}
-    with tempfile.TemporaryDirectory() as directory, mock.patch.object(task_host, "ask", ask):
+    with tempfile.TemporaryDirectory() as directory, mock.patch.object(task_host, "collect_or_replay", collect):
         record = Record.create(Path(directory) / "run", {"kind": "compare", "hosts": {host: {"groups": ["zookeeper"]} for host in members}})
         action = mock.Mock(template=lambda value: value)
         for attempt in topology_readers.plan(record, members):

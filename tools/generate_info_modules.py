@@ -66,7 +66,7 @@ ActionModule = load_action("info", InfoAction, module="{name}")
 '''
 
 _TYPES = {"array": "list", "boolean": "bool", "integer": "int", "number": "float", "object": "dict", "string": "str"}
-_ANSWERED = "when the host answered"
+_HOST_RESPONDED = "when the host answered"
 # A longer list of plain values is cut in a sample; one of objects is cut to the one with most values.
 _LONG_TEXT = 50  # characters; a list of such texts would not fit on a line
 _SAMPLE_LENGTH = 4
@@ -161,13 +161,13 @@ def _listed(value: Any) -> list[str]:
 def about(names: tuple[str, ...]) -> dict[str, Any]:
     """The return value `about`."""
     schema = schema_of(host_facts.About)
-    one = {**described(schema, _ANSWERED), "description": "How complete the data is, and where it came from."}
+    one = {**described(schema, _HOST_RESPONDED), "description": "How complete the data is, and where it came from."}
     if len(names) == 1:
         return one
     link = "Each entry has the fields of RV(midonet.diagnostics.nsdb_info#module:about)."
     return {
         "description": Paragraphs(["How complete each subsystem's data is, and where it came from.", link]),
-        "returned": _ANSWERED,
+        "returned": _HOST_RESPONDED,
         "type": "dict",
         "contains": {name: {"description": f"Status of the subsystem C({name}).", "type": "dict"} for name in names},
     }
@@ -184,9 +184,9 @@ def result(name: str, host: str) -> dict[str, Any]:
     }
     action: Any = SimpleNamespace(template=lambda value: value)
     if name == EVERYTHING:
-        found: dict[str, Any] = midonet_facts.answer(action, {"gather_subset": ["all"]}, variables)
+        found: dict[str, Any] = midonet_facts.run_module(action, {"gather_subset": ["all"]}, variables)
     else:
-        found = info.answer(action, name, SAMPLE_ARGUMENTS.get(name, {}), variables)
+        found = info.run_module(action, name, SAMPLE_ARGUMENTS.get(name, {}), variables)
     if "msg" in found:
         raise SystemExit(f"{name}: {host}: {found['msg']}")
     return found
@@ -217,7 +217,7 @@ def returned(name: str) -> dict[str, Any]:
     """RETURN of a module."""
     query = info.QUERIES[name]
     schemas = {**schema_of(host_facts.HostFacts)["properties"], "topology": schema_of(data_type(Topology))}
-    found = document(name, "RETURN") if query.view else {one: described(schemas[one], _ANSWERED) for one in query.subsystems}
+    found = document(name, "RETURN") if query.view else {one: described(schemas[one], _HOST_RESPONDED) for one in query.subsystems}
     for value in () if query.view else found.values():
         value["description"] += " Null if unavailable; RV(about) says why."
     found["about"] = about(query.subsystems)
@@ -248,7 +248,7 @@ def everything() -> str:
         {
             "ansible_facts": {
                 "description": "Facts to add to ansible_facts.",
-                "returned": _ANSWERED,
+                "returned": _HOST_RESPONDED,
                 "type": "dict",
                 "contains": {
                     "midonet": {

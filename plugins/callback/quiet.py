@@ -121,7 +121,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         if self._progress and self._is_counted(host.get_name(), task):
-            self._progress.asked(host.get_name(), time.monotonic())
+            self._progress.started(host.get_name(), time.monotonic())
 
     def v2_runner_on_ok(self, result: Any) -> None:
         if self._add_to_table(result):

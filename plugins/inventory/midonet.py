@@ -130,13 +130,13 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         key = self.get_cache_key(path)
         cached = self._cache.get(key) if self.get_option("cache") and cache else None
         try:
-            hosts = cached or self._ask_api(key)
+            hosts = cached or self._query_api(key)
         except ApiError as error:
             _give_up(str(error))
         for host in hosts:
             self._add(host)
 
-    def _ask_api(self, cache_key: str) -> list[Host]:
+    def _query_api(self, cache_key: str) -> list[Host]:
         """Fetch and save the hosts. While the API or Keystone is down, return the ones saved last. Raises ApiError."""
         client, logins = open_api(self.get_option)
         try:

@@ -6,8 +6,8 @@ commands:
     describes: The REST API's response to an anonymous request for its root.
     groups: [api]
     command:
-      legacy: ask_api 8080
-      v5: ask_api 8181
+      legacy: probe_api 8080
+      v5: probe_api 8181
     lane: slow
     timeout: 14
     cap: 65536

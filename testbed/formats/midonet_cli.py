@@ -143,7 +143,7 @@ def _parsed(words):
     return verb, kind, identity, noun
 
 
-def answer(words, generation, fetch):
+def respond(words, generation, fetch):
     """Yield a command's output lines. May raise CommandError partway through."""
     verb, kind, identity, noun = _parsed(words)
     if not kind:
@@ -167,7 +167,7 @@ def answer(words, generation, fetch):
 def lines(command, generation, fetch, ascii_only=False):
     """A command's output as (line, is_error). Without PYTHONIOENCODING, the first non-ASCII character ends a piped listing."""
     try:
-        for line in answer(command.split(), generation, fetch):
+        for line in respond(command.split(), generation, fetch):
             if ascii_only and not line.isascii():
                 place = next(number for number, letter in enumerate(line) if not letter.isascii())
                 code = f"u'\\x{ord(line[place]):02x}'" if ord(line[place]) < 256 else f"u'\\u{ord(line[place]):04x}'"
@@ -177,9 +177,9 @@ def lines(command, generation, fetch, ascii_only=False):
         yield str(error), True
 
 
-def session(answers):
+def session(responses):
     """Yield the output for commands on standard input: a prompt before each answer, and a final prompt."""
-    for answer in answers:
+    for answer in responses:
         yield PROMPT
         yield from (f"{line}\n" for line, _ in answer)
     yield f"{PROMPT}\n"

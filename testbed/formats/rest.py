@@ -161,7 +161,7 @@ class Api:
         self.generation, self.things, self.base = generation, things, base
         self._indexes = {}
 
-    def answer(self, path, accept="*/*"):
+    def respond(self, path, accept="*/*"):
         """(status, media type, body) for a path such as "hosts/ID/ports"."""
         parts = [part for part in path.split("/") if part]
         if len(parts) == 2 and parts[0] == "neutron" and parts[1] in self.things.get("neutron", ()):

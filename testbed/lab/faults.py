@@ -217,9 +217,9 @@ def cmd_undo(names: list[str]) -> None:
     print("the lab is healthy again" if faults else "the lab is healthy")
 
 
-def cmd_look(place: str, asked: str) -> None:
+def cmd_look(place: str, command: str) -> None:
     """Print the output of a collector or shell command on a host."""
-    sign = Sign(on=place, item=asked) if asked in items() else Sign(on=place, run=asked)
+    sign = Sign(on=place, item=command) if command in items() else Sign(on=place, run=command)
     if sign.item and place == "fabric":
         raise LabError("items are asked of hosts; of fabric, ask a command")
     print(look(fleet_up(), sign).text, end="")

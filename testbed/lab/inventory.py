@@ -10,11 +10,11 @@ sys.path[0] = str(Path(__file__).resolve().parent.parent)
 from lab.lifecycle import running  # noqa: E402
 
 fleet = running()
-answer = {"_meta": {"hostvars": {}}}
+inventory = {"_meta": {"hostvars": {}}}
 if fleet is not None:
     everything = fleet.inventory()["all"]
-    answer["all"] = {"vars": everything["vars"], "children": sorted(everything["children"])}
+    inventory["all"] = {"vars": everything["vars"], "children": sorted(everything["children"])}
     for group, members in everything["children"].items():
-        answer[group] = {"hosts": sorted(members["hosts"])}
-        answer["_meta"]["hostvars"].update(members["hosts"])
-print(json.dumps(answer))
+        inventory[group] = {"hosts": sorted(members["hosts"])}
+        inventory["_meta"]["hostvars"].update(members["hosts"])
+print(json.dumps(inventory))

@@ -23,7 +23,7 @@ from lab import lifecycle, processes  # noqa: E402
 from lab.fleet import Fleet  # noqa: E402
 
 # Reads until the server closes: a tool that leaves earlier may miss the answer.
-ASK_ZOOKEEPER = """
+QUERY_ZOOKEEPER = """
 import socket, sys
 with socket.create_connection(("127.0.0.1", 2181), timeout=5) as connection:
     connection.sendall(sys.argv[1].encode())
@@ -66,13 +66,13 @@ class Recorder:
         for host in ("zk1", "zk2", "zk3"):
             for word in WORDS:
                 told = f"{word} over a plain socket, read to the end"
-                self.keep(f"zookeeper/{state}", f"{host}_{word}", told, "python3", "-c", ASK_ZOOKEEPER, word)
+                self.keep(f"zookeeper/{state}", f"{host}_{word}", told, "python3", "-c", QUERY_ZOOKEEPER, word)
             self.keep(f"zookeeper/{state}", f"{host}_df", "df -P /var/lib/zookeeper", "df", "-P", "/var/lib/zookeeper")
 
     def follower(self) -> str:
         """A server that does not lead."""
         for host in ("zk1", "zk2", "zk3"):
-            if "Mode: follower" in self.on(host, "python3", "-c", ASK_ZOOKEEPER, "srvr").stdout:
+            if "Mode: follower" in self.on(host, "python3", "-c", QUERY_ZOOKEEPER, "srvr").stdout:
                 return host
         raise SystemExit("no ZooKeeper server follows: is the lab healthy?")
 

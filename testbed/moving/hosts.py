@@ -47,9 +47,9 @@ class Hosts:
         self._cloud = cloud
         self._lag_s = lag_s
         self._has_neutron = has_neutron
-        self._times_asked: Counter[tuple[str, str]] = Counter()
+        self._times_collected: Counter[tuple[str, str]] = Counter()
 
-    def answer(self, call: Call) -> Reply:
+    def respond(self, call: Call) -> Reply:
         """A command that the simulator cannot print is left out, as in a replay."""
         host = self._cloud.fleet.hosts[call.host]
         if not host.powered:
@@ -72,8 +72,8 @@ class Hosts:
             return [_output(command, call.round, text, self._now_s(call.round)) for command, text in printed.items()]
 
     def _print(self, host: Host, commands: list[str]) -> dict[str, Said]:
-        self._times_asked.update((host.name, command) for command in commands)
-        sample = max(self._times_asked[host.name, command] for command in commands)
+        self._times_collected.update((host.name, command) for command in commands)
+        sample = max(self._times_collected[host.name, command] for command in commands)
         said = dict(self._sample(host.name, sample))
         if "topology.rest" in commands:
             said["topology.rest"] = self._brief_lists()
@@ -132,7 +132,7 @@ class ReplayedHosts(Hosts):
 
     def rewind(self) -> None:
         """Begin another run."""
-        self._times_asked.clear()
+        self._times_collected.clear()
 
 
 def _output(command: str, round_number: int, said: Said, now_s: int) -> Output:

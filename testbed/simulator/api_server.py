@@ -20,7 +20,7 @@ class _Server(http.server.ThreadingHTTPServer):
     def __init__(self, api: rest.Api) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
         self.generation = api.generation
-        self.answer = cache(api.answer)
+        self.respond = cache(api.respond)
 
 
 class _Handler(http.server.BaseHTTPRequestHandler):
@@ -32,7 +32,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self._send(*rest.login(self.server.generation, "token"))
 
     def do_GET(self) -> None:
-        self._send(*self.server.answer(self.path.removeprefix("/midonet-api"), self.headers["Accept"]))
+        self._send(*self.server.respond(self.path.removeprefix("/midonet-api"), self.headers["Accept"]))
 
     def _send(self, status: int, media: str, text: str) -> None:
         body = text.encode()

@@ -36,7 +36,7 @@ Evidence = dict[tuple[str, int], write.Output]
 
 def evidence(name: str, tries_nsdb: bool = True) -> Evidence:
     """A host's outputs by command and round. The caller may change the dictionary. Without `tries_nsdb`, the API tells the topology."""
-    return {(output.item, output.round): output for outputs in _answers(tries_nsdb)[name] for output in outputs}
+    return {(output.item, output.round): output for outputs in _host_outputs(tries_nsdb)[name] for output in outputs}
 
 
 def host(name: str) -> dict[str, Any]:
@@ -52,7 +52,7 @@ def fleet() -> dict[str, Evidence]:
 
 
 @cache
-def _answers(tries_nsdb: bool) -> dict[str, tuple[list[write.Output], list[write.Output]]]:
+def _host_outputs(tries_nsdb: bool) -> dict[str, tuple[list[write.Output], list[write.Output]]]:
     built = model.Fleet(1, "v5", router_id=ROUTER, tenant_router_id=f"{ROUTER[:-1]}2", tenant_port_id=f"{ROUTER[:-1]}3")
     built.racks[0] = model.Rack(0, "10.0.0.0/24", "10.0.0.1", layout.mac(0xFE, 0))
     for number, name in enumerate(NAMES):
@@ -76,7 +76,7 @@ def _answers(tries_nsdb: bool) -> dict[str, tuple[list[write.Output], list[write
     for one in built.agents:
         peers = [peer.address for peer in built.agents if peer is not one]
         one.conversations = [model.Conversation(peer, sent, 300, 300, 1400) for peer in peers for sent in (True, False)]
-    return dict(write.answers(world, tries_nsdb=tries_nsdb))
+    return dict(write.host_outputs(world, tries_nsdb=tries_nsdb))
 
 
 def _counters(packets: int) -> model.Counters:

@@ -48,7 +48,7 @@ from simulator.simulate import Way, World, client_servers, probe_peers
 from simulator.topology import carried
 
 Said = tuple[str, str, int]
-Answers = list[tuple[str, Said]]  # item, what it said
+CommandOutputs = list[tuple[str, Said]]  # item, what it said
 
 # Small packets of one ping, and of those that cross a lossy interface the share that gets lost.
 _SMALL_PACKETS = 20
@@ -75,15 +75,15 @@ def write(world: World, path: Path, lose: float = 0.0, heavy: bool = False, trie
     """
     fleet = world.fleet
     record = Record.create(path, manifest(fleet))
-    for name, (first, second) in answers(world, lose, heavy, tries_nsdb):
+    for name, (first, second) in host_outputs(world, lose, heavy, tries_nsdb):
         host = fleet.hosts[name]
         if not host.powered:
-            record.write_answer(name, host.groups, 1, "not_reached", NOT_REACHED.format(address=host.management), [])
+            record.write_host_output(name, host.groups, 1, "not_reached", NOT_REACHED.format(address=host.management), [])
             continue
         clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
         for number, outputs in ((1, first), (2, second)):
             if outputs:
-                record.write_answer(name, host.groups, number, "complete", "", outputs, clock if number == 1 else None)
+                record.write_host_output(name, host.groups, number, "complete", "", outputs, clock if number == 1 else None)
     return record
 
 
@@ -114,7 +114,7 @@ def _instant(seconds: float, zone: str) -> str:
     return datetime.fromtimestamp(seconds, timezone.utc).strftime("%Y-%m-%dT%H:%M:%S") + zone
 
 
-def answers(
+def host_outputs(
     world: World, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True
 ) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
     """By host: the outputs of both rounds. Without `tries_nsdb`, those of a run with midonet_skip_evidence=topology.nsdb."""
@@ -175,7 +175,7 @@ def _visits(fleet: Fleet) -> dict[str, list[str]]:
     return visits
 
 
-def _first(world: World, host: Host, clients: list[Host], visits: list[str], of_topology: Answers) -> Answers:
+def _first(world: World, host: Host, clients: list[Host], visits: list[str], of_topology: CommandOutputs) -> CommandOutputs:
     pids: dict[str, int] = {}
     return [
         *_agent(world, host, pids),
@@ -203,7 +203,7 @@ def commands_with_examples() -> list[dict[str, Any]]:
     return [one for file in paths for one in yaml.safe_load(file.read_text("utf-8"))["commands"] if "example" in one]
 
 
-def _examples(host: Host, round: int, heavy: bool) -> Answers:
+def _examples(host: Host, round: int, heavy: bool) -> CommandOutputs:
     return [
         (one["id"], _ok(one["example"]))
         for one in commands_with_examples()
@@ -213,9 +213,9 @@ def _examples(host: Host, round: int, heavy: bool) -> Answers:
     ]
 
 
-def _heavy(world: World, host: Host) -> Answers:
+def _heavy(world: World, host: Host) -> CommandOutputs:
     """The commands that only modules run."""
-    found: Answers = []
+    found: CommandOutputs = []
     if host.agent:
         found += [
             ("agent.tracers", midonet.tracers(host.agent)),
@@ -230,7 +230,7 @@ def _heavy(world: World, host: Host) -> Answers:
     return found
 
 
-def _outputs(said: Answers, round: int, fleet: Fleet, name: str, lose: float) -> list[Output]:
+def _outputs(said: CommandOutputs, round: int, fleet: Fleet, name: str, lose: float) -> list[Output]:
     """Randomise each command's outcome independently, so that adding a command does not change the others."""
     outputs = []
     whose = (fleet.seed, name)
@@ -262,10 +262,10 @@ def _ok(text: str) -> Said:
     return text, "", 0
 
 
-def _underlay(world: World, host: Host, pids: dict[str, int], round: int) -> Answers:
+def _underlay(world: World, host: Host, pids: dict[str, int], round: int) -> CommandOutputs:
     links = devices.links(host)
     modules = system.kernel_modules(host.kernel)
-    found: Answers = [
+    found: CommandOutputs = [
         ("underlay.system", system.system(host)),
         ("underlay.ip_link", _ok(network.ip_link(links, host.generation, round))),
         ("underlay.ip_addr", _ok(network.ip_addr(links, host.generation))),
@@ -293,9 +293,9 @@ def _namespaces(host: Host) -> list[Speaker]:
     return [speaker for speaker in host.speakers if speaker.bound]
 
 
-def _agent(world: World, host: Host, pids: dict[str, int]) -> Answers:
+def _agent(world: World, host: Host, pids: dict[str, int]) -> CommandOutputs:
     found = servers.processes(host, pids)
-    said: Answers = [("agent.processes", _ok(found)), ("agent.packages", midonet.packages(host)), ("agent.files", _ok(files.files(host)))]
+    said: CommandOutputs = [("agent.processes", _ok(found)), ("agent.packages", midonet.packages(host)), ("agent.files", _ok(files.files(host)))]
     agent = host.agent
     if agent:
         said += [
@@ -326,11 +326,11 @@ def _settings(world: World, host: Host) -> Said:
     return _ok(midonet.settings("local" if host.agent else "default", host.agent, servers_, cassandra, host.generation))
 
 
-def _sessions(world: World, host: Host, pids: dict[str, int], visits: list[str]) -> Answers:
+def _sessions(world: World, host: Host, pids: dict[str, int], visits: list[str]) -> CommandOutputs:
     """visits: servers that hold a connection of another program of this host."""
     if not (host.agent or host.api):
         return []
-    said: Answers = []
+    said: CommandOutputs = []
     if host.agent is None:
         root_key = "/midonet/v1" if host.generation == "legacy" else "/midonet"
         said.append(("agent.config", _ok(midonet.config(client_servers(world.fleet, host), [], root_key, "/etc/midonet/midonet.conf"))))
@@ -343,8 +343,8 @@ def _sessions(world: World, host: Host, pids: dict[str, int], visits: list[str])
     return [*said, ("nsdb.sessions", _ok(servers.sessions(host.address, mine)))]
 
 
-def _overlay(world: World, host: Host) -> Answers:
-    found: Answers = []
+def _overlay(world: World, host: Host) -> CommandOutputs:
+    found: CommandOutputs = []
     if host.datapath:
         found.append(("overlay.datapath", _datapath(host, host.datapath, 1)))
         found.append(("overlay.upcalls", _ok(_datapath_features(host, host.datapath))))
@@ -382,11 +382,11 @@ def _api_failure(world: World, host: Host) -> Said | None:
     return None if world.api_works(host) else rest.no_database()
 
 
-def _topology(world: World, lose: float, heavy: bool, tries_nsdb: bool) -> dict[str, Answers]:
+def _topology(world: World, lose: float, heavy: bool, tries_nsdb: bool) -> dict[str, CommandOutputs]:
     """By host, in the order of run/topology_readers.py: a few hosts try NSDB, and only if all fail is an API host asked for everything."""
     fleet = world.fleet
     api = topology.api(world)
-    found: dict[str, Answers] = defaultdict(list)
+    found: dict[str, CommandOutputs] = defaultdict(list)
     is_read = False
     for host in _nsdb_readers(fleet) if tries_nsdb else ():
         text, complaint, code = _nsdb(world, host, api)
@@ -426,7 +426,7 @@ def _nsdb(world: World, host: Host, api: Api) -> Said:
     return nsdb.snapshot(nsdb.tree(api.things, fleet.generation), server, mode)
 
 
-def _bgp(world: World, host: Host) -> Answers:
+def _bgp(world: World, host: Host) -> CommandOutputs:
     if "gateway" not in host.groups:
         return []
     up = _namespaces(host)
@@ -461,7 +461,7 @@ def _mode(world: World, host: Host) -> str:
     return "standalone" if not server.servers else "leader" if host.name == world.leader else "observer" if observer else "follower"
 
 
-def _zookeeper(world: World, host: Host, clients: list[Host], round: int = 1) -> Answers:
+def _zookeeper(world: World, host: Host, clients: list[Host], round: int = 1) -> CommandOutputs:
     server = host.zookeeper
     if server is None:
         return []
@@ -484,7 +484,7 @@ def _zookeeper(world: World, host: Host, clients: list[Host], round: int = 1) ->
     ]
 
 
-def _cassandra(world: World, host: Host) -> Answers:
+def _cassandra(world: World, host: Host) -> CommandOutputs:
     node = host.cassandra
     if node is None:
         return []
@@ -498,7 +498,7 @@ def _cassandra(world: World, host: Host) -> Answers:
     ]
 
 
-def _api(world: World, host: Host) -> Answers:
+def _api(world: World, host: Host) -> CommandOutputs:
     if host.api is None:
         return []
     return [
@@ -510,9 +510,9 @@ def _api(world: World, host: Host) -> Answers:
 
 def _second(
     world: World, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], chance: random.Random, sample: int = 2
-) -> Answers:
+) -> CommandOutputs:
     links = devices.links(host)
-    found: Answers = [
+    found: CommandOutputs = [
         ("underlay.ip_link", _ok(network.ip_link(links, host.generation, sample))),
         ("underlay.firewall", _ok(system.firewall(host.firewall))),
         ("underlay.activity", _ok(kernel.activity(host, links, sample))),
@@ -539,7 +539,7 @@ def _second(
     return found
 
 
-def _pings(world: World, host: Host, probes: tuple[str, list[str], int], chance: random.Random) -> Answers:
+def _pings(world: World, host: Host, probes: tuple[str, list[str], int], chance: random.Random) -> CommandOutputs:
     source, peers, usual = probes
     return [
         ("underlay.ping", _ok("".join(_small(world, host, source, peer, chance) for peer in peers))),

@@ -34,12 +34,12 @@ def merged(world: World, whole: Record, way: str, count: int, with_plan: bool = 
     for record in slices.values():
         params = pipeline.plan(record, slices["plan"] if with_plan else None).params
         for name in record.hosts():
-            asked, outputs = params.get(name, {}), whole.outputs(name).values()
+            host_params, outputs = params.get(name, {}), whole.outputs(name).values()
             second = [one for one in outputs if one.round == 2 and one.item not in ("underlay.ping", "underlay.ping_full_size")]
-            if second and "tunnel_payload" in asked:
-                second += pings(world, name, asked["tunnel_address"], asked["tunnel_peers"], int(asked["tunnel_payload"]) + 28)
+            if second and "tunnel_payload" in host_params:
+                second += pings(world, name, host_params["tunnel_address"], host_params["tunnel_peers"], int(host_params["tunnel_payload"]) + 28)
             if second:
-                record.write_answer(name, hosts[name].groups, 2, "complete", "", second)
+                record.write_host_output(name, hosts[name].groups, 2, "complete", "", second)
     record, notes = merge(slices, directory / "merged")
     return pipeline.diagnose(record), notes
 
@@ -48,7 +48,7 @@ def _round_one(whole: Record, names: Iterable[str], path: Path) -> Record:
     record = Record.create(path, {**whole.manifest, "kind": "gather", "hosts": {name: whole.manifest["hosts"][name] for name in names}})
     for host in map(whole.host, record.hosts()):
         first = [one for one in whole.outputs(host.name).values() if one.round == 1]
-        record.write_answer(host.name, host.groups, 1, host.state, host.reason, first, host.clock)
+        record.write_host_output(host.name, host.groups, 1, host.state, host.reason, first, host.clock)
     return record
 
 

@@ -96,13 +96,13 @@ def _smoke(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
     """A record with the first round alone, as smoke collects it."""
     waivers = [{"check": "*", "host": host.name, "reason": "Waits for a new mainboard.", "until": "2999-01-01"} for host in waived]
     record = Record.create(directory / "smoke", {**write.manifest(fleet), "kind": "smoke", "waivers": waivers})
-    for name, (outputs, _second_round) in write.answers(simulate.world(fleet)):
+    for name, (outputs, _second_round) in write.host_outputs(simulate.world(fleet)):
         host = fleet.hosts[name]
         if host.powered:
             clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
-            record.write_answer(name, host.groups, 1, "complete", "", outputs, clock)
+            record.write_host_output(name, host.groups, 1, "complete", "", outputs, clock)
         else:
-            record.write_answer(name, host.groups, 1, "not_reached", write.NOT_REACHED.format(address=host.management), [])
+            record.write_host_output(name, host.groups, 1, "not_reached", write.NOT_REACHED.format(address=host.management), [])
     return record
 
 

@@ -170,7 +170,7 @@ def _apply_edits(record: Record, edits: list[dict[str, Any]], roots: list[str], 
 
 def _make_unreachable(record: Record, host: str) -> None:
     shutil.rmtree(record.path / "hosts" / host)
-    record.write_answer(host, record.planned(host).groups, 1, "not_reached", "ssh: connect to host: Connection timed out", ())
+    record.write_host_output(host, record.planned(host).groups, 1, "not_reached", "ssh: connect to host: Connection timed out", ())
 
 
 def _set_options(record: Record, case: dict[str, Any]) -> None:

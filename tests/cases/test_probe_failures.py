@@ -47,7 +47,7 @@ def causes(diagnosis: Any) -> list[str]:
 
 def shut_out(record: Record, host: str, state: Any, reason: str) -> None:
     shutil.rmtree(record.path / "hosts" / host)
-    record.write_answer(host, record.planned(host).groups, 1, state, reason, ())
+    record.write_host_output(host, record.planned(host).groups, 1, state, reason, ())
 
 
 @pytest.mark.parametrize("result", ["served", "failed"])
@@ -146,12 +146,12 @@ def test_each_access_problem_gets_its_reason_and_its_own_advice(edited: Any) -> 
     assert [(reason in text, text.count(advice)) for _state, reason, advice in problems] == [(True, 1)] * len(problems)
 
 
-@pytest.mark.parametrize("answering", [0, 13])
-def test_a_run_that_checked_nothing_is_not_offered_exit_code_0(answering: int, edited: Any) -> None:
+@pytest.mark.parametrize("responsive", [0, 13])
+def test_a_run_that_checked_nothing_is_not_offered_exit_code_0(responsive: int, edited: Any) -> None:
     record = edited()
-    for host in record.hosts()[answering:]:
+    for host in record.hosts()[responsive:]:
         shut_out(record, host, "failed", "sudo: the password is wrong")
-    assert ("midonet_accept_incomplete" in report.summary(pipeline.diagnose(Record.open(record.path)))) is bool(answering)
+    assert ("midonet_accept_incomplete" in report.summary(pipeline.diagnose(Record.open(record.path)))) is bool(responsive)
 
 
 def test_a_host_that_refuses_the_login_is_not_called_down(edited: Any) -> None:

@@ -28,7 +28,7 @@ for port in range(1000, 1063):
 
 def finding_of(check: str, guest: Guest, directory: Path) -> Finding:
     record = Record.create(directory, {"kind": "troubleshoot", "roles": ["underlay"], "hosts": {HOST: {"groups": ["compute"]}}})
-    record.write_answer(HOST, ["compute"], 1, "complete", "", collect(guest, COMMANDS).values())
+    record.write_host_output(HOST, ["compute"], 1, "complete", "", collect(guest, COMMANDS).values())
     [finding] = [finding for finding in pipeline.every_finding(record)["underlay"] if finding.check == check]
     return finding
 

@@ -91,8 +91,8 @@ def collect(guest: Guest, commands: list[Command]) -> dict[str, Output]:
     """Run the collector in the guest, with timeouts so long that a busy machine cuts nothing short."""
     patient = [replace(command, timeout_s=120) for command in commands]
     nonce = secrets.token_hex(16)
-    answer = guest.run(invocation(nonce), stdin=compile_script(patient, nonce, 500, PARAMETERS))
-    return {output.item: output for output in decode(answer, nonce, patient).outputs}
+    result = guest.run(invocation(nonce), stdin=compile_script(patient, nonce, 500, PARAMETERS))
+    return {output.item: output for output in decode(result, nonce, patient).outputs}
 
 
 def facts_of(outputs: dict[str, Output]) -> facts.HostFacts:

@@ -156,8 +156,8 @@ COMMANDS = [
 
 def test_flows_of_a_host_without_python(ansible: AnsibleRunner) -> None:
     """The host prints them, and they are read on this one."""
-    ask, read = COMMANDS[1]
-    assert ask[-2:] == [">", "flows.txt"]
+    ad_hoc, read = COMMANDS[1]
+    assert ad_hoc[-2:] == [">", "flows.txt"]
     host = [
         "-i",
         "compute1,",
@@ -165,7 +165,7 @@ def test_flows_of_a_host_without_python(ansible: AnsibleRunner) -> None:
         '{"ansible_connection": "local", "ansible_become": false, "ansible_python_interpreter": "/nowhere/python3"}',
     ]
     found = {"PATH": f"{mm_dpctl(ansible).parent}:/usr/bin:/bin"}
-    ended = ansible.run(ask[0], *ask[1:-2], *host, **SHOWN, **found)
+    ended = ansible.run(ad_hoc[0], *ad_hoc[1:-2], *host, **SHOWN, **found)
     assert ended.code == 0, ended.output
     (ansible.path / "flows.txt").write_text(ended.output)
     ended = ansible.run(read[0], *read[1:], **SHOWN)
@@ -173,7 +173,7 @@ def test_flows_of_a_host_without_python(ansible: AnsibleRunner) -> None:
     dump = json.loads(ended.output[ended.output.index("{") :])["dump"]
     shown = dump["matched"] - dump["matched_by_wildcard"]
     assert (dump["flows"], dump["complete"], shown, dump["unknown_lines"] < 3) == (200, True, 1, True)
-    ended = ansible.run(ask[0], "compute1", "-m", "midonet.diagnostics.flows_info", *host, **SHOWN, **found)
+    ended = ansible.run(ad_hoc[0], "compute1", "-m", "midonet.diagnostics.flows_info", *host, **SHOWN, **found)
     assert ended.code == 2, ended.output
     assert "flows_info needs Python on the host, and /nowhere/python3 cannot be run there" in ended.output
 

@@ -60,7 +60,7 @@ def generated(fault: str) -> tuple[Any, Any, dict[str, str]]:
     world, expected = generate.fleet(14, "v5", 1, (fault,) if fault else ())
     faulty = next((root.partition("@")[2] for root in expected.roots), "")
     healthy = next(host.name for host in world.fleet.hosts.values() if "compute" in host.groups and host.name != faulty)
-    return world.fleet, list(write.answers(world)), {"FAULTY": faulty, "HEALTHY": healthy}
+    return world.fleet, list(write.host_outputs(world)), {"FAULTY": faulty, "HEALTHY": healthy}
 
 
 def record_of(directory: Path, *logged: Logged, fault: str = "", release: str = "") -> Record:
@@ -79,7 +79,7 @@ def record_of(directory: Path, *logged: Logged, fault: str = "", release: str = 
         host = fleet.hosts[name]
         clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
         for number, outputs in enumerate(rounds, start=1):
-            record.write_answer(name, host.groups, number, "complete", "", [edited(name, output) for output in outputs], clock)
+            record.write_host_output(name, host.groups, number, "complete", "", [edited(name, output) for output in outputs], clock)
     return record
 
 
@@ -153,7 +153,7 @@ def test_unexplained_shows_everywhere_and_fails_only_on_request(in_process: InPr
     for threshold, code in (("warn", 2), ("fail", 0)):
         ended = in_process.read_record("analyse", {"midonet_record": str(record.path), "midonet_fail_on": threshold})
         assert (ended.code, ended.output.splitlines()[-1]) == (code, "nothing measured has failed; 1 message is unexplained" + EXTENT)
-        assert waiting.hosts_to_ask(record, json.loads(record.read_text("diagnosis.json"))) == []
+        assert waiting.hosts_to_collect(record, json.loads(record.read_text("diagnosis.json"))) == []
     for report in ("screen.txt", "report.md", "report.html", "junit.xml"):
         text = " ".join(record.read_text(report).split())
         assert "unexplained" in text and "queue is closed" in text, report

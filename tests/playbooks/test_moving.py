@@ -59,19 +59,19 @@ class Scene:
         with (
             self.cloud.tree.served(self._ansible.path / "zookeeper") as zookeeper_port,
             self._moments.in_front_of(zookeeper_port) as port,
-            calls.received(self._answer) as environment,
+            calls.received(self._respond) as environment,
         ):
             ended = self._ansible.play("troubleshoot", MIDO_ZOOKEEPER_HOSTS=f"127.0.0.1:{port}", **environment)
         print(ended.output)
         return ended.code, json.loads((self._ansible.records()[0] / "diagnosis.json").read_text("utf-8"))
 
-    def _answer(self, call: calls.Call) -> calls.Reply:
+    def _respond(self, call: calls.Call) -> calls.Reply:
         with self.cloud.lock:
             self._moments.before_call(call)
             if hosts.NSDB_COMMAND in call.commands:
                 for fault in self._faults.values():
                     next(fault.meanwhile, None)
-        return self._hosts.answer(call)
+        return self._hosts.respond(call)
 
 
 @pytest.fixture

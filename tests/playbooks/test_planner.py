@@ -39,7 +39,7 @@ NEVER_VERIFIES = f"{VERIFIES_IN_BACKGROUND}; intent_verification.verify = lambda
 HANGS = "pipeline.plan = lambda record, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
 WAITS_13_TIMES = """
 attempts = iter([["compute1"]] * 12 + [["compute2"]])
-waiting.hosts_to_ask = lambda record, diagnosis: next(attempts, ["compute2"])
+waiting.hosts_to_collect = lambda record, diagnosis: next(attempts, ["compute2"])
 waiting.pause_s = lambda *given: 0
 waiting.time = SimpleNamespace(sleep=time.sleep, time=lambda: time.time() + (0 if length_hint(attempts) else 7200))
 """

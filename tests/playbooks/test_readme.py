@@ -63,7 +63,7 @@ def test_one_table_has_all_hosts_and_says_what_is_missing(ansible: AnsibleRunner
 
 
 def test_data_and_other_modules_are_shown_as_without_our_callback(ansible: AnsibleRunner) -> None:
-    ask = "ansible api -i inventories/real.yml -m"
-    assert '"mode": "standalone"' in run(ansible, f"{ask} midonet.diagnostics.zookeeper_info -v").output
-    assert '"standalone"' in run(ansible, f"{ask} midonet.diagnostics.zookeeper_info -a query=zookeeper.mode").output
-    assert "rc=3 >>\nproof" in run(ansible, f"{ask} raw -a 'echo proof; exit 3'").output
+    ad_hoc = "ansible api -i inventories/real.yml -m"
+    assert '"mode": "standalone"' in run(ansible, f"{ad_hoc} midonet.diagnostics.zookeeper_info -v").output
+    assert '"standalone"' in run(ansible, f"{ad_hoc} midonet.diagnostics.zookeeper_info -a query=zookeeper.mode").output
+    assert "rc=3 >>\nproof" in run(ansible, f"{ad_hoc} raw -a 'echo proof; exit 3'").output

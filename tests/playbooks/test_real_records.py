@@ -85,9 +85,9 @@ def test_the_proof_of_a_drift_shows_both_sides_of_that_object(ansible: AnsibleRu
 
 def test_the_proof_of_a_wrong_binding_has_only_the_state_of_the_port(ansible: AnsibleRunner) -> None:
     replay_a_drift(ansible)
-    ask = ("ansible", "controller", "-i", "fleet.yml", "-m", "midonet.diagnostics.topology_info", "-a")
-    bound = json_in(ansible.run(*ask, "query=topology.ports[?interface]|[0]").output)["result"]
-    result = json_in(ansible.run(*ask, f"port={bound['id']}").output)
+    ad_hoc = ("ansible", "controller", "-i", "fleet.yml", "-m", "midonet.diagnostics.topology_info", "-a")
+    bound = json_in(ansible.run(*ad_hoc, "query=topology.ports[?interface]|[0]").output)["result"]
+    result = json_in(ansible.run(*ad_hoc, f"port={bound['id']}").output)
     port = result.pop("port")
     assert result == {"changed": False}
     assert set(port) == {"admin_up", "active", "bound_to", "bindings"}

@@ -185,8 +185,8 @@ def test_a_limit_and_tags(ansible):
 def test_a_host_in_two_groups_is_asked_once(ansible):
     ended = ansible.play("gather", "-vv", "--limit", "z1")
     assert ended.code == 0, ended.output
-    asked = [line for line in ended.lines if line.startswith("ok: z1: Run the host's job")]
-    assert len(asked) == 2, "once in each round"
+    collected = [line for line in ended.lines if line.startswith("ok: z1: Run the host's job")]
+    assert len(collected) == 2, "once in each round"
     (record,) = ansible.records()
     assert not (record / "diagnosis.json").exists()
     assert json.loads((record / "manifest.json").read_text())["hosts"]["z1"]["groups"] == ["zookeeper", "cassandra"]

@@ -61,7 +61,7 @@ def record_of(variant: str, directory: Path) -> dict[str, str]:
 
 def record_with(listings: recorded_cloud.Listings, directory: Path) -> dict[str, str]:
     record = Record.create(directory / "record", {"hosts": {"api1": {"groups": ["api"]}}})
-    record.write_answer("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(listings))
+    record.write_host_output("api1", ["api"], 1, "complete", "", recorded_cloud.outputs_of(listings))
     return {"midonet_record": str(record.path)}
 
 
@@ -132,10 +132,10 @@ def test_a_record_from_when_only_the_path_was_read(option: str, in_process: InPr
     }
     lists = recorded_cloud.outputs_of(bodies)
     record = Record.create(in_process.path / "old", {"hosts": {"api1": {"groups": ["api"]}}})
-    record.write_answer("api1", ["api"], 1, "complete", "", lists)
+    record.write_host_output("api1", ["api"], 1, "complete", "", lists)
     for number, listings in by_round.items():
         way = replace(lists[0], item="topology.way", round=number, stdout=recorded_cloud.as_output(listings))
-        record.write_answer("api1", ["api"], number, "complete", "", [way])
+        record.write_host_output("api1", ["api"], number, "complete", "", [way])
     (in_process.path / "fleet.yml").write_text("all: {children: {api: {hosts: {api1: }}}}")
     ended = in_process.play("trace", "-e", json.dumps({option: str(record.path), **question("web2 external icmp")}), COLUMNS="400")
     assert "router r-alpha has a gateway in Neutron, but no default route" in screen(ended), ended.output
@@ -146,8 +146,8 @@ def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
     """Serves the listings, and gives the list of requests."""
     with recorded_api.api("midonet-5.6.0", home) as server:
         for path, body in bodies.items():
-            server.answers[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
-        yield server.asked
+            server.responses[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
+        yield server.requests
 
 
 @pytest.mark.slow

@@ -53,8 +53,8 @@ def test_smoke_ends_with_the_fault_when_the_time_is_up(in_process):
 @pytest.mark.newest_only
 def test_smoke_does_not_wait_for_a_host_that_refuses_it(in_process):
     cloud = Record.open(shutil.copytree(ROOT / "tests/inventories/demo-healthy", in_process.path / "cloud"))
-    cloud.forget_answer("compute1")
-    cloud.write_answer("compute1", ["compute"], 1, "failed", "sudo: the password is wrong", ())
+    cloud.forget_host_output("compute1")
+    cloud.write_host_output("compute1", ["compute"], 1, "failed", "sudo: the password is wrong", ())
     ended = in_process.run("ansible-playbook", "midonet.diagnostics.smoke", *DEMO, "-e", f"midonet_replay={cloud.path} midonet_wait=20")
     assert (ended.code, "not waiting for compute1" in ended.output) == (2, True), ended.output
 

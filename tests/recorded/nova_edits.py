@@ -79,8 +79,8 @@ def in_nova(status: str, task: str = "", fault: str = "", unchanged_s: int = 5, 
 
 def silent(host: str) -> Edit:
     def edit(record: Record) -> None:
-        record.forget_answer(host)
-        record.write_answer(host, record.planned(host).groups, 1, "not_reached", "timed out", ())
+        record.forget_host_output(host)
+        record.write_host_output(host, record.planned(host).groups, 1, "not_reached", "timed out", ())
 
     return edit
 

@@ -27,7 +27,7 @@ class OpenStack(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.environment = {"OS_AUTH_URL": f"{self.url}/v3", "OS_USER_ID": "admin", "OS_PASSWORD": PASSWORD, "OS_PROJECT_ID": "admin"}
 
-    def answer(self, path: str, query: dict[str, str]) -> dict:
+    def respond(self, path: str, query: dict[str, str]) -> dict:
         if path == "/v3/auth/tokens":
             urls = {"identity": f"{self.url}/v3", "compute": f"{self.url}/v2.1", "network": f"{self.url}/v2.0"}
             catalog = [{"type": kind, "endpoints": [{"interface": "public", "url": url}]} for kind, url in urls.items()]
@@ -54,7 +54,7 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         url = urlsplit(self.path)
         status = self.server.failing.get(url.path, 200)
-        body = self.server.answer(url.path.rstrip("/"), dict(parse_qsl(url.query))) if status == 200 else {"error": {"message": TOKEN}}
+        body = self.server.respond(url.path.rstrip("/"), dict(parse_qsl(url.query))) if status == 200 else {"error": {"message": TOKEN}}
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.send_header("X-Subject-Token", TOKEN)

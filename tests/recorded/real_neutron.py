@@ -95,13 +95,13 @@ def write_record(listings: Cloud, path: Path, snapshot: list[Output] | None = No
     record = Record.create(path, {"kind": "troubleshoot", "hosts": {name: {"groups": groups[name]} for name in groups}})
     for host in hosts:
         outputs = _host_outputs(listings, host["id"])
-        record.write_answer(host["name"], groups[host["name"]], 1, "complete", "", outputs, generation=generation)
+        record.write_host_output(host["name"], groups[host["name"]], 1, "complete", "", outputs, generation=generation)
     topology = snapshot or recorded_cloud.outputs_of(listings.midonet)
-    record.write_answer("api1", ["api"], 1, "complete", "", topology, generation=generation)
+    record.write_host_output("api1", ["api"], 1, "complete", "", topology, generation=generation)
     if not listings.neutron:
         return record
     lists = Output("topology.neutron", 2, exit_code=0, stdout=f"{neutron_lists(listings.neutron)}### changing\n")
-    record.write_answer("api1", ["api"], 2, "complete", "", Pseudonymiser(b"key").scrub_all([lists], recorded_cloud.COMMANDS, 30))
+    record.write_host_output("api1", ["api"], 2, "complete", "", Pseudonymiser(b"key").scrub_all([lists], recorded_cloud.COMMANDS, 30))
     return record
 
 

@@ -84,7 +84,7 @@ class Server(socketserver.ThreadingTCPServer):
         parent, _slash, name = path.rpartition("/")
         self._children[parent].remove(name)
 
-    def answer(self, operation: int, path: str) -> tuple[int, bytes]:
+    def respond(self, operation: int, path: str) -> tuple[int, bytes]:
         """The error code and the body."""
         error = self.before(path)
         if operation == SYNC:
@@ -126,7 +126,7 @@ class _Session(socketserver.StreamRequestHandler):
             return False
         path = request[12:-1].decode()
         self.server.requests.append((operation, path, request[-1] == 1))
-        error, body = self.server.answer(operation, path)
+        error, body = self.server.respond(operation, path)
         self.wfile.write(_sized(struct.pack(">iqi", number, self.server.zxid, error) + body))
         return True
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from collected_hosts import Answered, fleet_views
+from collected_hosts import CollectedHost, fleet_views
 from simulator import healthy
 
 BONDS = Path(__file__).parent / "kernel-6.1" / "bond"
@@ -58,13 +58,13 @@ def facts_with_bond(status: str) -> facts.HostFacts:
         elif output.item == "underlay.system":
             text = re.sub(r"(?m)^[\d.]+ [\d.]+$", "3600.00 3000.00", text)
         evidence[key] = replace(output, stdout=text)
-    return Answered(evidence, healthy.host("c1"))
+    return CollectedHost(evidence, healthy.host("c1"))
 
 
 @pytest.mark.parametrize("name", EXPECTED)
 def test_a_real_bond(name: str) -> None:
     hosts = [facts_with_bond((BONDS / f"{name}.txt").read_text())]
-    findings = checks.evaluate(BOND_CHECKS, hosts, fleet_views([*hosts, Answered(healthy.evidence("a1"), healthy.host("a1"))]))
+    findings = checks.evaluate(BOND_CHECKS, hosts, fleet_views([*hosts, CollectedHost(healthy.evidence("a1"), healthy.host("a1"))]))
     assert {finding.check: finding.status for finding in findings if finding.status not in ("pass", "skipped")} == EXPECTED[name]
 
 

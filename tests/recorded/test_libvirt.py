@@ -307,9 +307,9 @@ def test_a_trace_names_the_guest_at_either_end(guest, kind, words, fleet, tmp_pa
     record = record_of(fleet, tmp_path)
     topology = LoadedFacts(record).indexed().topology
     ends = [(resolve_endpoint(topology, host.vms[0].port), host.name) for host in hosts]
-    asked = {host.name: facts_of(record, host.name) for host in hosts}
+    collected = {host.name: facts_of(record, host.name) for host in hosts}
     for pair in (ends, ends[::-1]):
-        result = render_result(diagnose.diagnose_trace(topology, asked, *pair))
+        result = render_result(diagnose.diagnose_trace(topology, collected, *pair))
         assert (result["kind"], result["hosts"]) == (kind, [hosts[0].name])
         assert words in result["answer"]
         assert ("was not checked" in result["answer"]) == (guest == "stopped")

@@ -137,13 +137,13 @@ def _digest_of_case(case: dict[str, Any]) -> str:
 
 
 def _write_case_of_check(case: dict[str, Any], target: Path) -> None:
-    answers = {name: (healthy.evidence(name), healthy.host(name)) for name in healthy.NAMES} | check_cases.changed_answers(case)
-    hosts = {name: {"groups": host["groups"], "address": host["address"]} for name, (_evidence, host) in answers.items()}
+    by_host = {name: (healthy.evidence(name), healthy.host(name)) for name in healthy.NAMES} | check_cases.changed_outputs(case)
+    hosts = {name: {"groups": host["groups"], "address": host["address"]} for name, (_evidence, host) in by_host.items()}
     record = Record.create(target, {"kind": "troubleshoot", "started": "2026-11-22T03:14:07+00:00", "hosts": hosts})
-    for name, (evidence, host) in answers.items():
+    for name, (evidence, host) in by_host.items():
         for number in sorted({output.round for output in evidence.values()} | {1}):
             outputs = [output for output in evidence.values() if output.round == number]
-            record.write_answer(name, host["groups"], number, host["state"], host["reason"], outputs, host["clock"])
+            record.write_host_output(name, host["groups"], number, host["state"], host["reason"], outputs, host["clock"])
 
 
 def main(directory: str, *kinds: str) -> None:

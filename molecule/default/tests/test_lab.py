@@ -71,9 +71,9 @@ def python(one, program):
 def within(seconds, probe):
     """Ask until the answer is true or the time is over. Returns the last answer."""
     end = time.monotonic() + seconds
-    while not (answer := probe()) and time.monotonic() < end:
+    while not (result := probe()) and time.monotonic() < end:
         time.sleep(1)
-    return answer
+    return result
 
 
 @named("all")
@@ -100,8 +100,8 @@ def test_zookeeper_serves_and_agrees(one):
 
 
 def test_zookeeper_has_one_leader():
-    ask = "from kazoo.client import KazooClient; c = KazooClient('127.0.0.1:2181'); c.start(); print(c.command(b'srvr'))"
-    modes = [next(line.split()[1] for line in python(one, ask).splitlines() if line.startswith("Mode:")) for one in hosts("zookeeper")]
+    program = "from kazoo.client import KazooClient; c = KazooClient('127.0.0.1:2181'); c.start(); print(c.command(b'srvr'))"
+    modes = [next(line.split()[1] for line in python(one, program).splitlines() if line.startswith("Mode:")) for one in hosts("zookeeper")]
     ensemble = ["follower"] * (len(modes) - 1) + ["leader"]
     assert sorted(modes) == (ensemble if len(modes) > 1 else ["standalone"])
 

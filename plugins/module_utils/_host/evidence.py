@@ -36,7 +36,7 @@ COMMAND_NOT_FOUND = 127
 # The states of a command that ran to its end.
 FINISHED = ("ok", "failed")
 # The states of a host that returned nothing.
-NO_ANSWER = ("not_reached", "failed")
+NOT_COLLECTED = ("not_reached", "failed")
 
 _UNFINISHED = {
     "timeout": "timed out",
@@ -117,8 +117,8 @@ class Evidence:
 
     def require_command(self, command_id: str) -> None:
         """Raise NotApplicable if the host answered but was not asked for this, as in a record that is older than the command."""
-        answered = self.host.get("state") not in NO_ANSWER
-        if answered and not self.was_collected(command_id):
+        responded = self.host.get("state") not in NOT_COLLECTED
+        if responded and not self.was_collected(command_id):
             raise NotApplicable(not_collected(command_id))
 
     def stdout(self, command_id: str, round_number: int = 1) -> str:
@@ -243,7 +243,7 @@ class Evidence:
         """Like read(), but notes a gap and returns None instead of raising. Use it for commands that a subsystem can do without."""
         return self.optional(lambda: self.read(command_id, parse, round_number, accept, empty_is_known))
 
-    def read_if_answered(self, command_id: str, parse: Parser[T]) -> T | None:
+    def read_if_present(self, command_id: str, parse: Parser[T]) -> T | None:
         """Like read_optional(), but it is no gap if the command was not run or printed nothing."""
         if not self.was_collected(command_id) or not self.stdout(command_id).strip():
             return None

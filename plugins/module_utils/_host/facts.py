@@ -143,12 +143,12 @@ def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
     return build_each([(outputs, host)])[0]
 
 
-def build_each(answers: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostFacts]:
+def build_each(hosts: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostFacts]:
     """Like build() for several hosts. Going subsystem by subsystem keeps the CPU's caches warm, which saves a fifth of the time."""
-    answers = [(outputs, _with_actual_groups(outputs, host)) for outputs, host in answers]
-    all_facts: list[dict[str, Any]] = [{"about": {}} for _answer in answers]
+    hosts = [(outputs, _with_actual_groups(outputs, host)) for outputs, host in hosts]
+    all_facts: list[dict[str, Any]] = [{"about": {}} for _host in hosts]
     for name in SUBSYSTEMS:
-        for (outputs, host), facts in zip(answers, all_facts):
+        for (outputs, host), facts in zip(hosts, all_facts):
             visible_outputs = {} if name in host.get("skip", ()) else outputs
             facts[name], facts["about"][name] = build_subsystem(name, visible_outputs, host)
     return cast("list[HostFacts]", all_facts)
@@ -174,7 +174,7 @@ def build_subsystem(name: str, outputs: Outputs, host: Mapping[str, Any]) -> tup
     except NotApplicable as reason:
         return None, _about(evidence, "not_applicable", str(reason))
     except Missing as reason:
-        return None, _about(evidence, "unknown", _why_no_answer(host) or str(reason))
+        return None, _about(evidence, "unknown", _collection_failure(host) or str(reason))
     except Exception as crash:  # our bug: don't blame the host or lose the other subsystems
         return None, _about(evidence, "unknown", "internal error", _describe_crash(crash))
     if evidence.gaps or evidence.unread:
@@ -205,7 +205,7 @@ def _shared_about(
     return About(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unread, crash=crash)
 
 
-def _why_no_answer(host: Mapping[str, Any]) -> str:
+def _collection_failure(host: Mapping[str, Any]) -> str:
     """Why the host returned no data; empty if it answered."""
     if host.get("state") == "not_reached":
         return with_detail("the host was not reached", host.get("reason"))

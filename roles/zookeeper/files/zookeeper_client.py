@@ -103,18 +103,18 @@ class ZooKeeper(object):
         waiting = collections.deque(paths)
         sent = collections.deque()
         while waiting or sent:
-            asked_at = time.time()
-            if asked_at > self.deadline:
+            sent_at = time.time()
+            if sent_at > self.deadline:
                 raise ValueError("the time was up")
             if waiting and len(sent) <= WINDOW // 2:
                 batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent)))]
-                self.connection.settimeout(max(TIMEOUT_S, min(LONGEST_WAIT_S, PATIENCE * (self.deadline - asked_at))))
+                self.connection.settimeout(max(TIMEOUT_S, min(LONGEST_WAIT_S, PATIENCE * (self.deadline - sent_at))))
                 self.connection.sendall(b"".join(request(operation, path) for path in batch))
                 sent.extend(batch)
             reply = self.receive()
             path = sent.popleft()
             self.zxid, error = struct.unpack_from(">qi", reply, 4)
-            waited_s = time.time() - asked_at
+            waited_s = time.time() - sent_at
             # The agents need a slow server more than we do.
             if waited_s > SLOW_S or error == THROTTLED:
                 time.sleep(min(1, max(SLOW_S, waited_s)))

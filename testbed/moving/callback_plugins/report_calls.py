@@ -17,7 +17,7 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output, Params
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import Answer
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import CollectorOutput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import NotReached, Transport
 
 _run_on_host = Transport.run
@@ -35,8 +35,8 @@ class CallbackModule(CallbackBase):
 
 def _run(
     transport: Transport, commands: Sequence[Command], params: Params | None, deadline_s: float, round_number: int = 1, token_key: str = ""
-) -> Answer:
-    answer = Answer(complete=True, host_epoch_s=time.time())
+) -> CollectorOutput:
+    collected = CollectorOutput(complete=True, host_epoch_s=time.time())
     reply = _report(str(transport._task_vars["inventory_hostname"]), round_number, commands)
     if reply is None:
         return _run_on_host(transport, commands, params, deadline_s, round_number, token_key)
@@ -44,9 +44,9 @@ def _run(
         raise NotReached(reply["not_reached"])
     real = [command for command in commands if command.id in reply["to_run"]]
     if real:
-        answer = _run_on_host(transport, real, params, deadline_s, round_number, token_key)
+        collected = _run_on_host(transport, real, params, deadline_s, round_number, token_key)
     generated = [Output(**fields) for fields in reply["outputs"]]
-    return replace(answer, outputs=[*generated, *answer.outputs], generation="v5", clock=_TRUE_CLOCK)
+    return replace(collected, outputs=[*generated, *collected.outputs], generation="v5", clock=_TRUE_CLOCK)
 
 
 def _report(host: str, round_number: int, commands: Sequence[Command]) -> Any:

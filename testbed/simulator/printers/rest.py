@@ -36,7 +36,7 @@ class Client:
     def get(self, path: str, *types: str, lean: bool = False) -> list[dict[str, object]]:
         """The list at a path in the first of these types that the API serves."""
         for accept in (*(f"application/vnd.org.midonet.{one}+json" for one in types), "*/*"):
-            status, media, body = self.api.answer(path, accept)
+            status, media, body = self.api.respond(path, accept)
             if status != 406:
                 break
         self.text += _kept(path, status, media, body, lean)

@@ -151,9 +151,9 @@ _NO_NODE = -101
 
 def tree(server: ZooKeeper, mode: str, generation: Generation) -> Said:
     """The answers of ZooKeeper's protocol to four questions for children, in hexadecimal as od prints it."""
-    asked = f"asked {' '.join(_PATHS)}\n"
+    header = f"asked {' '.join(_PATHS)}\n"
     if not server.running or not mode:
-        return asked, REFUSED[1] if not server.running else "", 0
+        return header, REFUSED[1] if not server.running else "", 0
     top = ["v1"] if generation == "legacy" else ["zoom", "state", "dump"]
     inner = ["hosts", "tunnelzones", "routers", "bridges", "ports", "chains"] if generation == "legacy" else ["0"]
     children = {"/": ["zookeeper", "midonet"], "/midonet": top, "/midonet/v1" if generation == "legacy" else "/midonet/zoom": inner}
@@ -168,7 +168,7 @@ def tree(server: ZooKeeper, mode: str, generation: Generation) -> Said:
         body = b"" if not path or found is None else len(found).to_bytes(4, "big") + b"".join(_buffer(name.encode()) for name in found)
         data += _buffer(head + body)
     rows = (data[at : at + 16].hex(" ") for at in range(0, len(data), 16))
-    return asked + "".join(f" {row}\n" for row in rows), "", 0
+    return header + "".join(f" {row}\n" for row in rows), "", 0
 
 
 def _buffer(data: bytes) -> bytes:
@@ -235,8 +235,8 @@ def nodetool_details(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) ->
         ("CompactionExecutor", 212),
         ("FlushWriter", 40),
     )
-    up = ", ".join(one.address for one, answers in ring if answers)
-    away = ", ".join(one.address for one, answers in ring if not answers)
+    up = ", ".join(one.address for one, is_up in ring if is_up)
+    away = ", ".join(one.address for one, is_up in ring if not is_up)
     return (
         f"### info\nToken            : (invoke with -T/--tokens to see all 256 tokens)\nID               : {node.host_id}\nGossip active    : true\n"
         f"Thrift active    : true\nNative Transport active: {'true' if node.native else 'false'}\nLoad             : {node.load}\n"

@@ -148,10 +148,10 @@ class Controller:
     directory: Path
     port: int
 
-    def ask(self, question: Question, **environment: str) -> dict:
-        return self.ask_each({"target": question}, **environment)["target"]
+    def collect(self, question: Question, **environment: str) -> dict:
+        return self.collect_each({"target": question}, **environment)["target"]
 
-    def ask_each(self, questions: Mapping[str, Question], *options: str, **environment: str) -> dict[str, dict]:
+    def collect_each(self, questions: Mapping[str, Question], *options: str, **environment: str) -> dict[str, dict]:
         """Ask one after the other in a single run, each with a host of its own. "screen" and "seconds" are those of the whole run."""
         work = Path(tempfile.mkdtemp(dir=self.directory))
         (work / "actions").mkdir()
@@ -229,29 +229,29 @@ WAYS = {
 
 
 @pytest.fixture(scope="module", params=["True", "False"], ids=["pipelining", "no-pipelining"])
-def answers_by_way(request, controller):
+def outputs_by_way(request, controller):
     has_paramiko = controller.has_paramiko()
     questions = {way: Question(host_vars, task) for way, (host_vars, task, _user) in WAYS.items() if has_paramiko or "paramiko" not in way}
     verbosity = ["-vvvvv"] if request.param == "True" else []
-    return controller.ask_each(questions, *verbosity, ANSIBLE_PIPELINING=request.param)
+    return controller.collect_each(questions, *verbosity, ANSIBLE_PIPELINING=request.param)
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_way(answers_by_way, way):
-    if way not in answers_by_way:
+def test_way(outputs_by_way, way):
+    if way not in outputs_by_way:
         pytest.skip("this ansible-core has no paramiko connection, or paramiko is not installed")
-    answer = answers_by_way[way]
+    collected = outputs_by_way[way]
     _host_vars, _task, user = WAYS[way]
-    assert answer.get("complete"), {key: value for key, value in answer.items() if key != "screen"} | {"screen": answer["screen"][-1500:]}
-    outputs = answer["outputs"]
+    assert collected.get("complete"), {key: value for key, value in collected.items() if key != "screen"} | {"screen": collected["screen"][-1500:]}
+    outputs = collected["outputs"]
     assert outputs["who"][:4] == ["ok", 0, f"{user}\n", "CANARY-42\n"]
     assert outputs["bytes"][:3] == ["failed", 3, "a\r\n\udcff\x01\t b\n"]
     assert outputs["big"][2].count("CANARY-42\n") == 5000
     assert outputs["slow"][2] == "slow\n"
     assert outputs["pad"][2] == outputs["pad2"][2] == "padded\n"
     assert outputs["environment"][2] == "very vanilla\n"
-    assert abs(answer["clock"]["skew_s"]) <= answer["clock"]["skew_error_s"]
-    assert "CANARY-42" not in answer["screen"]
+    assert abs(collected["clock"]["skew_s"]) <= collected["clock"]["skew_error_s"]
+    assert "CANARY-42" not in collected["screen"]
 
 
 OBSTACLES = {
@@ -266,38 +266,38 @@ OBSTACLES = {
 
 
 @pytest.fixture(scope="module", params=[[], ["-vvvv"]], ids=["quiet", "verbose"])
-def answers_by_obstacle(request, controller):
+def outputs_by_obstacle(request, controller):
     questions = {name: Question(host_vars, BECOME) for name, (host_vars, _error, _reason) in OBSTACLES.items()}
-    return controller.ask_each(questions, *request.param)
+    return controller.collect_each(questions, *request.param)
 
 
 @pytest.mark.parametrize("obstacle", OBSTACLES)
-def test_what_cannot_be_done_is_said_in_one_line(answers_by_obstacle, obstacle):
-    answer = answers_by_obstacle[obstacle]
+def test_what_cannot_be_done_is_said_in_one_line(outputs_by_obstacle, obstacle):
+    collected = outputs_by_obstacle[obstacle]
     _host_vars, error, reason = OBSTACLES[obstacle]
-    assert (answer.get("error"), reason in answer["reason"]) == (error, True), answer["reason"]
-    assert "\n" not in answer["reason"] and PASSWORD not in answer["reason"]
+    assert (collected.get("error"), reason in collected["reason"]) == (error, True), collected["reason"]
+    assert "\n" not in collected["reason"] and PASSWORD not in collected["reason"]
 
 
 def test_a_host_that_accepts_and_never_answers(controller):
     with socket.socket() as silent:
         silent.bind(("127.0.0.1", 0))
         silent.listen()
-        answer = controller.ask(Question({"ansible_port": silent.getsockname()[1]}, deadline=2), ANSIBLE_TIMEOUT="60")
-    assert answer["error"] == "HostSlow" and "no answer within 7 s" in answer["reason"]
-    assert answer["seconds"] < 40  # well before the timeout of SSH, however long Ansible takes to start
+        collected = controller.collect(Question({"ansible_port": silent.getsockname()[1]}, deadline=2), ANSIBLE_TIMEOUT="60")
+    assert collected["error"] == "HostSlow" and "no answer within 7 s" in collected["reason"]
+    assert collected["seconds"] < 40  # well before the timeout of SSH, however long Ansible takes to start
 
 
 def test_commands_that_hang_keep_to_the_deadline(controller):
     commands = {"first": "echo first", "hang": "trap '' TERM; sleep 77", "slow": "sleep 78", "never": "echo never"}
-    answer = controller.ask(Question(task=BECOME, commands=commands, deadline=4))
-    states = {name: output[0] for name, output in answer["outputs"].items()}
+    collected = controller.collect(Question(task=BECOME, commands=commands, deadline=4))
+    states = {name: output[0] for name, output in collected["outputs"].items()}
     assert states == {"first": "ok", "hang": "timeout", "slow": "timeout", "never": "not_run"}
-    assert answer["complete"]
+    assert collected["complete"]
 
 
 def test_delegation(controller):
-    assert controller.ask(Question(task={"delegate_to": "other"}))["outputs"]["who"][2] == "root\n"
+    assert controller.collect(Question(task={"delegate_to": "other"}))["outputs"]["who"][2] == "root\n"
 
 
 def test_a_login_shell_that_talks(controller):
@@ -305,7 +305,7 @@ def test_a_login_shell_that_talks(controller):
     before = profile.read_bytes() if profile.exists() else b""
     try:
         profile.write_text("echo 'Welcome! you have mail'; printf 'no newline'; echo complaint >&2; export LC_ALL=ja_JP.UTF-8\n")
-        answer = controller.ask(Question(task={"environment": {"FLAVOUR": "x"}}))
+        collected = controller.collect(Question(task={"environment": {"FLAVOUR": "x"}}))
     finally:
         profile.write_bytes(before)
-    assert answer["complete"] and answer["outputs"]["who"][2] == f"{FREE}\n"
+    assert collected["complete"] and collected["outputs"]["who"][2] == f"{FREE}\n"

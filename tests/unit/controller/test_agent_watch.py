@@ -85,7 +85,7 @@ def test_who_is_watched(edits, is_watched, tmp_path):
 def test_a_watch_ends_with_the_first_result_or_at_its_limit(edits, seconds, tmp_path, monkeypatch):
     record = record_with(tmp_path, edits, name=HUNG)
     slept: list[float] = []
-    monkeypatch.setattr(record, "answered_at", lambda _host: 0)
+    monkeypatch.setattr(record, "collected_at", lambda _host: 0)
     monkeypatch.setattr(collect, "time", SimpleNamespace(time=lambda: sum(slept), sleep=slept.append))
     action = SimpleNamespace(_record=record, _run_round=lambda *_given: {"answered": 1})
     host = Mock(options=Mock(replay=""))

@@ -26,7 +26,7 @@ def collect(source: Record, record: Record, round_number: int) -> None:
         outputs = [output for output in source.outputs(entry.name).values() if min(output.round, 2) == round_number]
         hashed = [replace(output, stdout=output.stdout.replace("REDACTED(1)", "REDACTED(len=8,sha8=0123abcd)")) for output in outputs]
         worker = Record.for_writing(record.path)
-        worker.write_answer(entry.name, entry.groups, round_number, entry.state, entry.reason, hashed, entry.clock, entry.generation)
+        worker.write_host_output(entry.name, entry.groups, round_number, entry.state, entry.reason, hashed, entry.clock, entry.generation)
 
 
 def after_round_1(name: str, directory: Path) -> tuple[Record, Record]:
@@ -73,7 +73,7 @@ def test_replaced_output_outdates_facts_topology_and_names(tmp_path: Path) -> No
     _source, record = after_round_1("demo-broken", tmp_path)
     assert topology_of(record).ports and topology_of(record).directory.servers
     for host in record.hosts():
-        Record.for_writing(record.path).forget_answer(host)
+        Record.for_writing(record.path).forget_host_output(host)
     assert LoadedFacts(record).of_hosts == uncached_facts(record)
     assert not topology_of(record).ports and not topology_of(record).directory.servers
 
@@ -81,7 +81,7 @@ def test_replaced_output_outdates_facts_topology_and_names(tmp_path: Path) -> No
 def test_the_reason_for_a_missing_topology_stays_current(tmp_path: Path) -> None:
     record = Record.create(tmp_path, {"hosts": {"api1": {"groups": ["api"]}}})
     assert "not reached" in topology_of(record).origin.reason
-    record.write_answer("api1", ["api"], 1, "complete", "", [])
+    record.write_host_output("api1", ["api"], 1, "complete", "", [])
     assert "not reached" not in topology_of(record).origin.reason
     record.add_evidence("api1", [Output("api.http", exit_code=0)])
     assert "does not answer" in topology_of(record).origin.reason
@@ -91,7 +91,7 @@ def test_rules_are_loaded_again_only_after_a_change(tmp_path: Path) -> None:
     record = Record.create(tmp_path, {"hosts": {"api1": {"groups": ["api"]}}})
     rules = Rules.of(record)
     assert Rules.of(record) is rules
-    record.write_answer("api1", ["api"], 1, "complete", "", [])
+    record.write_host_output("api1", ["api"], 1, "complete", "", [])
     assert Rules.of(record).findings_key != rules.findings_key
     record.assume({"maintenance": ["api1"]})
     assert Rules.of(record).is_in_maintenance("api1")

@@ -13,7 +13,7 @@ import pytest
 import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import neutron
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer, redact
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput, redact
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory import login, nova
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
@@ -54,7 +54,7 @@ def test_the_states_of_real_servers_are_kept_without_secrets(cloud, tmp_path):
     cloud.servers[1]["fault"] = {"message": "cannot reach mysql://nova:invented-secret@db/nova", "details": "a traceback"}
     cloud.failing["/v2.1/servers/deleted"] = 404
     record = Record.create(tmp_path / "record", {})
-    nova_lookup.ask_for_states(record, ["deleted", *(server["id"] for server in cloud.servers)], "", pytest.fail)
+    nova_lookup.fetch_vm_states(record, ["deleted", *(server["id"] for server in cloud.servers)], "", pytest.fail)
     states = record.run.lookup.states.values()
     assert [(state.status, state.host) for state in states] == [("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", "")]
     kept = (record.path / "manifest.json").read_text()
@@ -87,8 +87,8 @@ def test_a_login_that_never_ends_is_given_up(monkeypatch):
 def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, words):
     cloud.ports, cloud.failing = [port], {failing: 500}
     output = neutron.list_on_controller(next(command for command in loaders.commands() if command.id == "topology.neutron"))
-    answer = HostAnswer("complete", outputs=(output,))
-    [redacted] = redact(answer, loaders.commands(), HostOptions(host_deadline=600)).outputs
+    collected = HostOutput("complete", outputs=(output,))
+    [redacted] = redact(collected, loaders.commands(), HostOptions(host_deadline=600)).outputs
     assert words in (redacted.stdout or redacted.stderr)
     assert TOKEN not in repr(output)
     snapshot = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
@@ -111,5 +111,5 @@ def test_only_an_operator_plans_maintenance_in_nova(cloud, tmp_path, reason, gro
     cloud.servers = [{"status": status, "OS-EXT-SRV-ATTR:host": "compute1"}]
     host = "compute1.example.org"
     record = Record.create(tmp_path / "record", {"hosts": {host: {"groups": groups}, "gw1": {"groups": ["compute"]}}})
-    nova_lookup.ask_for_maintenance(record, "", pytest.fail)
+    nova_lookup.fetch_maintenance_state(record, "", pytest.fail)
     assert record.manifest["nova"] == {"disabled": [host] * disabled, "idle": [host] * idle}

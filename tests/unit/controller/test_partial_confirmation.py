@@ -49,10 +49,10 @@ def run_round(record: Record, confirmation: Confirmation, world: simulate.World,
     hosts = {host: record.planned(host) for host in (*plan.hosts, reader)}
     round_record = Record.create(record.path / "looks" / str(confirmation.rounds_done + 1), {"hosts": hosts})
     text = nsdb.snapshot(nsdb.tree(topology.api(world).things), names=plan.part)[0]
-    round_record.write_answer(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
-    for host, (outputs, _of_round_2) in write.answers(world, tries_nsdb=False):
+    round_record.write_host_output(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
+    for host, (outputs, _of_round_2) in write.host_outputs(world, tries_nsdb=False):
         if host in plan.hosts:
-            round_record.write_answer(host, hosts[host].groups, 1, "complete", "", outputs)
+            round_record.write_host_output(host, hosts[host].groups, 1, "complete", "", outputs)
     apply_new_rounds(confirmation, LoadedFacts(record), Rules.of(record))
 
 

@@ -48,10 +48,10 @@ def make(path: Path, **manifest) -> Record:
     record = Record.create(path, {"kind": "troubleshoot", **started, "hosts": hosts, **manifest})
     for name, groups in HOSTS.items():
         if name == "compute3":
-            record.write_answer(name, groups, 1, "not_reached", "ssh: timed out", [])
+            record.write_host_output(name, groups, 1, "not_reached", "ssh: timed out", [])
         else:
             df = FULL if name == "zk1" else HEALTHY
-            record.write_answer(name, groups, 1, "complete", "", [Output("underlay.filesystems", exit_code=0, stdout=df)])
+            record.write_host_output(name, groups, 1, "complete", "", [Output("underlay.filesystems", exit_code=0, stdout=df)])
     return record
 
 

@@ -87,7 +87,7 @@ def test_a_cause_is_shown_once_and_before_the_intents(fault, tmp_path, screen):
 
 def test_a_waived_host_is_not_shown(tmp_path, screen):
     record = generated(tmp_path, "C14")
-    (dead,) = filter(record.failed_to_answer, record.hosts())
+    (dead,) = filter(record.failed_to_respond, record.hosts())
     record.update_manifest({"waivers": [{"host": dead, "check": "*", "reason": "in repair", "until": "2999-01-01"}]})
     run_live(record, screen)
     assert screen == [VERIFYING]

@@ -88,8 +88,8 @@ def test_a_skipped_command_makes_an_analysis_of_all_layers_incomplete(tmp_path: 
     record = Record.open(RECORDS["demo-healthy"].unpack(tmp_path))
     assert pipeline.diagnose(record)["verdict"]["outcome"] == "healthy"
     host = record.host(record.hosts()[0])
-    record.write_answer(host.name, host.groups, 1, "complete", "", [], skipped=["underlay.ipsec"])
-    record.write_answer(host.name, host.groups, 2, "complete", "", [])
+    record.write_host_output(host.name, host.groups, 1, "complete", "", [], skipped=["underlay.ipsec"])
+    record.write_host_output(host.name, host.groups, 2, "complete", "", [])
     anonymised, _aliases = merge.anonymised(record, tmp_path / "copy")
     for analysed in (record, anonymised):
         assert pipeline.diagnose(analysed)["verdict"]["outcome"] == "incomplete"

@@ -53,13 +53,13 @@ class State:
         return [[prefix, self.fleet.hosts["rtr1"].address("uplink")] for prefix in self.fleet.upstream["advertise"]]
 
 
-def answers(generation: Generation, from_nsdb: bool) -> dict[str, str]:
+def api_host_outputs(generation: Generation, from_nsdb: bool) -> dict[str, str]:
     """An API host's output for this generation, by command."""
     api = Api(generation, things.of(load("demo", generation).topology(), State(generation)))
-    asked = {"api.http": servers.api_http(True, generation)[0]}
+    collected = {"api.http": servers.api_http(True, generation)[0]}
     if from_nsdb:
-        return asked | {"topology.rest": rest.brief_lists(api), "topology.nsdb": nsdb.snapshot(nsdb.tree(api.things, generation))[0]}
-    return asked | {
+        return collected | {"topology.rest": rest.brief_lists(api), "topology.nsdb": nsdb.snapshot(nsdb.tree(api.things, generation))[0]}
+    return collected | {
         "topology.rest": rest.lists(api),
         "topology.host_bindings": rest.host_bindings(api),
         "topology.subnets": rest.subnets(api),
@@ -81,12 +81,12 @@ def test_the_healthy_fleet_stays_healthy(generation: Generation, from_nsdb: bool
     record = Record.for_writing(path)
     host, outputs = record.host("api1"), record.outputs("api1")
     del outputs["topology.nsdb", 1]
-    for item, text in answers(generation, from_nsdb).items():
+    for item, text in api_host_outputs(generation, from_nsdb).items():
         outputs[item, 1] = replace(outputs.get((item, 1), outputs["topology.rest", 1]), item=item, stdout=text)
     for file in path.glob("hosts/api1/*.evidence"):
         file.unlink()
     for number in host.rounds:
-        record.write_answer("api1", host.groups, number, "complete", "", [one for one in outputs.values() if one.round == number])
+        record.write_host_output("api1", host.groups, number, "complete", "", [one for one in outputs.values() if one.round == number])
     told = pipeline.diagnose(Record.open(path))
     assert [cause["title"] for cause in told["causes"]] == []
     assert [one["check"] for one in told["warnings"]] == []

@@ -323,8 +323,8 @@ def test_every_step_of_an_undo_is_taken(fault: fault_file.Fault, monkeypatch: py
 
 
 def test_the_health_of_the_lab_can_be_read_and_names_items_that_exist() -> None:
-    asked = {one["item"] for one in yaml.safe_load(observe.HEALTH.read_text()) if "item" in one}
-    assert asked and asked <= set(fault_file.items())
+    collected = {one["item"] for one in yaml.safe_load(observe.HEALTH.read_text()) if "item" in one}
+    assert collected and collected <= set(fault_file.items())
 
 
 class Tried:

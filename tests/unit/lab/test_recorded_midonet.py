@@ -101,7 +101,7 @@ def test_rest_answers(generation: str, file: Path) -> None:
     accept = "*/*"
     if VERSION.search(file.name):
         accept = kind if status == 200 else "application/vnd.org.midonet.collection.Port-v3+json"
-    said, media, text = api(generation).answer("/".join(place(file)), accept)
+    said, media, text = api(generation).respond("/".join(place(file)), accept)
     assert (said, media) == (status, kind)
     assert objects(text) == objects(body)
 
@@ -115,7 +115,7 @@ VENDOR = "application/vnd.org.midonet."
 
 def test_5_x_takes_one_media_type_or_any() -> None:
     def status(path: str, accept: str) -> tuple[int, str, bool]:
-        said, media, text = api("v5").answer(path, accept)
+        said, media, text = api("v5").respond(path, accept)
         return said, media, text != ""
 
     assert status("ports", f"{VENDOR}collection.Port-v3+json") == (200, f"{VENDOR}collection.Port-v3+json", True)
@@ -129,7 +129,7 @@ def test_5_x_takes_one_media_type_or_any() -> None:
 
 def test_2015_06_negotiates() -> None:
     def media(path: str, accept: str) -> tuple[int, str]:
-        return api("legacy").answer(path, accept)[:2]
+        return api("legacy").respond(path, accept)[:2]
 
     second = f"{VENDOR}collection.Port-v2+json"
     assert media("ports", f"{VENDOR}collection.Port-v3+json, {second}, */*;q=0.1") == (200, second)
@@ -171,16 +171,16 @@ def test_rest_login(generation: str, name: str) -> None:
 
 
 def fetch(generation: str) -> Any:
-    def ask(path: str) -> Any:
+    def get(path: str) -> Any:
         # The tool asks for the newest form that it knows.
         versions = [f"{VENDOR}{many}Port-v2+json" for many in ("collection.", "")] if generation == "legacy" else []
         for accept in [*versions, "*/*"]:
-            status, _media, text = api(generation).answer(path, accept)
+            status, _media, text = api(generation).respond(path, accept)
             if status == 200:
                 return json.loads(text)
         return None
 
-    return ask
+    return get
 
 
 COMMANDS = [(generation, file) for generation, directory in RECORDED.items() for file in sorted((directory / "cli").glob("*.cmd"))]
@@ -196,8 +196,8 @@ def test_midonet_cli(generation: str, file: Path) -> None:
     command = file.read_text().strip()
     wanted = file.with_suffix(".txt").read_text()
     if file.stem == "stdin":
-        answers = (midonet_cli.lines(one, generation, fetch(generation)) for one in command.splitlines())
-        told = "".join(midonet_cli.session(answers))
+        responses = (midonet_cli.lines(one, generation, fetch(generation)) for one in command.splitlines())
+        told = "".join(midonet_cli.session(responses))
         assert [rows(part) for part in told.split("midonet> ")] == [rows(part) for part in wanted.split("midonet> ")]
         return
     found = list(midonet_cli.lines(command, generation, fetch(generation), ascii_only=file.stem.endswith("ascii")))

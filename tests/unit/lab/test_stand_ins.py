@@ -57,19 +57,19 @@ def fetch_old(path: str) -> Any:
     return [{name: value for name, value in one.items() if name not in NEWER} for one in body] if isinstance(body, list) else body
 
 
-def answered(command: str, generation: str) -> str:
+def cli_output(command: str, generation: str) -> str:
     """The tool's output, including a final error."""
     return "".join(f"{line}\n" for line, _failed in midonet_cli.lines(command, generation, fetch if generation == "v5" else fetch_old))
 
 
 @pytest.mark.parametrize("path", COMMANDS, ids=lambda path: path.stem)
 def test_midonet_cli(path: Path) -> None:
-    assert answered(path.read_text(), "v5") == path.with_suffix(".txt").read_text()
+    assert cli_output(path.read_text(), "v5") == path.with_suffix(".txt").read_text()
 
 
 @pytest.mark.parametrize("path", sorted((CLI / "cli-2015.06").glob("*.txt")), ids=lambda path: path.stem)
 def test_midonet_cli_of_2015(path: Path) -> None:
-    assert answered((CLI / f"{path.stem}.cmd").read_text(), "legacy") == path.read_text()
+    assert cli_output((CLI / f"{path.stem}.cmd").read_text(), "legacy") == path.read_text()
 
 
 # ---- the others
@@ -121,13 +121,13 @@ def served(topology: dict[str, Any]) -> Any:
     """A function from a path to the body that the lab's API has there, ports as the command line asks for them."""
     api = rest.Api(topology["generation"], things.of(topology, State()))
 
-    def ask(path: str) -> Any:
+    def get(path: str) -> Any:
         many = "" if path.startswith("ports/") else "collection."
         ports = f"application/vnd.org.midonet.{many}Port-v2+json" if topology["generation"] == "legacy" else "*/*"
-        status, _media, text = api.answer(path, f"{ports}, */*;q=0.1" if topology["generation"] == "legacy" else ports)
+        status, _media, text = api.respond(path, f"{ports}, */*;q=0.1" if topology["generation"] == "legacy" else ports)
         return json.loads(text) if status == 200 else None
 
-    return ask
+    return get
 
 
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
@@ -135,17 +135,17 @@ def test_the_command_line_reads_what_the_api_serves(generation: str) -> None:
     fleet = load("default", generation)
     fetch = served(fleet.topology())
 
-    def asked(command: str) -> list[str]:
-        return list(midonet_cli.answer(command.split(), generation, fetch))
+    def query(command: str) -> list[str]:
+        return list(midonet_cli.respond(command.split(), generation, fetch))
 
-    assert [line.split()[3] for line in asked("list host")] == ["gw1", "gw2", "compute1", "compute2", "compute3", "compute4"]
-    (zone,) = asked("list tunnel-zone")
-    assert len(asked(f"tunnel-zone {zone.split()[1]} list member")) == 6
-    router, _tenant_router = asked("list router")
-    assert len(asked(f"router {router.split()[1]} list port")) == 3
+    assert [line.split()[3] for line in query("list host")] == ["gw1", "gw2", "compute1", "compute2", "compute3", "compute4"]
+    (zone,) = query("list tunnel-zone")
+    assert len(query(f"tunnel-zone {zone.split()[1]} list member")) == 6
+    router, _tenant_router = query("list router")
+    assert len(query(f"router {router.split()[1]} list port")) == 3
     gateway = fleet.hosts["gw1"]
-    assert asked(f"host {gateway.host_id} list binding") == [f"host {gateway.host_id} interface eth2 port {gateway.port_id('uplink')}"]
-    assert len(asked("list port")) == 12
+    assert query(f"host {gateway.host_id} list binding") == [f"host {gateway.host_id} interface eth2 port {gateway.port_id('uplink')}"]
+    assert len(query("list port")) == 12
     assert fetch("nonsense") is None
 
 

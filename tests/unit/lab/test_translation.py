@@ -34,7 +34,7 @@ def comparable(chain: list[dict[str, Any]], names: dict[str, str]) -> list[dict[
 def served(chains: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:
     api = rest.Api("v5", translation.listed(chains))
     names = {translation.chain_id(name): name for name in CHAIN_NAMES.values()}
-    return {name: comparable(json.loads(api.answer(f"chains/{translation.chain_id(name)}/rules")[2]), names) for name in chains}
+    return {name: comparable(json.loads(api.respond(f"chains/{translation.chain_id(name)}/rules")[2]), names) for name in chains}
 
 
 def recorded(chains: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:

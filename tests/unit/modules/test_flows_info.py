@@ -192,9 +192,9 @@ def pythons():
     versions = {}
     for path in sorted(places):
         version = "import sys; print('%d.%d' % sys.version_info[:2])"
-        asked = subprocess.run([path, "-c", version], capture_output=True, text=True, check=False)
-        if asked.returncode == 0:
-            versions[asked.stdout.strip()] = path
+        result = subprocess.run([path, "-c", version], capture_output=True, text=True, check=False)
+        if result.returncode == 0:
+            versions[result.stdout.strip()] = path
     return sorted(versions.items(), key=lambda item: [int(part) for part in item[0].split(".")])
 
 

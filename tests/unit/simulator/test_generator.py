@@ -27,7 +27,7 @@ GENERATIONS: tuple[Generation, ...] = ("legacy", "v5")
 FAULTS = [fault.id for fault in inject.every()]
 HOSTS = 20
 
-Answers = dict[str, tuple[list[Output], list[Output]]]
+HostOutputs = dict[str, tuple[list[Output], list[Output]]]
 
 
 @cache
@@ -36,17 +36,17 @@ def world(generation: Generation, hosts: int = HOSTS) -> World:
 
 
 @cache
-def answers(generation: Generation, hosts: int = HOSTS) -> Answers:
-    return dict(write.answers(world(generation, hosts)))
+def host_outputs(generation: Generation, hosts: int = HOSTS) -> HostOutputs:
+    return dict(write.host_outputs(world(generation, hosts)))
 
 
 @cache
-def heavy(generation: Generation, hosts: int = HOSTS) -> Answers:
+def heavy(generation: Generation, hosts: int = HOSTS) -> HostOutputs:
     """With what a run over a fleet leaves out."""
-    return dict(write.answers(world(generation, hosts), heavy=True))
+    return dict(write.host_outputs(world(generation, hosts), heavy=True))
 
 
-def texts(told: Answers) -> dict[tuple[str, str, int], tuple[str, str, int | None]]:
+def texts(told: HostOutputs) -> dict[tuple[str, str, int], tuple[str, str, int | None]]:
     return {
         (host, one.item, one.round): (one.stdout, one.stderr, one.exit_code)
         for host, rounds in told.items()
@@ -81,7 +81,7 @@ def test_parsers_read_every_line_of_a_healthy_fleet(generation: Generation) -> N
 def test_a_fault_changes_the_evidence_and_parsers_read_every_line(generation: Generation, fault: str) -> None:
     hosts = smallest((fault,), generation)
     made, _expected = generate.fleet(hosts, generation, 1, (fault,))
-    changed = {name: rounds for name, rounds in write.answers(made, heavy=True) if rounds != heavy(generation, hosts)[name]}
+    changed = {name: rounds for name, rounds in write.host_outputs(made, heavy=True) if rounds != heavy(generation, hosts)[name]}
     assert texts(changed).items() - texts(heavy(generation, hosts)).items() or not all(host.powered for host in made.fleet.hosts.values())
     for name, rounds in changed.items():
         if made.fleet.hosts[name].powered:
@@ -94,7 +94,7 @@ def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) 
     items = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
     fleet = world(generation, hosts=hosts).fleet
     needs = {need: "x" for item in items for need in item.needs}
-    told = answers(generation, hosts=hosts)
+    told = host_outputs(generation, hosts=hosts)
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
     # some hosts ping the servers. No simulated agent serves metadata.
     sometimes = {"topology.nsdb", "nsdb.remote_probes", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
@@ -151,7 +151,7 @@ from simulator.printers import flows
 digest = hashlib.sha256()
 for generation in ("legacy", "v5"):
     made = generate.fleet(16, generation, 11, ("C08",))[0]
-    for name, rounds in write.answers(made, 0.1, True):
+    for name, rounds in write.host_outputs(made, 0.1, True):
         digest.update(repr((name, rounds)).encode("utf-8", "surrogateescape"))
     for line in flows.dump(made.fleet.of("gateway")[0]):
         digest.update(line.encode())
@@ -202,7 +202,7 @@ def with_traps(hosts: int, seed: int, *names: str) -> object:
     made = generate.fleet(hosts, "v5", seed, (), names)[0]
     # The flows of the smallest datapath tell of machines that start.
     starting = {host.name: next(flows.dump(host)) for host in made.fleet.agents if host.booting}
-    return texts(dict(write.answers(made))), starting
+    return texts(dict(write.host_outputs(made))), starting
 
 
 without_traps = cache(with_traps)
@@ -219,10 +219,10 @@ def test_every_trap_is_in_the_evidence(trap: str) -> None:
 @pytest.mark.slow
 def test_lost_evidence_is_lost_by_the_seed() -> None:
     def lost() -> list[Output]:
-        told = dict(write.answers(world("v5"), 0.1))
+        told = dict(write.host_outputs(world("v5"), 0.1))
         return [one for rounds in told.values() for outputs in rounds for one in outputs if one.state == "timeout"]
 
-    every = [one for rounds in answers("v5").values() for outputs in rounds for one in outputs]
+    every = [one for rounds in host_outputs("v5").values() for outputs in rounds for one in outputs]
     assert 0.05 < len(lost()) / len(every) < 0.15
     assert lost() == lost()
 

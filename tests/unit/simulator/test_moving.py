@@ -40,7 +40,7 @@ def cloud() -> Cloud:
 
 
 def seen(cloud: Cloud, port: Row, host: Host) -> Seen:
-    reply = Hosts(cloud).answer(Call(host.name, 3, ["underlay.ip_link", "vm.libvirt"]))
+    reply = Hosts(cloud).respond(Call(host.name, 3, ["underlay.ip_link", "vm.libvirt"]))
     links, guests = (output["stdout"] for output in reply["outputs"])
     tap = f"tap{port['id'][:11]}"
     binding = nsdb.text("Port", {"host_id": host.agent.host_id}).encode()

@@ -28,5 +28,5 @@ def test_each_change_is_seen(name: str, generation: Generation, monkeypatch: pyt
         return edited(item, said, edits, round)
 
     monkeypatch.setattr(write, "edited", noted)
-    assert list(write.answers(fleet(14, generation, 1, oddity=name)[0]))
+    assert list(write.host_outputs(fleet(14, generation, 1, oddity=name)[0]))
     assert not idle

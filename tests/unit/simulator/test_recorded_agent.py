@@ -36,7 +36,7 @@ def fleet_of(generation: Generation = "v5", version: str = "5.6.0") -> Fleet:
 
 
 def printed(fleet: Fleet, host: Host, item: str) -> str:
-    first_round, _second = dict(write.answers(simulate.world(fleet)))[host.name]
+    first_round, _second = dict(write.host_outputs(simulate.world(fleet)))[host.name]
     return next(output.stdout for output in first_round if output.item == item)
 
 
@@ -67,7 +67,7 @@ def masks(text: str, pattern: str) -> set[str]:
 
 
 def api_rows(fleet: Fleet, path: str) -> list[dict[str, Any]]:
-    _status, _media, body = topology.api(simulate.world(fleet)).answer(path, "*/*")
+    _status, _media, body = topology.api(simulate.world(fleet)).respond(path, "*/*")
     return list(json.loads(body))
 
 

@@ -34,7 +34,7 @@ def test_the_collector_gets_what_the_generator_prints(generation: Generation, tm
     printers = PRINTERS | ({"topology.host_bindings": printer.host_bindings} if generation == "legacy" else {})
     with served(api, tmp_path):
         commands = [ITEMS[name] for name in printers]
-        got = {one.item: one for one in Run(commands, env={"HOME": str(tmp_path)}).answer.outputs}
+        got = {one.item: one for one in Run(commands, env={"HOME": str(tmp_path)}).collected.outputs}
     for name, printed in printers.items():
         assert (got[name].state, got[name].stderr) == ("ok", ""), name
         assert got[name].stdout.split("\n") == printed(api).split("\n"), name

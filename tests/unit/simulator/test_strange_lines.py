@@ -54,7 +54,7 @@ def test_a_line_that_is_not_understood_is_told(generation: Any) -> None:
     made, _expected = generate.fleet(12, generation, 1)
     seen: set[str] = set(FREE)
     silent = []
-    for name, rounds in (*write.answers(made, tries_nsdb=False), *write.answers(made)):
+    for name, rounds in (*write.host_outputs(made, tries_nsdb=False), *write.host_outputs(made)):
         outputs = {(output.item, number): output for number, said in enumerate(rounds, 1) for output in said}
         host = {"name": name, "groups": list(made.fleet.hosts[name].groups), "state": "complete", "reason": "", "clock": {}}
         known = _facts(outputs, host)

@@ -61,7 +61,7 @@ def said(generation: Generation, seed: int, laid: bool = True) -> Said:
     world, _expected = generate.fleet(HOSTS, generation, seed, (), None if laid else ())
     outputs = {
         (host, one.item, one.round): (one.stdout, one.stderr, one.exit_code)
-        for host, rounds in write.answers(world)
+        for host, rounds in write.host_outputs(world)
         for told in rounds
         for one in told
     }

@@ -97,7 +97,7 @@ def _values(text: str) -> dict[str, float | None]:
 
 def read_pipeline(evidence: Evidence) -> Pipeline | None:
     """The latest queue metrics. None, without a gap, if the agent logs none."""
-    metrics = evidence.read_if_answered(METRICS, parse)
+    metrics = evidence.read_if_present(METRICS, parse)
     if not metrics or not metrics["measures"]:
         return None
     latest = {measure["name"]: measure["values"] for measure in metrics["measures"]}

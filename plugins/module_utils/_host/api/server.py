@@ -78,7 +78,7 @@ class _Probe(NamedTuple):
     """The outcome of the anonymous request to the API's root."""
 
     answers: bool | None
-    no_answer: daemons.NoAnswer | None = None
+    no_response: daemons.NoResponse | None = None
     response: http_response.Response | None = None
 
 
@@ -128,7 +128,7 @@ def build(evidence: Evidence) -> Api:
         kind=server.kind,
         service=_service_name(evidence, log),
         answers=probe.answers,
-        probe_failure=daemons.describe_no_answer(probe.no_answer, server.running),
+        probe_failure=daemons.describe_no_response(probe.no_response, server.running),
         http_status=status,
         http_json=_is_json(probe.response, evidence.ended_early(_HTTP)),
         open=status == OK if status in (OK, UNAUTHORIZED) else None,
@@ -141,7 +141,7 @@ def build(evidence: Evidence) -> Api:
         log=None if log is None else log_summary.summarise(log, log_summary.lacks_end(evidence, _LOG), skip_event_logs=True),
         trouble=None,
     )
-    if probe.no_answer is None:
+    if probe.no_response is None:
         api["trouble"] = _trouble_with_response(api, evidence.stdout(_HTTP), log)
         if _reached_other_server(api):
             api["probe_failure"] = "the local request reached a web server without the API"
@@ -268,16 +268,16 @@ def parse_web_xml(text: str) -> Parsed[dict[str, str]]:
 
 
 def _probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe:
-    no_answer = daemons.why_unanswered(evidence, _HTTP)
+    no_response = daemons.no_response_reason(evidence, _HTTP)
     has_only_timeouts = evidence.timed_out(_HTTP) and evidence.timed_out(LISTS) and not evidence.stdout(_HTTP).strip()
     if server.running and has_only_timeouts:
-        no_answer = "timeout"
-    if no_answer is None:
+        no_response = "timeout"
+    if no_response is None:
         response = evidence.read_optional(_HTTP, http_response.parse, accept=(0, 1), empty_is_known=False)
         return _Probe(answers=None) if response is None else _Probe(answers=True, response=response)
-    if no_answer == "refused" and not daemons.refusal_is_conclusive(evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS):
-        return _Probe(answers=None, no_answer=no_answer)
-    return _Probe(answers=False, no_answer=no_answer)
+    if no_response == "refused" and not daemons.refusal_is_conclusive(evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS):
+        return _Probe(answers=None, no_response=no_response)
+    return _Probe(answers=False, no_response=no_response)
 
 
 def _reached_other_server(api: Api) -> bool:
@@ -394,7 +394,7 @@ def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
 def _trouble_without_response(probe: _Probe) -> str | None:
     if probe.answers is None:
         return None
-    if probe.no_answer == "refused":
+    if probe.no_response == "refused":
         return "does not answer"
     return "accepts requests but does not answer them"
 

@@ -135,7 +135,7 @@ def build(evidence: Evidence) -> Bgp:
         router, router_software = _read_router(_Namespace(evidence, name, sections_by_command), process_list)
         routers.append(router)
         software = software or router_software
-    _discard_borrowed_answers(evidence, routers)
+    _discard_output_of_other_namespaces(evidence, routers)
     return Bgp(
         software=software,
         routers=routers,
@@ -273,9 +273,9 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
     return router, _software(summary, config)
 
 
-def _software(*answers: vtysh.Summary | vtysh_config.Config | None) -> Software | None:
+def _software(*outputs: vtysh.Summary | vtysh_config.Config | None) -> Software | None:
     """The software that the first of the daemon's answers reveals."""
-    return next((answer["software"] for answer in answers if answer and answer["software"]), None)
+    return next((output["software"] for output in outputs if output and output["software"]), None)
 
 
 def _daemon_pids(evidence: Evidence, process_list: Section) -> list[int] | None:
@@ -362,7 +362,7 @@ def _zebra_subsections(section: Section) -> dict[str, Section]:
 # Daemons that share a control socket
 
 
-def _discard_borrowed_answers(evidence: Evidence, routers: list[Router]) -> None:
+def _discard_output_of_other_namespaces(evidence: Evidence, routers: list[Router]) -> None:
     """Discard what a daemon reported for namespaces other than its own.
 
     Namespaces share the file system, so one daemon may answer for all of them, and they then have the same router ID. Only the

@@ -58,7 +58,7 @@ def build(evidence: Evidence) -> Cassandra:
         **thread_pools,
         # Not every server is called CassandraDaemon.
         running=handshake["native_answers"] or running,
-        probe_failure=daemons.describe_no_answer(daemons.why_unanswered(evidence, _HANDSHAKE), running),
+        probe_failure=daemons.describe_no_response(daemons.no_response_reason(evidence, _HANDSHAKE), running),
         config=config,
         ring=ring,
         schema_versions=_read_details(evidence, "describecluster", nodetool.parse_nodetool_describecluster),
@@ -80,10 +80,10 @@ def _config(evidence: Evidence) -> Config | None:
 
 
 def _handshake(evidence: Evidence, running: bool | None, config: Config | None) -> Handshake:
-    no_answer = daemons.why_unanswered(evidence, _HANDSHAKE)
-    if no_answer == "refused" and not daemons.refusal_is_conclusive(evidence, _HANDSHAKE, running, _native_port(config), (_DEFAULT_PORT,)):
+    no_response = daemons.no_response_reason(evidence, _HANDSHAKE)
+    if no_response == "refused" and not daemons.refusal_is_conclusive(evidence, _HANDSHAKE, running, _native_port(config), (_DEFAULT_PORT,)):
         return blank(Handshake)
-    if no_answer is not None:
+    if no_response is not None:
         return Handshake(native_answers=False, native_versions=None)
     return evidence.read_optional(_HANDSHAKE, parse_frame, accept=(0, 1), empty_is_known=False) or blank(Handshake)
 

@@ -14,7 +14,7 @@ from ..redaction.outputs import Pseudonymiser
 from ..subsets import result, wanted_subsystems
 from . import compiled
 from .command import Command
-from .stream import Answer, decode
+from .stream import CollectorOutput, decode
 
 # The collector stops starting commands this long before its deadline.
 _RESERVE_S = 3.0
@@ -26,12 +26,12 @@ def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any
     nonce = os.urandom(16).hex()
     pseudonymiser = Pseudonymiser(os.urandom(32))
     stream = run(script(nonce, timeout_s, pseudonymiser.host_key), timeout_s)
-    answer = read(stream, nonce)
+    collected = read(stream, nonce)
     # Ansible may log or print these facts.
-    clean = pseudonymiser.scrub_all(answer.outputs, commands(), timeout_s)
+    clean = pseudonymiser.scrub_all(collected.outputs, commands(), timeout_s)
     outputs = {(output.item, 1): output for output in clean}
     about = {"name": os.uname().nodename, "groups": (), "state": "complete", "reason": "", "clock": {}}
-    return result(host_facts.build(outputs, {**about, "generation": answer.generation}), wanted)
+    return result(host_facts.build(outputs, {**about, "generation": collected.generation}), wanted)
 
 
 def script(nonce: str, timeout_s: float, token_key: str) -> str:
@@ -54,7 +54,7 @@ def run(text: str, timeout_s: float) -> bytes:
     return stream
 
 
-def read(stream: bytes, nonce: str) -> Answer:
+def read(stream: bytes, nonce: str) -> CollectorOutput:
     """Decode the output of script()."""
     return decode(stream, nonce, commands())
 

@@ -28,7 +28,7 @@ _EPOCH = re.compile(rb"(\d{1,12})(?:\.(\d{1,9}))?(?:\.%?N)?")
 
 
 @dataclass(frozen=True)
-class Answer:
+class CollectorOutput:
     """The result of one call.
 
     outputs       one for each command, in their order
@@ -142,7 +142,7 @@ class _Stream:
             frames.left_out = True
 
 
-def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None) -> Answer:
+def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None) -> CollectorOutput:
     """Read a stream. `text` may be several streams of the same nonce, one after the other (the argument form).
 
     Commands skipped because of an earlier result have no output. Decode a str with surrogateescape to preserve non-UTF-8 bytes.
@@ -167,7 +167,7 @@ def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: in
         hello_ms = _integer(stream.hello, 3) or 0
         after_hello_ms = max(0, stream.call_durations_ms[0] - hello_ms)
 
-    return Answer(
+    return CollectorOutput(
         outputs=outputs,
         complete=stream.complete,
         reason=stream.why_incomplete,

@@ -140,7 +140,7 @@ def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:
     """The logs of the agent and the API that could be read, by command ID."""
     logs_by_command = {}
     for command_id in _LOGS:
-        log = evidence.read_if_answered(command_id, logs.parse)
+        log = evidence.read_if_present(command_id, logs.parse)
         if log is not None:
             logs_by_command[command_id] = log_times.correct(log, log_ages(evidence))
     return logs_by_command

@@ -31,8 +31,8 @@ class Connection(TypedDict):
 
 
 # Why a TCP exchange got no answer; silent means connected, but no reply.
-NoAnswer = Literal["refused", "timeout", "silent"]
-NO_ANSWER_CLAUSES = {
+NoResponse = Literal["refused", "timeout", "silent"]
+NO_RESPONSE_CLAUSES = {
     "refused": "the local connection was refused",
     "timeout": "the local connection timed out",
     "silent": "the local request got no reply",
@@ -82,7 +82,7 @@ def is_running(evidence: Evidence, program: str) -> bool | None:
     return None if PROCESSES in evidence.truncated else False
 
 
-def why_unanswered(evidence: Evidence, command_id: str) -> NoAnswer | None:
+def no_response_reason(evidence: Evidence, command_id: str) -> NoResponse | None:
     """Why a TCP exchange got no answer.
 
     None when there was an answer, or when it is not known (nothing was collected, or the host has no tool for TCP).
@@ -101,11 +101,11 @@ def why_unanswered(evidence: Evidence, command_id: str) -> NoAnswer | None:
     return None
 
 
-def describe_no_answer(no_answer: NoAnswer | None, running: bool | None) -> str | None:
+def describe_no_response(no_response: NoResponse | None, running: bool | None) -> str | None:
     """Return why a probe failed, as a clause. Return None if it did not, or if the server is stopped."""
-    if no_answer is None or running is False:
+    if no_response is None or running is False:
         return None
-    return NO_ANSWER_CLAUSES[no_answer]
+    return NO_RESPONSE_CLAUSES[no_response]
 
 
 def refusal_is_conclusive(

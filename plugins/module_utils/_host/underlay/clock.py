@@ -165,7 +165,7 @@ def build(evidence: Evidence) -> Clock:
     """Combine `date`, the time daemon and the controller's own measurement. Any one of them is enough."""
     wall_clock = evidence.read_optional(_DATE, parse_date, empty_is_known=False)
     try:
-        status, listed_sources = _ask_daemons(evidence)
+        status, listed_sources = _read_daemon_status(evidence)
     except Missing as missing:
         evidence.note_gap(str(missing))
         status, listed_sources = blank(SyncStatus), None
@@ -212,32 +212,32 @@ def _skew_s(evidence: Evidence, measured_s: float | None, host_time_s: int | Non
     return round(measured_s + jump_s, 3)
 
 
-def _ask_daemons(evidence: Evidence) -> tuple[SyncStatus, list[ListedSource] | None]:
+def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSource] | None]:
     """The status and the sources of the first time daemon that answers. A host may have the clients of all of them installed."""
     # The exit code comes from the last "command -v", so it only shows which tool is missing.
     text = evidence.text(_TIME_DAEMON, accept=None)
-    answers = {tool: section for tool, section in sections_by_name(text).items() if section.text.strip()}
+    sections = {tool: section for tool, section in sections_by_name(text).items() if section.text.strip()}
     daemon_is_down = _NO_DAEMON.search(evidence.stderr(_TIME_DAEMON)) is not None
 
-    if "chronyc" in answers:
-        tracking = evidence.parse_section(_TIME_DAEMON, answers["chronyc"], parse_chronyc)
+    if "chronyc" in sections:
+        tracking = evidence.parse_section(_TIME_DAEMON, sections["chronyc"], parse_chronyc)
         if tracking is not None:
             if not tracking["synced"]:
                 tracking["stratum"] = tracking["offset_s"] = None
-            return tracking, evidence.parse_section_if_any(_TIME_DAEMON, answers.get("chronyc_sources"), parse_chronyc_sources)
-        daemon_is_down |= _is_refusal(parse_chronyc(answers["chronyc"].text))
+            return tracking, evidence.parse_section_if_any(_TIME_DAEMON, sections.get("chronyc_sources"), parse_chronyc_sources)
+        daemon_is_down |= _is_refusal(parse_chronyc(sections["chronyc"].text))
 
-    if "ntpq" in answers:
-        peers = evidence.parse_section(_TIME_DAEMON, answers["ntpq"], parse_ntpq)
+    if "ntpq" in sections:
+        peers = evidence.parse_section(_TIME_DAEMON, sections["ntpq"], parse_ntpq)
         if peers is not None:
             return _ntpd_status(peers), peers
-        daemon_is_down |= _is_refusal(parse_ntpq(answers["ntpq"].text))
+        daemon_is_down |= _is_refusal(parse_ntpq(sections["ntpq"].text))
 
-    ntpd_rs = evidence.parse_section(_TIME_DAEMON, answers.get("ntp-ctl"), parse_ntp_ctl)
+    ntpd_rs = evidence.parse_section(_TIME_DAEMON, sections.get("ntp-ctl"), parse_ntp_ctl)
     if ntpd_rs is not None:
         return _ntpd_rs_status(ntpd_rs), None if _TIME_DAEMON in evidence.truncated else ntpd_rs["sources"]
 
-    status = _openntpd_status(answers.get("ntpctl")) or _systemd_status(evidence, answers, daemon_is_down)
+    status = _openntpd_status(sections.get("ntpctl")) or _systemd_status(evidence, sections, daemon_is_down)
     if status is not None:
         return status, None
     if daemon_is_down:
@@ -286,26 +286,26 @@ def _ntpd_rs_status(status: NtpdRsStatus) -> SyncStatus:
     return synced
 
 
-def _openntpd_status(answer: Section | None) -> SyncStatus | None:
-    status = _OPENNTPD_STATUS.search(answer.text) if answer else None
+def _openntpd_status(section: Section | None) -> SyncStatus | None:
+    status = _OPENNTPD_STATUS.search(section.text) if section else None
     if status is None:
         return None
     stratum = optional_int(status[1])
     return _status("openntpd", synced=stratum is not None, stratum=stratum)
 
 
-def _systemd_status(evidence: Evidence, answers: Mapping[str, Section], other_daemon_is_down: bool) -> SyncStatus | None:
+def _systemd_status(evidence: Evidence, sections: Mapping[str, Section], other_daemon_is_down: bool) -> SyncStatus | None:
     """What timedatectl reports, whichever daemon sets the clock. Raises Missing if it cannot be trusted."""
-    systemd = evidence.parse_section_if_any(_TIME_DAEMON, answers.get("timedatectl"), parse_timedatectl)
+    systemd = evidence.parse_section_if_any(_TIME_DAEMON, sections.get("timedatectl"), parse_timedatectl)
     if systemd is None or systemd["synchronized"] is None:
         return None
-    other_daemons = [name for name in answers["running"].text.split() if name != _TIMESYNCD] if "running" in answers else []
+    other_daemons = [name for name in sections["running"].text.split() if name != _TIMESYNCD] if "running" in sections else []
     # systemd looks at a flag of the kernel, which not every daemon sets, and which ntpd-rs does not clear.
     if other_daemons and (not systemd["synchronized"] or "ntp-daemon" in other_daemons):
         raise Missing(f"{_TIME_DAEMON}: {other_daemons[0]} is running, but its sync status is unknown")
     timesyncd_runs = systemd["timesyncd_active"]
     if timesyncd_runs is None:
-        has_other_client = "chronyc" in answers or "ntpq" in answers
+        has_other_client = "chronyc" in sections or "ntpq" in sections
         timesyncd_runs = systemd["ntp_enabled"] and not has_other_client
     return _status("timesyncd" if timesyncd_runs and not other_daemon_is_down else None, systemd["synchronized"])
 

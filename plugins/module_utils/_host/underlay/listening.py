@@ -182,15 +182,15 @@ def build(evidence: Evidence) -> list[NamespaceSocket]:
     listings = evidence.sections(_COMMAND)
     evidence.note_error_line(_COMMAND)
     sockets: list[NamespaceSocket] = []
-    any_answered = False
+    has_output = False
     for namespace, listing in listings.items():
         if not listing.text.strip():
             evidence.note_gap(f"{_COMMAND}: no output for {namespace}")
             continue
         listeners = evidence.parse_section(_COMMAND, listing, parse)
         if listeners is not None:
-            any_answered = True
+            has_output = True
             sockets.extend(NamespaceSocket(namespace=namespace or None, **listener) for listener in listeners)
-    if not any_answered:
+    if not has_output:
         raise Missing(f"{_COMMAND}: neither ss nor netstat answered")
     return sockets

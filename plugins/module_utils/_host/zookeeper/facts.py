@@ -88,39 +88,39 @@ def build(evidence: Evidence) -> Zookeeper:
     """The server's configuration and its replies to the four-letter words."""
     running = daemons.is_running(evidence, "zookeeper")
     config = _config(evidence)
-    unanswered = _unanswered_commands(evidence, running, config)
+    failures = _commands_without_response(evidence, running, config)
     ruok = _reply(evidence, _RUOK, four_letter_words.parse_ruok)
     srvr = _reply(evidence, _SRVR, four_letter_words.parse_srvr)
     mntr = _reply(evidence, _MNTR, four_letter_words.parse_mntr)
     isro = _reply(evidence, _ISRO, four_letter_words.parse_isro)
     replies = [reply for reply in (isro, srvr, mntr) if reply]
     second_status = evidence.read_second_sample(_SRVR, four_letter_words.parse_srvr, accept=(0, 1))
-    no_answer = None if replies or ruok else unanswered.get(_SRVR, daemons.why_unanswered(evidence, _SRVR))
+    no_response = None if replies or ruok else failures.get(_SRVR, daemons.no_response_reason(evidence, _SRVR))
     status = _merged(replies)
     if ruok or status["mode"]:
         # A server that answers is running, whatever its process is called.
         running = True
     tls_only = _is_tls_only(config, running, has_replied=bool(ruok or replies))
     if tls_only:
-        unanswered, no_answer = {}, None
+        failures, no_response = {}, None
         evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be asked")
-    status["serving"] = _is_serving(status["mode"], replies, unanswered)
+    status["serving"] = _is_serving(status["mode"], replies, failures)
     log = log_summary.build(evidence, _LOG)
 
-    connections = evidence.read_if_answered(_CONS, four_letter_words.parse_zookeeper_cons) or []
-    timed_ms = evidence.read_if_answered(_REQUEST, latency.parse_timed_request)
+    connections = evidence.read_if_present(_CONS, four_letter_words.parse_zookeeper_cons) or []
+    timed_ms = evidence.read_if_present(_REQUEST, latency.parse_timed_request)
     server = Zookeeper(
         **status,
         running=running,
         config=config,
         tls_only=tls_only,
         requires_authentication=_requires_authentication(evidence, config, log),
-        ruok=ruok or unanswered.get(_RUOK),
-        probe_failure=daemons.describe_no_answer(no_answer, running),
+        ruok=ruok or failures.get(_RUOK),
+        probe_failure=daemons.describe_no_response(no_response, running),
         later_mode=second_status["mode"] if second_status else None,
         clients=_clients(connections),
         current_latency_ms=latency.estimate(timed_ms, connections, srvr, second_status),
-        limits=evidence.read_if_answered(_CONF, four_letter_words.parse_conf),
+        limits=evidence.read_if_present(_CONF, four_letter_words.parse_conf),
         autopurge=purge.effect_of(config["purge_interval"], status["version"]) if config else None,
         outstanding_again=second_status["outstanding"] if second_status else None,
         samples=_samples(srvr, second_status, evidence.seconds_between(_SRVR)),
@@ -188,27 +188,27 @@ def _has_refused_a_client(log: log_summary.Log, within_s: int) -> bool:
     return any(age_s is not None and age_s < within_s for age_s in ages_s)
 
 
-def _unanswered_commands(evidence: Evidence, running: bool | None, config: Config | None) -> dict[str, daemons.NoAnswer]:
+def _commands_without_response(evidence: Evidence, running: bool | None, config: Config | None) -> dict[str, daemons.NoResponse]:
     """Why status commands got no answer. Leaves out refusals if the server may be listening on another address."""
     # Once the listen queue of a hung server is full, connecting takes as long as each command may.
     if running and all(evidence.timed_out(command_id) and not evidence.stdout(command_id) for command_id in _STATUS_COMMANDS):
         return dict.fromkeys(_STATUS_COMMANDS, "timeout")
-    unanswered: dict[str, daemons.NoAnswer] = {}
+    failures: dict[str, daemons.NoResponse] = {}
     for command_id in _STATUS_COMMANDS:
-        reason = daemons.why_unanswered(evidence, command_id)
+        reason = daemons.no_response_reason(evidence, command_id)
         if reason is not None:
-            unanswered[command_id] = reason
-    if "refused" not in unanswered.values():
-        return unanswered
+            failures[command_id] = reason
+    if "refused" not in failures.values():
+        return failures
     port = config["client_port"] if config else None
     if daemons.refusal_is_conclusive(evidence, _RUOK, running, port, (_DEFAULT_PORT,)):
-        return unanswered
-    return {command_id: reason for command_id, reason in unanswered.items() if reason != "refused"}
+        return failures
+    return {command_id: reason for command_id, reason in failures.items() if reason != "refused"}
 
 
 def _reply(evidence: Evidence, command_id: str, parse: Parser[T]) -> T | None:
     """The reply to a four-letter word. Getting no answer is a fact about the server, not a gap."""
-    if daemons.why_unanswered(evidence, command_id) is not None:
+    if daemons.no_response_reason(evidence, command_id) is not None:
         return None
     return evidence.read_optional(command_id, parse, accept=(0, 1))
 
@@ -222,17 +222,17 @@ def _merged(replies: list[Status]) -> Status:
     return status
 
 
-def _is_serving(mode: str | None, replies: list[Status], unanswered: Mapping[str, daemons.NoAnswer]) -> bool | None:
+def _is_serving(mode: str | None, replies: list[Status], failures: Mapping[str, daemons.NoResponse]) -> bool | None:
     """Whether the server accepts reads and writes, in a quorum or standalone."""
     # The commands are sent in sequence. If any reply says "not serving", the server is unreliable.
     if mode == "read-only" or any(reply["serving"] is False for reply in replies):
         return False
     if mode in _SERVING_MODES or any(reply["read_only"] is False for reply in replies):
         return True
-    if "refused" in unanswered.values():
+    if "refused" in failures.values():
         return False
     # One reply can be lost, but a server that accepts connections and never replies is not serving.
-    never_replies = len(unanswered) == len(_STATUS_COMMANDS)
+    never_replies = len(failures) == len(_STATUS_COMMANDS)
     return False if never_replies else None
 
 

@@ -108,14 +108,14 @@ def _refusal(text: str) -> Status | None:
 def parse_ruok(text: str) -> Parsed[Ruok | None]:
     """The answer to ruok: imok, not_allowed, or silent if the connection was closed without a word."""
     reply = strip_ansi(text).strip()
-    answer: Ruok | None = None
+    response: Ruok | None = None
     if reply == "imok":
-        answer = "imok"
+        response = "imok"
     elif not reply:
-        answer = "silent"
+        response = "silent"
     elif _NOT_ALLOWED.fullmatch(reply):
-        answer = "not_allowed"
-    return _one_word_result(text, answer, understood=answer is not None)
+        response = "not_allowed"
+    return _one_word_result(text, response, understood=response is not None)
 
 
 def parse_isro(text: str) -> Parsed[Status]:

@@ -26,7 +26,7 @@ class Node(TypedDict):
     error: Annotated[int | None, "The error code with which the server refused the request."]
 
 
-_ASKED = re.compile(r"asked((?: /[A-Za-z0-9_/.-]{0,200}){1,20})")
+_REQUESTED_PATHS = re.compile(r"asked((?: /[A-Za-z0-9_/.-]{0,200}){1,20})")
 _BYTE = re.compile(r"[0-9a-f]{2}")
 _BYTES = re.compile(r"(?: ?[0-9a-f]{2}){1,64}")
 _OK = 0
@@ -55,7 +55,7 @@ def _read_dump(scan: Scan) -> tuple[list[str], bytes]:
     paths: list[str] = []
     hex_bytes: list[str] = []
     for line, stripped in nonblank(scan.text):
-        if not paths and (request := _ASKED.fullmatch(stripped)):
+        if not paths and (request := _REQUESTED_PATHS.fullmatch(stripped)):
             paths = request.group(1).split()
         elif paths and _BYTES.fullmatch(stripped):
             hex_bytes += _BYTE.findall(stripped)

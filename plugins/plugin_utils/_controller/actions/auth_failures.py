@@ -8,16 +8,16 @@ import hashlib
 import json
 from pathlib import Path
 
-from ..record.record import AnswerState
+from ..record.record import CollectionState
 from .current_run import private_file
 
 
-def save(run_id: str, host: str, state: AnswerState, reason: str) -> None:
+def save(run_id: str, host: str, state: CollectionState, reason: str) -> None:
     """Remember that a host has refused the login or become."""
     _refusal_file(run_id, host).write_text(json.dumps([state, reason]), encoding="utf-8")
 
 
-def load(run_id: str, host: str) -> tuple[AnswerState, str] | None:
+def load(run_id: str, host: str) -> tuple[CollectionState, str] | None:
     """Return the state and the reason of a host's refusal in this run, or None."""
     try:
         state, reason = json.loads(_refusal_file(run_id, host).read_text(encoding="utf-8"))

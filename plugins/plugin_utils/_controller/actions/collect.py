@@ -32,7 +32,7 @@ from ..fleet.agent.packet_processing import WATCH_LIMIT_S
 from ..inventory.nova_vms import Server
 from ..record.commands import select
 from ..record.playbooks import Playbook, playbook_named
-from ..record.record import ANSWERED, CONFIRMATION_DIR, HostFile, Record, RecordError
+from ..record.record import COLLECTED, CONFIRMATION_DIR, HostFile, Record, RecordError
 from ..run import loaders, jobs, pipeline, topology_readers
 from ..run.errors import UserError, one_line
 from ..run.vm_names import LIBVIRT_COMMAND, servers_on
@@ -42,7 +42,7 @@ from . import display
 from .assignments import Assignment, RunInfo
 from .base import FleetAction
 from .shared_directory import Handover
-from .host import HostAnswer, TaskHost
+from .host import HostOutput, TaskHost
 from .read_topology import TopologyReader
 
 # Loaded in the parent process. Errors surface when the record is opened.
@@ -131,8 +131,8 @@ class ActionModule(FleetAction):
         if job.expires_s:
             params["test_lifetime"] = max(1, int(job.expires_s - time.time()))
         try:
-            answer = host.with_options(host_deadline=job.timeout_s + 5).run(commands, params=params)
-            output = answer.outputs[0] if answer.outputs else Output(job.command, state="not_run", reason=answer.reason or "no answer")
+            collected = host.with_options(host_deadline=job.timeout_s + 5).run(commands, params=params)
+            output = collected.outputs[0] if collected.outputs else Output(job.command, state="not_run", reason=collected.reason or "no answer")
         except TooLong:
             output = Output(job.command, state="not_run", exit_code=os.EX_UNAVAILABLE, reason=t("connectivity.too_long"))
         self._record.add_evidence(host.name, [output])
@@ -142,7 +142,7 @@ class ActionModule(FleetAction):
         """Repeat round 2, with the latest metrics, until the agent shows a result or a failure, or the time is up."""
         if host.options.replay:
             return self._run_round(host, job)
-        began_s = self._record.answered_at(host.name)
+        began_s = self._record.collected_at(host.name)
         next_s = began_s + _AGENT_WATCH_STEP_S
         while True:
             time.sleep(max(0, next_s - time.time()))
@@ -161,18 +161,18 @@ class ActionModule(FleetAction):
         skipped = [command.id for command in commands if command.id in self._run.skipped_commands]
         commands = [command for command in commands if command.id not in skipped]
         if job.number == 2 and not host.options.replay:
-            time.sleep(sample_pause_s(commands, time.time() - self._record.answered_at(host.name)))
+            time.sleep(sample_pause_s(commands, time.time() - self._record.collected_at(host.name)))
         run = host.run if job.tools else host.collect
-        answer = run(commands, job.number, job.params)
-        answer = replace(answer, skipped=(*answer.skipped, *skipped))
+        collected = run(commands, job.number, job.params)
+        collected = replace(collected, skipped=(*collected.skipped, *skipped))
         try:
             if job.replaces_earlier:
-                self._record.forget_answer(host.name, keep=topology_readers.SNAPSHOT_COMMANDS)
-            host.save(self._record, job.number, answer)
+                self._record.forget_host_output(host.name, keep=topology_readers.SNAPSHOT_COMMANDS)
+            host.save(self._record, job.number, collected)
         except RecordError as error:
-            return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=len(commands))
-        result = _task_result(answer.state, answer.reason, asked=len(commands), answered=answer.count_finished())
-        return {**result, "changed": bool(job.tools and answer.count_finished())}
+            return _task_result("failed", one_line(f"its output could not be saved: {error}"), requested=len(commands))
+        result = _task_result(collected.state, collected.reason, requested=len(commands), finished=collected.count_finished())
+        return {**result, "changed": bool(job.tools and collected.count_finished())}
 
     def _watch(self, host: TaskHost, job: jobs.Watch) -> dict[str, Any]:
         """Watch the host for the planned time, and save each call's answer as soon as it is in."""
@@ -188,17 +188,17 @@ class ActionModule(FleetAction):
             seconds = min(_WATCH_CALL_S, math.ceil(end - started))
             if seconds < 1:
                 break
-            answer = host.run(commands, round_number, {**job.params, "watch_seconds": seconds})
-            outputs = answer.outputs or (Output(WATCH_COMMAND, round_number, "not_run", reason=answer.reason or "no answer"),)
+            collected = host.run(commands, round_number, {**job.params, "watch_seconds": seconds})
+            outputs = collected.outputs or (Output(WATCH_COMMAND, round_number, "not_run", reason=collected.reason or "no answer"),)
             try:
-                host.save(self._record, round_number, HostAnswer(answer.state, answer.reason, outputs))
+                host.save(self._record, round_number, HostOutput(collected.state, collected.reason, outputs))
             except RecordError as error:
-                return _task_result("failed", one_line(f"its output could not be saved: {error}"), asked=1)
+                return _task_result("failed", one_line(f"its output could not be saved: {error}"), requested=1)
             self._show_new_outages(host.name, shown)
             if not host.options.replay:  # after a call that failed at once, try again when it would have ended
                 time.sleep(max(0, started + seconds - time.monotonic()))
         entry = self._record.host(host.name)
-        return _task_result(entry.state, entry.reason, asked=1, answered=int(entry.state == "complete"))
+        return _task_result(entry.state, entry.reason, requested=1, finished=int(entry.state == "complete"))
 
     def _show_new_outages(self, host: str, shown: set[str]) -> None:
         """Print the host's outages that are not in `shown`, and add them to it."""
@@ -239,21 +239,21 @@ def sample_pause_s(commands: Iterable[Command], first_sample_age_s: float) -> fl
     return min(_SAMPLE_GAP_S, max(0, _SAMPLE_GAP_S - first_sample_age_s))
 
 
-def _task_result(state: str, reason: str, asked: int = 0, answered: int = 0) -> dict[str, Any]:
-    return {"state": state, "reason": reason, "asked": asked, "answered": answered}
+def _task_result(state: str, reason: str, requested: int = 0, finished: int = 0) -> dict[str, Any]:
+    return {"state": state, "reason": reason, "asked": requested, "answered": finished}
 
 
 def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
     """Return the host's VMs that may match the names. Nothing is saved, because most hosts are not involved."""
     commands = host.commands(LIBVIRT_COMMAND)
-    answer = host.collect(commands)
-    vms, is_complete = servers_on(host.name, {(output.item, output.round): output for output in answer.outputs})
+    collected = host.collect(commands)
+    vms, is_complete = servers_on(host.name, {(output.item, output.round): output for output in collected.outputs})
     sought = " ".join(job.names)
 
     def may_fit(vm: Server) -> bool:
         return any(word.lower() in sought for word in (vm["id"], vm["name"], vm["project"]) if word)
 
-    return jobs.Result(vms=list(filter(may_fit, vms)), has_all_vms=is_complete and bool(commands) and answer.state in ANSWERED)
+    return jobs.Result(vms=list(filter(may_fit, vms)), has_all_vms=is_complete and bool(commands) and collected.state in COLLECTED)
 
 
 def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Command]:

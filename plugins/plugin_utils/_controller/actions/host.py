@@ -17,11 +17,11 @@ from msgspec import structs
 from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, Output
-from ....module_utils._host.collector.stream import Answer
+from ....module_utils._host.collector.stream import CollectorOutput
 from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
-from ..record.record import AnswerState, Record
+from ..record.record import CollectionState, Record
 from ..run import loaders, topology_readers
 from ..run import options as public
 from ..run.errors import one_line
@@ -39,10 +39,10 @@ _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
 
 @dataclass(frozen=True)
-class HostAnswer:
+class HostOutput:
     """One host's answer in one collection round."""
 
-    state: AnswerState
+    state: CollectionState
     reason: str = ""
     outputs: tuple[Output, ...] = ()
     clock: Mapping[str, Any] | None = None
@@ -85,18 +85,18 @@ class TaskHost:
         """These commands with the host's limits, unless midonet_skip_evidence names them."""
         return [command for command in loaders.commands_of_run(self.options) if command.id in command_ids]
 
-    def run(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostAnswer:
+    def run(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostOutput:
         """The host's redacted answer. Without commands, it is not contacted."""
         if not commands:
-            return HostAnswer("complete")
+            return HostOutput("complete")
         return redact(self._call(commands, round_number, params or {}), commands, self.options)
 
-    def collect(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostAnswer:
+    def collect(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostOutput:
         """Run the commands like run(), and then once more, with a longer deadline, those that the host had no time for."""
         if not commands or self.options.replay:
             return self.run(commands, round_number, params)
-        answer = self._call(commands, round_number, params or {})
-        remaining = _commands_to_repeat(commands, answer)
+        collected = self._call(commands, round_number, params or {})
+        remaining = _commands_to_repeat(commands, collected)
         if remaining and not _has_outlived_ansible():
             deadline_s = self.options.host_deadline
             longer_s = _SECOND_DEADLINE_FACTOR * deadline_s
@@ -105,30 +105,30 @@ class TaskHost:
                 + t("progress.slow", host=self.name, deadline=round(deadline_s), seconds=round(longer_s), n=len(remaining))
             )
             second = self.with_options(host_deadline=longer_s)._call(remaining, round_number, params or {})
-            answer = _merge(answer, second, remaining)
-        return redact(answer, commands, self.options)
+            collected = _merge(collected, second, remaining)
+        return redact(collected, commands, self.options)
 
-    def _call(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostAnswer:
+    def _call(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
         """Return the raw output. A host that has refused a login or become in this run is not contacted again."""
         if refusal := auth_failures.load(self.run_id, self.name):
-            return HostAnswer(*refusal)
-        answer = ask(self.action, self.variables, self.name, commands, round_number, params, self.options)
-        if self.run_id and access_problem(answer.state, answer.reason) in REFUSALS:
-            auth_failures.save(self.run_id, self.name, answer.state, redact(answer, commands, self.options).reason)
-        return answer
+            return HostOutput(*refusal)
+        collected = collect_or_replay(self.action, self.variables, self.name, commands, round_number, params, self.options)
+        if self.run_id and access_problem(collected.state, collected.reason) in REFUSALS:
+            auth_failures.save(self.run_id, self.name, collected.state, redact(collected, commands, self.options).reason)
+        return collected
 
-    def save(self, record: Record, round_number: int, answer: HostAnswer) -> None:
+    def save(self, record: Record, round_number: int, collected: HostOutput) -> None:
         """Write the host's answer of one round. Raises RecordError."""
-        record.write_answer(self.name, self.groups, round_number, **vars(answer))
+        record.write_host_output(self.name, self.groups, round_number, **vars(collected))
 
-    def add_to_round_1(self, record: Record, answer: HostAnswer) -> tuple[Output, ...]:
+    def add_to_round_1(self, record: Record, collected: HostOutput) -> tuple[Output, ...]:
         """Save and return further outputs. A host that has answered before keeps its state, because another may stand in for it."""
         if record.host(self.name).rounds:
-            record.forget_outputs(self.name, [output.item for output in answer.outputs])
-            record.add_evidence(self.name, answer.outputs)
+            record.forget_outputs(self.name, [output.item for output in collected.outputs])
+            record.add_evidence(self.name, collected.outputs)
         else:
-            self.save(record, 1, answer)
-        return answer.outputs
+            self.save(record, 1, collected)
+        return collected.outputs
 
 
 def _has_outlived_ansible() -> bool:
@@ -141,16 +141,16 @@ def _missed_deadline(output: Output) -> bool:
     return output.reason.startswith(DEADLINE_PASSED)
 
 
-def _commands_to_repeat(commands: list[Command], answer: HostAnswer) -> list[Command]:
+def _commands_to_repeat(commands: list[Command], collected: HostOutput) -> list[Command]:
     """Return the commands that missed the deadline, change nothing, and do not depend on one that has failed."""
-    missed = {output.item for output in answer.outputs if _missed_deadline(output)}
-    failed = {output.item for output in answer.outputs if output.state != "ok"} - missed
+    missed = {output.item for output in collected.outputs if _missed_deadline(output)}
+    failed = {output.item for output in collected.outputs if output.state != "ok"} - missed
     # The collector leaves out a command whose prerequisite did not finish.
     missed |= {command.id for command in commands if command.after in missed}
     return [command for command in commands if command.id in missed and command.effect == "reads" and command.after not in failed]
 
 
-def _merge(first: HostAnswer, second: HostAnswer, repeated: list[Command]) -> HostAnswer:
+def _merge(first: HostOutput, second: HostOutput, repeated: list[Command]) -> HostOutput:
     """Combine two calls. If a command has finished in neither, its longer output is kept."""
     if not second.outputs:
         return replace(first, reason=f"{first.reason}; then {second.reason}")
@@ -160,9 +160,9 @@ def _merge(first: HostAnswer, second: HostAnswer, repeated: list[Command]) -> Ho
         earlier = outputs.get(output.item)
         if earlier is None or output.state in FINISHED or len(output.stdout) >= len(earlier.stdout):
             outputs[output.item] = output
-    reason = unanswered(outputs.values())
+    reason = describe_unfinished(outputs.values())
     clock = min(filter(None, (first.clock, second.clock)), key=itemgetter("skew_error_s"), default=None)
-    return HostAnswer("partial" if reason else "complete", reason, tuple(outputs.values()), clock, first.generation or second.generation)
+    return HostOutput("partial" if reason else "complete", reason, tuple(outputs.values()), clock, first.generation or second.generation)
 
 
 def list_neutron_on_controller(command: Command, options: HostOptions) -> Output:
@@ -170,18 +170,18 @@ def list_neutron_on_controller(command: Command, options: HostOptions) -> Output
     output = neutron.list_on_controller(command)
     if not output.stdout:  # the reason is our own text, and redaction would garble what it says about a login
         return output
-    return redact(HostAnswer("complete", outputs=(output,)), [command], options).outputs[0]
+    return redact(HostOutput("complete", outputs=(output,)), [command], options).outputs[0]
 
 
-def redact(answer: HostAnswer, commands: list[Command], options: HostOptions) -> HostAnswer:
+def redact(collected: HostOutput, commands: list[Command], options: HostOptions) -> HostOutput:
     """The answer without secrets. It becomes partial if there was too much output to redact."""
     pseudonymiser = Pseudonymiser(key_of(options.pseudonym_key))
-    reason = pseudonymiser.scrub_text(answer.reason)
-    allowed_s = nsdb_call.time_to_redact_s(answer.outputs, options.host_deadline)
-    outputs = tuple(pseudonymiser.scrub_all(answer.outputs, commands, allowed_s))
+    reason = pseudonymiser.scrub_text(collected.reason)
+    allowed_s = nsdb_call.time_to_redact_s(collected.outputs, options.host_deadline)
+    outputs = tuple(pseudonymiser.scrub_all(collected.outputs, commands, allowed_s))
     if any(output.reason == TOO_MUCH for output in outputs):
-        return replace(answer, state="partial", reason=unanswered(outputs), outputs=outputs)
-    return replace(answer, reason=reason, outputs=outputs)
+        return replace(collected, state="partial", reason=describe_unfinished(outputs), outputs=outputs)
+    return replace(collected, reason=reason, outputs=outputs)
 
 
 def key_of(user_key: str) -> bytes:
@@ -189,7 +189,7 @@ def key_of(user_key: str) -> bytes:
     return user_key.encode() if user_key else _RUN_KEY
 
 
-def ask(
+def collect_or_replay(
     action: BaseAction,
     task_vars: Mapping[str, Any],
     host: str,
@@ -197,7 +197,7 @@ def ask(
     round_number: int,
     params: Mapping[str, Any],
     options: HostOptions,
-) -> HostAnswer:
+) -> HostOutput:
     """The host's answer, over its connection or from the record that midonet_replay names."""
     if options.replay:
         return replay(options.replay, host, commands, round_number)
@@ -205,22 +205,22 @@ def ask(
     token_key = Pseudonymiser(key_of(options.pseudonym_key)).host_key
     transport = Transport(action, task_vars)
 
-    def call(chosen: Sequence[Command], deadline_s: float) -> Answer:
+    def call(chosen: Sequence[Command], deadline_s: float) -> CollectorOutput:
         return transport.run(chosen, {**params, **optional_params}, deadline_s, round_number, token_key)
 
     try:
-        answer = nsdb_call.run(call, commands, options.host_deadline, action.say)
+        collected = nsdb_call.run(call, commands, options.host_deadline, action.say)
     except NotReached as error:
-        return HostAnswer("not_reached", one_line(error))
+        return HostOutput("not_reached", one_line(error))
     except HostSlow as error:
-        return HostAnswer("failed", one_line(error))
-    was_cut_off = not answer.complete and not answer.reason.startswith(DEADLINE_PASSED)
-    reason = one_line(answer.reason) if was_cut_off else unanswered(answer.outputs)
-    state: AnswerState = "partial" if was_cut_off or reason else "complete"
-    return HostAnswer(state, reason, tuple(answer.outputs), answer.clock, answer.generation)
+        return HostOutput("failed", one_line(error))
+    was_cut_off = not collected.complete and not collected.reason.startswith(DEADLINE_PASSED)
+    reason = one_line(collected.reason) if was_cut_off else describe_unfinished(collected.outputs)
+    state: CollectionState = "partial" if was_cut_off or reason else "complete"
+    return HostOutput(state, reason, tuple(collected.outputs), collected.clock, collected.generation)
 
 
-def unanswered(outputs: Iterable[Output]) -> str:
+def describe_unfinished(outputs: Iterable[Output]) -> str:
     """List the unfinished commands in one line; empty if all finished."""
     outputs = list(outputs)
     unfinished = [output for output in outputs if output.state not in FINISHED]
@@ -234,20 +234,20 @@ def unanswered(outputs: Iterable[Output]) -> str:
     return f"{reason} ({TOO_SLOW})" if any(map(_missed_deadline, unfinished)) else reason
 
 
-def replay(source: str, host: str, commands: Iterable[Command], round_number: int) -> HostAnswer:
+def replay(source: str, host: str, commands: Iterable[Command], round_number: int) -> HostOutput:
     """Read the host's answer from an earlier record, with its original status and clock."""
     record = loaders.open_record(source)
     if host not in record.hosts():
-        return HostAnswer("not_reached", f"{source} does not contain this host")
+        return HostOutput("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
     recorded = _with_neutron_in_round_1(_with_retired_listings(record.outputs(host)))
     outputs = tuple(recorded[command.id, round_number] for command in commands if (command.id, round_number) in recorded)
-    state: AnswerState = entry.state
+    state: CollectionState = entry.state
     reason = entry.rounds.get(round_number, entry.reason)
     round_was_complete = round_number in entry.rounds and not reason
     if state == "partial" and round_was_complete:
         state = "complete"
-    return HostAnswer(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped)
+    return HostOutput(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped)
 
 
 def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:

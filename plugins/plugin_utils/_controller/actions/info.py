@@ -26,7 +26,7 @@ from ..fleet.underlay.routing import PrefixTable
 from ..model import UUID
 from ..network import ip
 from ..network.service import ANY
-from ..record.record import ANSWERED
+from ..record.record import COLLECTED
 from ..run import loaders, nsdb_partial_read, topology_readers
 from ..run.errors import UserError, internal_error_result
 from ..run.gc_tuning import without_garbage_collection
@@ -39,7 +39,7 @@ from ..topology.model.fields import as_data
 from ..trace.partial_read import Inquiry
 from . import neutron
 from .base import BaseAction, InfoAction
-from .host import HostAnswer, TaskHost, list_neutron_on_controller
+from .host import HostOutput, TaskHost, list_neutron_on_controller
 from .query import Query, documented
 
 # Commands that a subsystem reads in addition to its COMMANDS.
@@ -255,13 +255,13 @@ class ActionModule(InfoAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         arguments = validated(self, self.module, arguments, QUERIES[self.module].arguments)
         query = Query(arguments["query"], documented(self.module)) if arguments["query"] else None
-        result = answer(self, self.module, arguments, task_vars)
+        result = run_module(self, self.module, arguments, task_vars)
         if query is None or "unreachable" in result:
             return result
         return query.result(result)
 
 
-def answer(action: BaseAction, name: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+def run_module(action: BaseAction, name: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """The result of module `name`. With several subsystems, `about` has one entry for each."""
     query = _for_one_object(QUERIES[name], arguments)
     facts = host_facts_of(action, task_vars, query, arguments)
@@ -312,16 +312,16 @@ def host_facts_of(
     named  the user named the subsystems: run all of their commands, whatever the host's groups and the cost
     """
     run = QueryRun(action, task_vars, query, named)
-    answer = run.ask_first_round()
-    if answer.state in ("not_reached", "failed"):
-        return answer.reason
-    facts = run.build_facts(answer)
+    collected = run.collect_first_round()
+    if collected.state in ("not_reached", "failed"):
+        return collected.reason
+    facts = run.build_facts(collected)
     why_no_second_round = ""
     try:
         params = query.second_round(facts, arguments) if query.second_round else None
         if params:
-            run.ask_second_round(params)
-            facts = run.build_facts(answer)
+            run.collect_second_round(params)
+            facts = run.build_facts(collected)
     except Missing as missing:
         why_no_second_round = str(missing)
     for name in query.subsystems:
@@ -346,28 +346,28 @@ class QueryRun:
         self._instead_of_nsdb = _commands_instead_of_nsdb(query)
         commands = [nsdb_partial_read.narrowed(command, query.inquiries) for command in _read_only_commands(query, self._host.options)]
         if named:
-            self._groups = _groups_asked(self._host.groups, commands)
+            self._groups = _groups_to_collect(self._host.groups, commands)
             self._commands = commands
         else:
             self._groups = self._host.groups
             self._commands = [command for command in commands if _runs_by_default(command, self._host.groups)]
 
-    def ask_first_round(self) -> HostAnswer:
+    def collect_first_round(self) -> HostOutput:
         """Run the commands that need no parameters. The topology is fetched from the API only if NSDB could not be read."""
-        commands = [command for command in self._commands if not command.needs and not self._answer_on_controller(command)]
+        commands = [command for command in self._commands if not command.needs and not self._collect_on_controller(command)]
         tries_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
         fallback = [command for command in commands if tries_nsdb and command.id in self._instead_of_nsdb]
-        answer = self._run([command for command in commands if command not in fallback], 1, {})
-        if answer.state in ANSWERED and not topology_readers.has_read_nsdb(answer.outputs):
+        collected = self._run([command for command in commands if command not in fallback], 1, {})
+        if collected.state in COLLECTED and not topology_readers.has_read_nsdb(collected.outputs):
             self._run(fallback, 1, {})
-        return answer
+        return collected
 
-    def ask_second_round(self, params: Mapping[str, Any]) -> None:
+    def collect_second_round(self, params: Mapping[str, Any]) -> None:
         """Run the commands that were waiting for these parameters."""
         waiting = [command for command in self._commands if command.needs and 2 in command.rounds]
         self._run([command for command in waiting if set(command.needs) <= set(params)], 2, params)
 
-    def _answer_on_controller(self, command: Command) -> bool:
+    def _collect_on_controller(self, command: Command) -> bool:
         """Run the command on the controller if it is the Neutron listing. Returns True if that worked, so the host need not run it."""
         if command.id != topology_readers.NEUTRON_COMMAND or self._host.options.replay:
             return False
@@ -375,18 +375,18 @@ class QueryRun:
         self._outputs[output.item, output.round] = output
         return neutron.has_lists(output)
 
-    def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostAnswer:
+    def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
         reads_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
         run = self._host.as_reader().run if reads_nsdb else self._host.collect
-        answer = run(commands, round_number, params)
-        for output in answer.outputs:
+        collected = run(commands, round_number, params)
+        for output in collected.outputs:
             self._outputs[output.item, output.round] = output
-        return answer
+        return collected
 
     @without_garbage_collection()
-    def build_facts(self, first_answer: HostAnswer) -> QueryFacts:
+    def build_facts(self, first_round: HostOutput) -> QueryFacts:
         """The facts from all output so far."""
-        host = {**vars(first_answer), "name": self._host.name, "groups": self._groups, "address": self._address}
+        host = {**vars(first_round), "name": self._host.name, "groups": self._groups, "address": self._address}
         facts = host_facts.build(self._outputs, host)
         if facts["host"]:
             # Report only the host's real groups, not those that were added for the query.
@@ -418,7 +418,7 @@ def _runs_by_default(command: Command, host_groups: list[str]) -> bool:
     return not host_groups or loaders.runs_on(command, host_groups)
 
 
-def _groups_asked(host_groups: list[str], commands: Iterable[Command]) -> list[str]:
+def _groups_to_collect(host_groups: list[str], commands: Iterable[Command]) -> list[str]:
     """The host's groups, plus any others that the commands require. Empty means all groups."""
     if not host_groups:
         return []

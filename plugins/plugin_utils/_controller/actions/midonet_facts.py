@@ -22,13 +22,13 @@ class ActionModule(InfoAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         arguments = validated(self, "midonet_facts", arguments, ARGUMENTS)
         query = Query(arguments["query"], schema_of(HostFacts)) if arguments["query"] else None
-        task_result = answer(self, arguments, task_vars)
+        task_result = run_module(self, arguments, task_vars)
         if query is None or "unreachable" in task_result:
             return task_result
         return query.result(task_result["ansible_facts"]["midonet"])
 
 
-def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Result of the module."""
     try:
         subsystems = wanted_subsystems(arguments["gather_subset"], SUBSYSTEMS)

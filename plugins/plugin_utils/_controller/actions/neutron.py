@@ -17,7 +17,7 @@ from typing import Any
 
 from ....module_utils._host.collector.command import Command, Output
 from ..inventory.client import ApiError
-from ..inventory.login import ask_openstack, has_openstack_settings
+from ..inventory.login import query_openstack, has_openstack_settings
 from ..record.record import Record
 from ..run import layers
 from ..run.topology_readers import NEUTRON_COMMAND
@@ -67,7 +67,7 @@ def list_on_controller(command: Command) -> Output:
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # openstacksdk's would reach the screen
-            text = ask_openstack(cloud, command.timeout_s, "listing Neutron's objects", _run_program)
+            text = query_openstack(cloud, command.timeout_s, "listing Neutron's objects", _run_program)
     except ApiError as error:
         return _failure(str(error))
     if len(text) > command.cap_bytes:

@@ -17,13 +17,13 @@ from pathlib import Path
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
-from ....module_utils._host.collector.stream import Answer
+from ....module_utils._host.collector.stream import CollectorOutput
 from ....module_utils._host.parsing.json_text import get_int
 from ..run.topology_readers import FILES_COMMAND, NSDB_COMMAND
 from ..texts import t
 
 # Runs commands on the host within a deadline in seconds.
-Call = Callable[[Sequence[Command], float], Answer]
+Call = Callable[[Sequence[Command], float], CollectorOutput]
 
 _READERS = (NSDB_COMMAND, FILES_COMMAND)
 _NEEDS_MORE_TIME = 76  # the reader's exit code
@@ -37,13 +37,13 @@ _PROGRESS_S = 10
 _LONGEST_FOR_FILES_S = 3600
 
 
-def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callable[[str], None]) -> Answer:
+def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callable[[str], None]) -> CollectorOutput:
     """Run any commands. If one of them reads NSDB, its output is unpacked, and `say` gets its progress. Raises the errors of `call`."""
-    answer = _unpacked(call(commands, deadline_s))
+    collected = _unpacked(call(commands, deadline_s))
     # The output of a reader that only counted the objects, and stopped for lack of time.
-    count = next((output for output in answer.outputs if output.item in _READERS and output.exit_code == _NEEDS_MORE_TIME), None)
+    count = next((output for output in collected.outputs if output.item in _READERS and output.exit_code == _NEEDS_MORE_TIME), None)
     if count is None:
-        return answer
+        return collected
     objects = max(0, min(nsdb_journal.count_listed(count), _MOST_OBJECTS))
     for_files_s = max(0, min(get_int(nsdb_journal.header_of(count), "seconds") or 0, _LONGEST_FOR_FILES_S))
     more_s = for_files_s or objects / _OBJECTS_PER_S
@@ -52,8 +52,8 @@ def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callabl
     patient = replace(reader, timeout_s=reader.timeout_s + more_s, cap_bytes=reader.cap_bytes + more_bytes)
     with _showing_progress(objects, say):
         retry = call([patient], deadline_s + more_s)
-    others = [output for output in answer.outputs if output is not count]
-    return replace(answer if retry.complete else retry, outputs=[*others, *_unpacked(retry).outputs])
+    others = [output for output in collected.outputs if output is not count]
+    return replace(collected if retry.complete else retry, outputs=[*others, *_unpacked(retry).outputs])
 
 
 def time_to_redact_s(outputs: Iterable[Output], deadline_s: float) -> float:
@@ -61,8 +61,8 @@ def time_to_redact_s(outputs: Iterable[Output], deadline_s: float) -> float:
     return deadline_s + sum(len(output.stdout) for output in outputs if output.item in _READERS) / _REDACTED_BYTES_PER_S
 
 
-def _unpacked(answer: Answer) -> Answer:
-    return replace(answer, outputs=[nsdb_journal.unpack(output) if output.item in _READERS else output for output in answer.outputs])
+def _unpacked(collected: CollectorOutput) -> CollectorOutput:
+    return replace(collected, outputs=[nsdb_journal.unpack(output) if output.item in _READERS else output for output in collected.outputs])
 
 
 @contextlib.contextmanager

@@ -38,34 +38,34 @@ class Progress:
         self._output = output
         self._terminal = is_terminal(output)
         self._waiting: dict[str, float] = {}  # by host, when it was asked
-        self._answered = 0
+        self._responded = 0
         self._done = 0
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
         self._thread.start()
 
-    def asked(self, host: str, now: float) -> None:
+    def started(self, host: str, now: float) -> None:
         """Note that a host is being asked; `now` as of time.monotonic()."""
         self._waiting[host] = now
 
-    def done(self, host: str, answered: bool) -> None:
+    def done(self, host: str, responded: bool) -> None:
         """Note that a host has answered or failed."""
         self._waiting.pop(host, None)
         self._done += 1
-        self._answered += answered
+        self._responded += responded
 
     def line(self, now: float) -> str:
         """ "812 of 1,000 answered, waiting for compute7, compute8, 21 s left". The time is known once the last host has been asked."""
         waiting = dict(self._waiting)  # a copy, because the main thread changes it
-        parts = [t("progress.watching", n=len(waiting))] if self._watches else self._answers(list(waiting))
-        all_asked = self._done + len(waiting) >= self._hosts
-        if waiting and (all_asked or self._watches):
+        parts = [t("progress.watching", n=len(waiting))] if self._watches else self._collection_status(list(waiting))
+        all_started = self._done + len(waiting) >= self._hosts
+        if waiting and (all_started or self._watches):
             last_deadline = max(waiting.values()) + self._deadline_s
             parts.append(t("progress.left", n=max(0, round(last_deadline - now))))
         return plain(", ".join(parts))
 
-    def _answers(self, missing: list[str]) -> list[str]:
-        parts = [t("progress.answered", n=self._answered, hosts=self._hosts)]
+    def _collection_status(self, missing: list[str]) -> list[str]:
+        parts = [t("progress.answered", n=self._responded, hosts=self._hosts)]
         if missing:
             parts.append(t("progress.waiting", hosts=", ".join(missing[:_HOSTS_NAMED]), more=len(missing[_HOSTS_NAMED:])))
         return parts

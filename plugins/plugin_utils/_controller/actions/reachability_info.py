@@ -70,13 +70,13 @@ class ActionModule(InfoAction):
         if arguments["dest"] and arguments["questions"] is not None:
             raise UserError("dest is for the whole matrix, so it cannot be combined with questions")
         query = Query(arguments["query"], documented("reachability_info")) if arguments["query"] else None
-        result = answer(self, arguments, task_vars)
+        result = run_module(self, arguments, task_vars)
         if query is None or "unreachable" in result:
             return result
         return query.result(result)
 
 
-def answer(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Result of the module. Raises UserError for an unknown end or service, and if no virtual ports could be read."""
     facts = _read_topology(action, arguments, task_vars)
     if isinstance(facts, str):

@@ -12,7 +12,7 @@ from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Output
 from ..network.service import ANY
 from ..record.playbooks import Playbook
-from ..record.record import ANSWERED, Record
+from ..record.record import COLLECTED, Record
 from ..run import loaders, nsdb_partial_read, topology_readers
 from ..run import options as public
 from ..run.host_facts import topology_of
@@ -22,7 +22,7 @@ from ..texts import t
 from ..texts.plain import plain
 from ..trace.partial_read import Inquiry, needs_whole
 from . import neutron
-from .host import HostAnswer, TaskHost, list_neutron_on_controller
+from .host import HostOutput, TaskHost, list_neutron_on_controller
 
 
 class TopologyReader:
@@ -42,7 +42,7 @@ class TopologyReader:
             progress.wants_neutron = False
             self._list_neutron(host.as_reader())
 
-        if progress.wants(host.name, source) and not record.failed_to_answer(host.name):
+        if progress.wants(host.name, source) and not record.failed_to_respond(host.name):
             match source:
                 case "part" | "nsdb":
                     self._read_as_client(host.as_reader(), source, progress, with_copies=listing.has_succeeded())
@@ -72,10 +72,10 @@ class TopologyReader:
             return
         output = list_neutron_on_controller(commands[0], host.options)
         if not neutron.has_lists(output) and "api" in host.groups:
-            answer = host.run(commands)
-            if answer.state not in ANSWERED and not self._record.host(host.name).rounds:  # so that nothing waits for it again
-                host.save(self._record, 1, answer)
-            of_host = next(iter(answer.outputs), Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {answer.reason}"))
+            collected = host.run(commands)
+            if collected.state not in COLLECTED and not self._record.host(host.name).rounds:  # so that nothing waits for it again
+                host.save(self._record, 1, collected)
+            of_host = next(iter(collected.outputs), Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}"))
             output = of_host if neutron.has_lists(of_host) else neutron.failure_of_both(output, of_host)
         neutron.Listing(self._record).keep(output)
 
@@ -124,29 +124,29 @@ class TopologyReader:
         if not as_client or not from_files:
             return
         if host.options.replay:
-            answer = host.run(as_client)
-            if any("history" in nsdb_journal.header_of(output) for output in answer.outputs):
-                self._store_snapshot(host, source, answer, progress)
+            collected = host.run(as_client)
+            if any("history" in nsdb_journal.header_of(output) for output in collected.outputs):
+                self._store_snapshot(host, source, collected, progress)
         elif source == "root":
             for output in host.run([preceded_by("nsdb_question=+root", as_client[0])]).outputs:
                 progress.ensemble.add_root(output)
         else:
-            self._ask_member(host.as_reader(), source, progress)
+            self._read_from_member(host.as_reader(), source, progress)
 
-    def _ask_member(self, host: TaskHost, accepts: Accepts, progress: topology_readers.Progress) -> None:
+    def _read_from_member(self, host: TaskHost, accepts: Accepts, progress: topology_readers.Progress) -> None:
         """Let a ZooKeeper server read its files. Of a reading that fails, no node is kept."""
         ensemble = progress.ensemble
         since = public.read_one("midonet_since", host.variables, host.action.template)
         began = time.monotonic()
-        answer = host.run([ensemble.requested(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)])
-        output = next(iter(answer.outputs), Output(topology_readers.FILES_COMMAND, state="not_run", reason=answer.reason))
+        collected = host.run([ensemble.requested(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)])
+        output = next(iter(collected.outputs), Output(topology_readers.FILES_COMMAND, state="not_run", reason=collected.reason))
         if output.state != "ok" or output.truncated:
             ensemble.add_failure(host.name, accepts, output, time.monotonic() - began)
         elif accepts == "unconfirmed":
-            host.add_to_round_1(self._record, answer)
+            host.add_to_round_1(self._record, collected)
         else:
-            self._store_snapshot(host, accepts, replace(answer, outputs=(replace(output, item=topology_readers.NSDB_COMMAND),)), progress)
+            self._store_snapshot(host, accepts, replace(collected, outputs=(replace(output, item=topology_readers.NSDB_COMMAND),)), progress)
 
-    def _store_snapshot(self, host: TaskHost, source: topology_readers.Source, answer: HostAnswer, progress: topology_readers.Progress) -> None:
-        progress.add(host.name, "nsdb", host.add_to_round_1(self._record, answer), succeeded=True)
+    def _store_snapshot(self, host: TaskHost, source: topology_readers.Source, collected: HostOutput, progress: topology_readers.Progress) -> None:
+        progress.add(host.name, "nsdb", host.add_to_round_1(self._record, collected), succeeded=True)
         progress.of_files = topology_readers.Attempt(host=host.name, source=source)

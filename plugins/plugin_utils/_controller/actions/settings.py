@@ -65,7 +65,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     if not options.is_offline(playbook) and not playbook.merges:
         if len(inventory.available) > _SLOW_HOSTS:
             action.say(t("progress.inventory", n=len(inventory.available)))
-        hosts = _hosts_to_ask(playbook, settings, default_groups)
+        hosts = _hosts_to_collect(playbook, settings, default_groups)
         is_tested = _wants_connectivity(playbook, settings, criteria)
     given = command_line_options(settings.extra_vars, task) | settings.given_limits()
     if is_tested and not task.check_mode:
@@ -112,7 +112,7 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
         raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
 
 
-def _hosts_to_ask(playbook: Playbook, settings: Settings, default_groups: Sequence[str]) -> Hosts:
+def _hosts_to_collect(playbook: Playbook, settings: Settings, default_groups: Sequence[str]) -> Hosts:
     """Return the hosts of a new record: the play's, or a slice or a role's batch of them."""
     options, inventory = settings.options, settings.inventory
     if options.handover and not playbook.splits:

@@ -23,7 +23,7 @@ from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailur
 
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, Params
-from ....module_utils._host.collector.stream import NOT_RUN, Answer, decode
+from ....module_utils._host.collector.stream import NOT_RUN, CollectorOutput, decode
 from ..host_access import BECOME_TIMEOUT, NO_OUTPUT, REFUSALS, SUDO_RS_PROMPT, access_problem
 from ..run.errors import printable
 from . import interrupted_call
@@ -87,7 +87,7 @@ class Transport:
 
     def run(
         self, commands: Sequence[Command], params: Params | None, deadline_s: float, round_number: int = 1, token_key: str = ""
-    ) -> Answer:
+    ) -> CollectorOutput:
         """Run these commands on the host.
 
         token_key   the pseudonym key; only ever sent on standard input
@@ -116,8 +116,8 @@ class Transport:
                 raise
             if not replies:
                 raise HostSlow(f"{NO_OUTPUT} {deadline_s + GRACE_S:.0f} s") from None
-        answer = self._decode(replies, nonce, commands, round_number)
-        return answer if is_in_time else _ended_by_deadline(answer)
+        collected = self._decode(replies, nonce, commands, round_number)
+        return collected if is_in_time else _ended_by_deadline(collected)
 
     def _supports_stdin(self) -> bool:
         connection = self._action._connection
@@ -192,13 +192,13 @@ class Transport:
         become = self._action._connection.become
         return str(become.name) if become is not None else "the connection"
 
-    def _decode(self, replies: Sequence[_Reply], nonce: str, commands: Sequence[Command], round_number: int) -> Answer:
+    def _decode(self, replies: Sequence[_Reply], nonce: str, commands: Sequence[Command], round_number: int) -> CollectorOutput:
         stream = "\n".join(reply.stdout for reply in replies)
-        answer = decode(stream, nonce, commands, round_number)
-        never_started = answer.host_epoch_s is None and all(output.state == "not_run" for output in answer.outputs)
+        collected = decode(stream, nonce, commands, round_number)
+        never_started = collected.host_epoch_s is None and all(output.state == "not_run" for output in collected.outputs)
         if never_started:
             raise self._why_not_started(replies[0])
-        return replace(answer, clock=_clock_skew(answer, replies[0]))
+        return replace(collected, clock=_clock_skew(collected, replies[0]))
 
     def _why_not_started(self, reply: _Reply) -> TransportError:
         """The exception for a reply that has no output of the collector."""
@@ -256,23 +256,23 @@ class Transport:
             signal.signal(signal.SIGALRM, previous)
 
 
-def _ended_by_deadline(answer: Answer) -> Answer:
+def _ended_by_deadline(collected: CollectorOutput) -> CollectorOutput:
     """Name the deadline as the reason for the output that has not arrived."""
     reason = f"{DEADLINE_PASSED} before the output had arrived"
-    outputs = [replace(output, reason=reason) if output.state in ("killed", "not_run") else output for output in answer.outputs]
-    return replace(answer, outputs=outputs, complete=False, reason=reason)
+    outputs = [replace(output, reason=reason) if output.state in ("killed", "not_run") else output for output in collected.outputs]
+    return replace(collected, outputs=outputs, complete=False, reason=reason)
 
 
-def _clock_skew(answer: Answer, reply: _Reply) -> dict[str, float] | None:
+def _clock_skew(collected: CollectorOutput, reply: _Reply) -> dict[str, float] | None:
     """The host's clock minus the controller's, bounded by the send time and by the receive time less the script's duration."""
-    if answer.host_epoch_s is None:
+    if collected.host_epoch_s is None:
         return None
-    script_duration_s = (answer.after_hello_ms or 0) / 1000
+    script_duration_s = (collected.after_hello_ms or 0) / 1000
     latest_start = max(reply.sent, reply.received - script_duration_s)
     half_window_s = (latest_start - reply.sent) / 2
     return {
-        "skew_s": round(answer.host_epoch_s - reply.sent - half_window_s, 3),
-        "skew_error_s": round(half_window_s + answer.host_epoch_error_s + _CLOCK_RESOLUTION_S, 3),
+        "skew_s": round(collected.host_epoch_s - reply.sent - half_window_s, 3),
+        "skew_error_s": round(half_window_s + collected.host_epoch_error_s + _CLOCK_RESOLUTION_S, 3),
     }
 
 

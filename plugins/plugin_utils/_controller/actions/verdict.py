@@ -60,7 +60,7 @@ def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -
     failures = _failures_of(host, statuses, arguments) if statuses else []
     if failures:
         return {"failed": True, "msg": f"{_describe(failures[0], host)}{_and_more(failures)}"}
-    refusals = [*_refusals_for_maintenance(host, arguments), *_refusals_for_unasked(host, arguments)] if statuses else []
+    refusals = [*_refusals_for_maintenance(host, arguments), *_refusals_for_uncollected(host, arguments)] if statuses else []
     if refusals:
         return {"failed": True, "msg": " ".join(refusals)}
     return {"msg": "nothing at or above the threshold"}
@@ -74,13 +74,13 @@ def _refusals_for_maintenance(host: str, arguments: Mapping[str, Any]) -> list[s
     return [f"{other} (in the same group as {host}) is out of service, and does not count as a working member." for other in sorted(others)]
 
 
-def _refusals_for_unasked(host: str, arguments: Mapping[str, Any]) -> list[str]:
+def _refusals_for_uncollected(host: str, arguments: Mapping[str, Any]) -> list[str]:
     """A failure message for each of the host's groups with members of unknown state: the host may be the last one that works."""
     if arguments.get("accept_incomplete"):
         return []
     members = arguments.get("members") or {}
-    unasked = arguments.get("unasked") or {}
-    return [refusal for group, refusal in unasked.items() if host in members.get(group, ())]
+    uncollected = arguments.get("unasked") or {}
+    return [refusal for group, refusal in uncollected.items() if host in members.get(group, ())]
 
 
 def _failures_of(host: str, statuses: tuple[str, ...], arguments: Mapping[str, Any]) -> list[Mapping[str, Any]]:

@@ -68,7 +68,7 @@ class HostCondition:
 
     side: Side
     end: Literal["host", "peer"]
-    asks: Literal["failed", "member", "unanimous"]
+    kind: Literal["failed", "member", "unanimous"]
     check: str = ""
 
     def host_of(self, finding: Finding) -> str:
@@ -79,9 +79,9 @@ class HostCondition:
         host = self.host_of(finding)
         if not host:
             return False
-        if self.asks == "failed":
+        if self.kind == "failed":
             return fleet.failed(self.check, host)
-        if self.asks == "member":
+        if self.kind == "member":
             return fleet.knows(self.check, host)
         return fleet.unanimous(finding.check, host)
 

@@ -180,13 +180,13 @@ def _clause(clause: Mapping[str, Any], checks: Checks) -> Condition | Match:
     if keys == {"unanimous"}:
         side, _dot, end = clause["unanimous"].partition(".")
         return HostCondition(side, end, "unanimous")
-    for asks in ("failed", "member"):
-        if asks in keys:
-            if keys != {asks, "where"}:
-                raise EdgeError(f'"{asks}" needs "where" and nothing else, as in {{{asks}: {clause[asks]}, where: cause.host}}')
-            _require_check(clause[asks], checks)
+    for kind in ("failed", "member"):
+        if kind in keys:
+            if keys != {kind, "where"}:
+                raise EdgeError(f'"{kind}" needs "where" and nothing else, as in {{{kind}: {clause[kind]}, where: cause.host}}')
+            _require_check(clause[kind], checks)
             side, _dot, end = clause["where"].partition(".")
-            return HostCondition(side, end, asks, clause[asks])
+            return HostCondition(side, end, kind, clause[kind])
     return _test(clause)
 
 

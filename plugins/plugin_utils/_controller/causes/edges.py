@@ -64,7 +64,7 @@ def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     consulted = set(traits.having("shows_partition"))
     for condition in edges.host_conditions:
         consulted.add(condition.check)
-        if condition.asks == "member":
+        if condition.kind == "member":
             needed.add(condition.check)
     for rule in traits.having("needs_confirmation").values():
         needed.add(rule.confirmed_by)

@@ -144,9 +144,9 @@ def _may_hold(condition: Condition, finding: Finding, fleet: Fleet) -> bool:
     if isinstance(condition, AnyOf):
         return any(_may_hold(test, finding, fleet) for test in condition.tests)
     if isinstance(condition, HostCondition):
-        if condition.asks == "unanimous":
+        if condition.kind == "unanimous":
             return True
-        if condition.asks == "failed" and not fleet.passed(condition.check, condition.host_of(finding)):
+        if condition.kind == "failed" and not fleet.passed(condition.check, condition.host_of(finding)):
             return True
         return condition.holds(finding, fleet)
     if condition.name in ("status", "share"):

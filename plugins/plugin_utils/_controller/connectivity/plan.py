@@ -17,7 +17,7 @@ from ..fleet.index import Fleet
 from ..fleet.overlay.pings import FULL_MESH, sample
 from ..model import UUID
 from ..network import ip
-from ..record.record import ANSWERED
+from ..record.record import COLLECTED
 from ..texts import t
 from ..topology.model import Port, group_by
 
@@ -111,10 +111,10 @@ def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()
 
 def _api_host(fleet: Fleet) -> str:
     """The host that makes the test's objects: if possible, one whose API has accepted our login. Empty if none answered."""
-    answered = [host for host in fleet.in_group("api") if host.info["answer"] in ANSWERED]
-    if not answered:
+    responsive = [host for host in fleet.in_group("api") if host.info["answer"] in COLLECTED]
+    if not responsive:
         return ""
-    return max(answered, key=lambda host: (_can_use_api(host), host.name == fleet.topology.origin.host)).name
+    return max(responsive, key=lambda host: (_can_use_api(host), host.name == fleet.topology.origin.host)).name
 
 
 def _can_use_api(host: Host) -> bool:
@@ -124,7 +124,7 @@ def _can_use_api(host: Host) -> bool:
 
 def _obstacle(fleet: Fleet, host: Host) -> str:
     """Why the host cannot take part in the test; empty if it can."""
-    if host.info["answer"] not in ANSWERED:
+    if host.info["answer"] not in COLLECTED:
         return t("connectivity.silent")
     if host.info["uid"]:
         return t("connectivity.needs_root")

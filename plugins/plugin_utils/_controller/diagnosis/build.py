@@ -286,8 +286,8 @@ def _incomplete_host(host: HostSummary, index: _FindingIndex) -> IncompleteHost:
         "state": host.state,
         "reason": host.reason,
         "missing": sorted(host.missing),
-        "reached_by": [] if host.answered else natural_order(index.reached_by.get(host.name, ())),
-        "missed_by": [] if host.answered else natural_order(index.missed_by.get(host.name, ())),
+        "reached_by": [] if host.responded else natural_order(index.reached_by.get(host.name, ())),
+        "missed_by": [] if host.responded else natural_order(index.missed_by.get(host.name, ())),
     }
 
 
@@ -401,7 +401,7 @@ def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
     """For each inventory group, the first host that answered."""
     first: dict[str, str] = {}
     for host in hosts:
-        if host.answered:
+        if host.responded:
             for group in host.groups:
                 first.setdefault(group, host.name)
     return first

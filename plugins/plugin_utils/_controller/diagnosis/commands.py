@@ -149,11 +149,11 @@ def _proof(
 ) -> str:
     """The ad-hoc command that shows the first finding: the check's shell command if it can be filled in, else a call of its module."""
     first = findings[0]
-    hosts = _hosts_to_ask(proof, findings, members)
-    asked = [summaries.get(name) or HostSummary(name) for name in hosts]
-    command = _filled_in(_for_generation(proof, asked[0].labels.get("generation")), first)
+    hosts = _target_hosts(proof, findings, members)
+    targets = [summaries.get(name) or HostSummary(name) for name in hosts]
+    command = _filled_in(_for_generation(proof, targets[0].labels.get("generation")), first)
     if command:
-        by_command = group_by(asked, lambda host: command_for(host, command))
+        by_command = group_by(targets, lambda host: command_for(host, command))
         calls = [on_hosts(adapted, [host.name for host in alike], login) for adapted, alike in by_command.items()]
         return "; ".join(filter(None, calls))
     module = _filled_in(proof.module, first) or proof.module.split()[0]
@@ -161,7 +161,7 @@ def _proof(
     return _ad_hoc(f"midonet.diagnostics.{shlex.join(module.split(maxsplit=2))}{verbose}", hosts, login)
 
 
-def _hosts_to_ask(proof: Proof, findings: Sequence[FindingEntry], members: Mapping[str, str]) -> list[str]:
+def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], members: Mapping[str, str]) -> list[str]:
     """The first finding's host, and others that the same command applies to: a duplicate only shows on both of its hosts."""
     subject = findings[0]["subject"]
     if proof.group == "api" or not subject["host"]:

@@ -31,7 +31,7 @@ class HostSummary(Struct, frozen=True):
     containers: tuple[tuple[str, int, str], ...] = ()  # program, PID, and the command that enters its container
 
     @property
-    def answered(self) -> bool:
+    def responded(self) -> bool:
         return self.state in ("complete", "partial")
 
 
@@ -91,7 +91,7 @@ class DiagnosisInput:
     @property
     def silent(self) -> set[str]:
         """The hosts that gave no usable answer."""
-        return {host.name for host in self.hosts if not host.answered}
+        return {host.name for host in self.hosts if not host.responded}
 
     @property
     def groups(self) -> set[str]:

@@ -25,7 +25,7 @@ from .waivers import WaiverRule
 Symptoms = Callable[[Iterable[Finding]], list[Finding]]
 
 _WORD = re.compile(r"[\w.-]+")
-_HOST_ANSWERED = "meta.host.answered"
+_HOST_RESPONDED = "meta.host.answered"
 
 
 class _Acceptance(NamedTuple):
@@ -138,7 +138,7 @@ class Suppression:
         host = _host_of(finding)
         if finding.status in ("error", "info"):
             return []
-        is_result = finding.status != "unknown" and finding.check != _HOST_ANSWERED
+        is_result = finding.status != "unknown" and finding.check != _HOST_RESPONDED
         if self._is_planned(finding) or (host in self._host_waivers and (is_result or host in self._absent)):
             return [host]
         others = {finding.subject.peer, finding.values.get(OTHER_HOST)}
@@ -252,7 +252,7 @@ def _suppressed(finding: Finding, rule: WaiverRule | None) -> Finding:
 def _note(rule: WaiverRule, finding: Finding, objection: str) -> Finding:
     subject = finding.subject
     keys = {"check": finding.check, "host": subject.host, "subject": subject.name if subject.host else str(subject), "accept_impact": True}
-    if finding.check == _HOST_ANSWERED:  # nothing on a silent host was checked
+    if finding.check == _HOST_RESPONDED:  # nothing on a silent host was checked
         keys = {"check": "*", "host": subject.host}
     accepting = ", ".join(f"{key}: {json.dumps(value)}" for key, value in keys.items() if value)
     why = t(f"objection.{objection}", until=rule.waiver.until)

@@ -131,7 +131,7 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
     agents_in_group = Counter(group for host in fleet.agents for group in host.groups)
     bound_interfaces = {binding.interface for binding in fleet.bindings}
     for host in fleet.hosts:
-        answered = host.info["answer"] in ("complete", "partial")
+        responded = host.info["answer"] in ("complete", "partial")
         groups_without_agent = host.info["without_agent"] or ()
         for group in ("compute", "gateway"):
             has_agent = group in host.groups
@@ -139,7 +139,7 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
                 yield ExpectedAgent(
                     host=host.name,
                     group=group,
-                    found=has_agent if answered else None,
+                    found=has_agent if responded else None,
                     stranded_taps=0 if has_agent else len(bound_interfaces.intersection(host.taps)),
                     others=agents_in_group[group] - int(has_agent),
                     reason=host.info["answer_reason"] or None,
@@ -170,14 +170,14 @@ class EvidenceTime(HostEntry, kw_only=True):
 @fleet_fact("evidence_times")
 def build_evidence_times(fleet: Fleet) -> Built[Iterable[EvidenceTime]]:
     """When each host was asked."""
-    moments = [host.asked_at for host in fleet.hosts if host.asked_at is not None]
+    moments = [host.collected_at for host in fleet.hosts if host.collected_at is not None]
     median = statistics.median_low(moments) if moments else None
     times = [_evidence_time(host, median) for host in fleet.hosts]
     return times, about(evidence=["underlay.clock"])
 
 
 def _evidence_time(host: Host, median: float | None) -> EvidenceTime:
-    if host.asked_at is None or median is None:
+    if host.collected_at is None or median is None:
         reason = host.why("clock") if host.facts["clock"] is None else "the host's clock was not measured"
         return EvidenceTime(host=host.name, reason=reason)
-    return EvidenceTime(host=host.name, after_others_s=round(host.asked_at - median, 3))
+    return EvidenceTime(host=host.name, after_others_s=round(host.collected_at - median, 3))

@@ -73,9 +73,9 @@ class Host:
     difference.
     """
 
-    def __init__(self, facts: HostFacts, is_asked_again: bool = False) -> None:
+    def __init__(self, facts: HostFacts, is_collected_again: bool = False) -> None:
         self.facts = facts
-        self.is_asked_again = is_asked_again  # the facts are from a second look
+        self.is_collected_again = is_collected_again  # the facts are from a second look
         self.about = facts["about"]
         self.info = _or_unknown(facts["host"], HostInfo)
         self.name = self.info["name"] or ""
@@ -101,7 +101,7 @@ class Host:
         self.hostname = self.info["hostname"]
 
     @property
-    def asked_at(self) -> float | None:
+    def collected_at(self) -> float | None:
         """When the host's clock was sampled, in seconds since 1970 by the controller's clock."""
         if self.clock["epoch_s"] is None or self.clock["skew_s"] is None:
             return None

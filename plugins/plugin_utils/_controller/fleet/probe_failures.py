@@ -22,7 +22,7 @@ from typing import Any, Literal, NamedTuple, cast
 from ....module_utils._host.bgp.model import Router
 from ....module_utils._host.bgp.routers import forget_daemon
 from ....module_utils._host.facts import HostFacts
-from ....module_utils._host.services.daemons import NO_ANSWER_CLAUSES
+from ....module_utils._host.services.daemons import NO_RESPONSE_CLAUSES
 from ..network import ip
 from ..texts import t
 from ..topology.model import Topology
@@ -51,7 +51,7 @@ class _Service(NamedTuple):
     def facts(self, host: Host) -> dict[str, Any]:
         return cast(dict[str, Any], host.facts[self.name] or {})
 
-    def has_answered(self, host: Host) -> bool:
+    def has_responded(self, host: Host) -> bool:
         return bool(self.facts(host).get(self.state_field)) and not self.failure(host)
 
     def failure(self, host: Host) -> str:
@@ -89,7 +89,7 @@ def keep_remote_probes(host: Host, earlier: Host) -> Host:
     """Add the results of a host's earlier remote probes to its newer facts. A confirmation does not repeat them."""
     if not earlier.nsdb["remote_probes"] or host.nsdb["remote_probes"]:
         return host
-    return Host({**host.facts, "nsdb": {**host.nsdb, "remote_probes": earlier.nsdb["remote_probes"]}}, host.is_asked_again)
+    return Host({**host.facts, "nsdb": {**host.nsdb, "remote_probes": earlier.nsdb["remote_probes"]}}, host.is_collected_again)
 
 
 def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:
@@ -112,13 +112,13 @@ def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None
     """Yield each server whose failed probe does not show an outage, with True if it serves or None if unknown, and the evidence."""
     servers = fleet.in_group(service.name)
     remote_results = _remote_results(fleet, service)
-    probe_works = any(map(service.has_answered, servers)) or any(remote_results.values())
+    probe_works = any(map(service.has_responded, servers)) or any(remote_results.values())
     without_evidence = []
     working_peer = ""
     for host in filter(service.failure, servers):
         proof = t("probe.client") if remote_results.get(host.name) else service.proof(fleet, host)
         fails_for_client = probe_works and remote_results.get(host.name) is False
-        is_refused = service.failure(host) == NO_ANSWER_CLAUSES["refused"]
+        is_refused = service.failure(host) == NO_RESPONSE_CLAUSES["refused"]
         if proof:
             yield host, True, proof
         elif fails_for_client or is_refused or service.is_missed(fleet, host):
@@ -147,7 +147,7 @@ def _with_facts(host: Host, subsystem: str, changes: dict[str, Any], reason: str
     facts: dict[str, Any] = dict(host.facts)
     facts[subsystem] = {**facts[subsystem], **changes}
     facts["about"] = {**host.about, subsystem: {**host.about[subsystem], "state": "partial", "reason": reason}}
-    return Host(cast(HostFacts, facts), host.is_asked_again)
+    return Host(cast(HostFacts, facts), host.is_collected_again)
 
 
 # --- ZooKeeper

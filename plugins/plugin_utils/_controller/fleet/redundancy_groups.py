@@ -22,8 +22,8 @@ def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
     agents = [host.name for host in fleet.agents]
     is_single_host = len(agents) == 1 and len(fleet.topology.hosts) == 1
     computes = fleet.in_group("compute")
-    answered = [host for host in computes if host.info["answer"] in ("complete", "partial")]
-    lacks_metadata = set(metadata.enabled_states(answered)) == {False}
+    responsive = [host for host in computes if host.info["answer"] in ("complete", "partial")]
+    lacks_metadata = set(metadata.enabled_states(responsive)) == {False}
     return {
         "tunnels": None if is_single_host else agents,
         "connections": agents,
@@ -145,8 +145,8 @@ def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
     ring, _about = build_ring(fleet)
     if len(ring) < len(fleet.in_group("cassandra")) + len(left_out):
         return left_out
-    unasked = [node for node in ring if not node.host]
-    not_up = [node.key for node in unasked if node.down_views or not node.up_views or not node.normal]
+    uncollected = [node for node in ring if not node.host]
+    not_up = [node.key for node in uncollected if node.down_views or not node.up_views or not node.normal]
     if not not_up:
         return []
     return left_out or not_up

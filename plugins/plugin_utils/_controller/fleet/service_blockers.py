@@ -109,16 +109,16 @@ def _not_listening(host: Host, service: Service) -> Obstacle | None:
     if intruder := _intruder(host, service, sockets):
         return _obstacle("has_port", host, "underlay.sockets", port=str(port), program=intruder)
     age_s = host.process_age_s(*PROGRAMS[service])
-    if sockets or age_s is None or _answers(host, service):
+    if sockets or age_s is None or _responds(host, service):
         return None
     reason = t("obstacle.listening", port=str(port), age=duration(age_s))
     return Obstacle(reason=reason, host=host.name, item="underlay.sockets")
 
 
-def _answers(host: Host, service: Service) -> bool:
+def _responds(host: Host, service: Service) -> bool:
     """Whether the server responds locally. In a container or on another port, it does so without the expected socket."""
-    answers = {"api": host.api["answers"], "cassandra": host.cassandra["native_answers"], "zookeeper": host.zookeeper["ruok"] != "refused"}
-    return bool(answers[service])
+    responds = {"api": host.api["answers"], "cassandra": host.cassandra["native_answers"], "zookeeper": host.zookeeper["ruok"] != "refused"}
+    return bool(responds[service])
 
 
 def _sockets(host: Host, port: int) -> list[NamespaceSocket]:

@@ -71,11 +71,11 @@ class Client:
         basic = base64.b64encode(f"{credentials.username}:{credentials.password}".encode()).decode()
         headers = {"Authorization": f"Basic {basic}", "X-Auth-Project": credentials.project, "Accept": "*/*"}
         try:
-            answer = self._decoded("/login", self._request("POST", "/login", headers, b""))
+            response = self._decoded("/login", self._request("POST", "/login", headers, b""))
         except Refused:
             advice = "check password and project. It takes the project's name, not its ID, and only users of the API's own domain"
             raise Refused(f"{self.url} refused the login of {credentials.username}: {advice}") from None
-        token = answer.get("key") if isinstance(answer, dict) else None
+        token = response.get("key") if isinstance(response, dict) else None
         if not isinstance(token, str) or not token.isprintable():
             raise ApiError(f"{self.url}/login returned no token")
         return token

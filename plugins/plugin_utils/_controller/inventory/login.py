@@ -133,7 +133,7 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
         raise Refused(f"the login at Keystone failed ({type(error).__name__}): check its URL, and that user and project are set") from None
 
 
-def ask_openstack(cloud: str, deadline_s: float, doing: str, ask: Callable[[Any], T]) -> T:
+def query_openstack(cloud: str, deadline_s: float, doing: str, query: Callable[[Any], T]) -> T:
     """Log in, and return what `ask` makes of openstacksdk's Connection. Raises ApiError, whose text has no secret.
 
     cloud  an entry of clouds.yaml, or empty
@@ -141,21 +141,21 @@ def ask_openstack(cloud: str, deadline_s: float, doing: str, ask: Callable[[Any]
     """
     outcomes: queue.SimpleQueue[T | ApiError] = queue.SimpleQueue()
 
-    def log_in_and_ask() -> None:
+    def log_in_and_query() -> None:
         try:
             # A login takes two requests. If Keystone hangs, both must end in time for it to be named.
             region, _token = log_in_to_keystone(cloud, deadline_s / 3)
             from openstack.connection import Connection  # noqa: PLC0415
 
             region.get_session().timeout = deadline_s
-            outcomes.put(ask(Connection(config=region)))
+            outcomes.put(query(Connection(config=region)))
         except ApiError as error:
             outcomes.put(error)
         except Exception as error:  # its text may quote a token
             outcomes.put(_failure(doing, type(error).__name__))
 
     # The library's timeout is for one read from a socket, and not for all requests together.
-    threading.Thread(target=log_in_and_ask, daemon=True).start()
+    threading.Thread(target=log_in_and_query, daemon=True).start()
     try:
         outcome = outcomes.get(timeout=deadline_s)
     except queue.Empty:

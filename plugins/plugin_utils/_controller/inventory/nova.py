@@ -12,7 +12,7 @@ from http import HTTPStatus
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
-from .login import ask_openstack
+from .login import query_openstack
 from .nova_vms import Server, ServerState
 
 
@@ -34,7 +34,7 @@ def compute_hosts(cloud: str, is_declared: Callable[[str], bool], deadline_s: fl
     is_declared  whether the user put a host in maintenance; only those and the disabled hosts are checked for being idle
     """
 
-    def ask(connection: Any) -> ComputeHosts:
+    def query(connection: Any) -> ComputeHosts:
         services = _get(connection, "/os-services", binary="nova-compute")["services"]
         disabled = [str(service["host"]) for service in services if _was_disabled_by_operator(service)]
         # Whatever their state: Nova has a host as up for service_down_time after it was switched off.
@@ -42,7 +42,7 @@ def compute_hosts(cloud: str, is_declared: Callable[[str], bool], deadline_s: fl
         planned = [host for host in hosts if host in disabled or is_declared(host)]
         return ComputeHosts(disabled, [host for host in planned if _is_idle(connection, host)])
 
-    return ask_openstack(cloud, deadline_s, "listing Nova's compute services", ask)
+    return query_openstack(cloud, deadline_s, "listing Nova's compute services", query)
 
 
 def _was_disabled_by_operator(service: Mapping[str, Any]) -> bool:
@@ -65,10 +65,10 @@ def _get(connection: Any, path: str, **query: str) -> Any:
 def server_states(cloud: str, servers: Collection[str], deadline_s: float) -> dict[str, ServerState]:
     """By UUID, the states of those of these servers that exist. Raises ApiError, whose text has no secret."""
 
-    def ask(connection: Any) -> dict[str, ServerState]:
+    def query(connection: Any) -> dict[str, ServerState]:
         return {uuid: _state(server, date) for uuid, server, date in _details(connection, servers)}
 
-    return ask_openstack(cloud, deadline_s, "asking for the state of servers", ask)
+    return query_openstack(cloud, deadline_s, "asking for the state of servers", query)
 
 
 def _details(connection: Any, servers: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any], str | None]]:
@@ -95,13 +95,13 @@ def _state(server: Mapping[str, Any], now: str | None) -> ServerState:
 def name_servers(cloud: str, uuids: Collection[str], deadline_s: float) -> list[Server]:
     """The names of those of these servers that exist, and of their projects. Raises ApiError, whose text has no secret."""
 
-    def ask(connection: Any) -> Iterator[Server]:
+    def query(connection: Any) -> Iterator[Server]:
         projects = {project.id: project.name for project in connection.identity.projects()}
         for uuid, server, _date in _details(connection, uuids):
             project = server["tenant_id"]
             yield Server(id=uuid, name=str(server["name"]), project_id=project, project=projects.get(project), host=None)
 
-    return ask_openstack(cloud, deadline_s, "asking for the names of servers", lambda connection: list(ask(connection)))
+    return query_openstack(cloud, deadline_s, "asking for the names of servers", lambda connection: list(query(connection)))
 
 
 def find_servers(cloud: str, names: Collection[str] | None, deadline_s: float) -> list[Server]:
@@ -110,7 +110,7 @@ def find_servers(cloud: str, names: Collection[str] | None, deadline_s: float) -
     cloud  an entry of clouds.yaml, or empty
     names  each NAME or PROJECT/NAME, in lower case; None for all servers
     """
-    return ask_openstack(cloud, deadline_s, "listing the servers of all projects", lambda connection: list(_servers(connection, names)))
+    return query_openstack(cloud, deadline_s, "listing the servers of all projects", lambda connection: list(_servers(connection, names)))
 
 
 def _servers(connection: Any, names: Collection[str] | None) -> Iterator[Server]:

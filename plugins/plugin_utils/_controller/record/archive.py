@@ -100,7 +100,7 @@ def _locate(name: str) -> _Location | None:
     match parts:
         case [*_, file] if file in ("manifest.json", ERROR_LOG):
             return _split(parts, depth=1)
-        case [*_, "hosts", host, file] if is_safe(host) and _is_safe_answer_file(file):
+        case [*_, "hosts", host, file] if is_safe(host) and _is_safe_output_file(file):
             return _split(parts, depth=3)
     return None
 
@@ -112,7 +112,7 @@ def _split(parts: tuple[str, ...], depth: int) -> _Location:
     return _Location(parts[:-depth], parts[-depth:])
 
 
-def _is_safe_answer_file(file: str) -> bool:
+def _is_safe_output_file(file: str) -> bool:
     if file.endswith(EVIDENCE_SUFFIX):
         return is_safe(file.removesuffix(EVIDENCE_SUFFIX))
     return file == "host.json"

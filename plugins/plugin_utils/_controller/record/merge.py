@@ -22,7 +22,7 @@ from .archive import unpack
 from .manifest import NovaHosts
 from .names import safe_name
 from .secret_numbering import Numbers
-from .record import ANSWER_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, CONFIRMATION_DIR, HostEntry, Record, RecordError, is_answer_file, to_json
+from .record import COLLECTION_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, CONFIRMATION_DIR, HostEntry, Record, RecordError, is_host_output_file, to_json
 
 # Settings that must match for all slices to be checked consistently.
 _RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
@@ -36,7 +36,7 @@ _DUPLICATE_NOTE = "is in more than one record: the most complete answer is used,
 Rewrite = Callable[[str], str]
 
 
-class _Answer(NamedTuple):
+class _RecordedHost(NamedTuple):
     """A host's answer, and the record that holds it."""
 
     record: Record
@@ -45,7 +45,7 @@ class _Answer(NamedTuple):
     @property
     def rank(self) -> tuple[int, int]:
         """Lower for a more complete answer."""
-        return ANSWER_STATES.index(self.entry.state), -len(self.entry.rounds)
+        return COLLECTION_STATES.index(self.entry.state), -len(self.entry.rounds)
 
 
 @contextmanager
@@ -72,17 +72,17 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str) -> 
     """
     records = list(named.values())
     notes = list(_rule_conflicts(named))
-    answers, duplicates = _best_answers(records)
+    best, duplicates = _best_outputs(records)
     notes += [f"{host} {_DUPLICATE_NOTE}" for host in duplicates]
-    isolated = _isolated_slices(named, answers)
+    isolated = _isolated_slices(named, best)
     if isolated:
         notes.append(f"hosts of {', '.join(isolated)} did not probe the other slices: run split first, and gather with midonet_handover")
 
-    merged = Record.create(target, rewrite_json(_merged_manifest(records, answers), rewrite))
+    merged = Record.create(target, rewrite_json(_merged_manifest(records, best), rewrite))
     try:
         numbers = Numbers()
-        for host in sorted(answers):
-            _copy_answer(answers[host], merged, numbers, rewrite)
+        for host in sorted(best):
+            _copy_output(best[host], merged, numbers, rewrite)
         _copy_error_logs(records, merged, rewrite)
         # Second looks are valid only for the original set of answers, so only a full copy keeps them.
         is_copy = len(records) == 1
@@ -135,24 +135,24 @@ def _rule_conflicts(named: Mapping[str, Record]) -> Iterator[str]:
                 yield f"{name} was collected with other {rule} than {first_name}, which takes precedence"
 
 
-def _best_answers(records: Iterable[Record]) -> tuple[dict[str, _Answer], list[str]]:
+def _best_outputs(records: Iterable[Record]) -> tuple[dict[str, _RecordedHost], list[str]]:
     """The answer to keep for each host, and the hosts with several answers."""
-    answers: dict[str, _Answer] = {}
+    best: dict[str, _RecordedHost] = {}
     duplicates = []
     for record in sorted(records, key=_start_time):
         for host in record.hosts():
-            answer = _Answer(record, record.host(host))
-            earlier = answers.get(host)
+            recorded = _RecordedHost(record, record.host(host))
+            earlier = best.get(host)
             if earlier:
                 duplicates.append(host)
-            if earlier is None or answer.rank <= earlier.rank:
-                answers[host] = answer
-    return answers, duplicates
+            if earlier is None or recorded.rank <= earlier.rank:
+                best[host] = recorded
+    return best, duplicates
 
 
-def _isolated_slices(named: Mapping[str, Record], answers: Mapping[str, _Answer]) -> list[str]:
+def _isolated_slices(named: Mapping[str, Record], best: Mapping[str, _RecordedHost]) -> list[str]:
     """The names of the records whose agents probed only each other. There are none if one record has all agents."""
-    agents = {host for host, answer in answers.items() if _AGENT_GROUPS.intersection(answer.entry.groups)}
+    agents = {host for host, recorded in best.items() if _AGENT_GROUPS.intersection(recorded.entry.groups)}
     if any(agents.issubset(record.hosts()) for record in named.values()):
         return []
 
@@ -166,12 +166,12 @@ def _start_time(record: Record) -> str:
     return record.run.started or ""
 
 
-def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) -> dict[str, Any]:
+def _merged_manifest(records: Sequence[Record], best: Mapping[str, _RecordedHost]) -> dict[str, Any]:
     first = records[0].manifest
     manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
     if len(records) == 1:  # such as the archive of a sliced run, which must keep its diagnosis
         manifest |= {key: first[key] for key in ("left_out", "slices", "lookup") if key in first}
-    manifest["nova"] = _hosts_in_nova(answers)
+    manifest["nova"] = _hosts_in_nova(best)
     if any(record.run.fleet_probes for record in records):
         manifest["fleet_probes"] = True
     manifest["started"] = min(filter(None, map(_start_time, records)), default=None)
@@ -180,15 +180,15 @@ def _merged_manifest(records: Sequence[Record], answers: Mapping[str, _Answer]) 
     end_times = [record.run.finished or "" for record in records]
     manifest["finished"] = max(end_times) if all(end_times) else None
 
-    manifest["hosts"] = {host: structs.replace(record.planned(host), groups=entry.groups) for host, (record, entry) in answers.items()}
+    manifest["hosts"] = {host: structs.replace(record.planned(host), groups=entry.groups) for host, (record, entry) in best.items()}
     return manifest
 
 
-def _hosts_in_nova(answers: Mapping[str, _Answer]) -> NovaHosts:
+def _hosts_in_nova(best: Mapping[str, _RecordedHost]) -> NovaHosts:
     """The hosts that are disabled or idle in Nova, each according to the record that its answer comes from."""
     return NovaHosts(
-        disabled=sorted(host for host, answer in answers.items() if host in answer.record.run.nova.disabled),
-        idle=sorted(host for host, answer in answers.items() if host in answer.record.run.nova.idle),
+        disabled=sorted(host for host, recorded in best.items() if host in recorded.record.run.nova.disabled),
+        idle=sorted(host for host, recorded in best.items() if host in recorded.record.run.nova.idle),
     )
 
 
@@ -198,10 +198,10 @@ def rewrite_json(data: object, rewrite: Rewrite) -> dict[str, Any]:
     return rewritten
 
 
-def _copy_answer(answer: _Answer, merged: Record, numbers: Numbers, rewrite: Rewrite) -> None:
-    record, entry = answer
+def _copy_output(recorded: _RecordedHost, merged: Record, numbers: Numbers, rewrite: Rewrite) -> None:
+    record, entry = recorded
     target_directory = safe_name(rewrite(entry.name))
-    for file in filter(is_answer_file, record.files.names("hosts", entry.directory)):
+    for file in filter(is_host_output_file, record.files.names("hosts", entry.directory)):
         cap = JSON_CAP if file == "host.json" else EVIDENCE_CAP
         try:
             data, _truncated = record.files.read("hosts", entry.directory, file, cap=cap)

@@ -39,13 +39,13 @@ class Playbook:
         return "connectivity" in self.options
 
     @property
-    def asks_fleet(self) -> bool:
+    def collects_from_fleet(self) -> bool:
         return not self.question and not self.reads_only_topology
 
     @property
     def has_history(self) -> bool:
         """Whether it sees enough of the cloud to be compared with the runs before and after it."""
-        return self.asks_fleet and not self.is_role
+        return self.collects_from_fleet and not self.is_role
 
 
 _NOT_FOR_REPAIR = (

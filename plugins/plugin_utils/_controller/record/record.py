@@ -40,9 +40,9 @@ EVIDENCE_CAP = 1024 * 1024 * 1024  # NSDB takes about 5 kB for each port
 JSON_CAP = 512 * 1024 * 1024
 MOST_PROBLEMS = 200
 
-AnswerState = Literal["complete", "partial", "not_reached", "failed"]
-ANSWER_STATES: tuple[AnswerState, ...] = get_args(AnswerState)
-ANSWERED: tuple[AnswerState, ...] = ("complete", "partial")
+CollectionState = Literal["complete", "partial", "not_reached", "failed"]
+COLLECTION_STATES: tuple[CollectionState, ...] = get_args(CollectionState)
+COLLECTED: tuple[CollectionState, ...] = ("complete", "partial")
 
 T = TypeVar("T")
 
@@ -78,7 +78,7 @@ class HostEntry:
 
     name: str
     groups: tuple[str, ...]
-    state: AnswerState
+    state: CollectionState
     reason: str = ""
     rounds: Mapping[int, str] = field(default_factory=dict)
     clock: Mapping[str, Any] = field(default_factory=dict)
@@ -92,7 +92,7 @@ class _Round(Struct):
     """How a host answered in one round."""
 
     round: int
-    state: AnswerState
+    state: CollectionState
     reason: str = ""
 
 
@@ -102,7 +102,7 @@ class HostFile(Struct):
     format: int = FORMAT
     name: str = ""
     groups: list[str] = []
-    state: AnswerState | None = None
+    state: CollectionState | None = None
     reason: str = ""
     rounds: list[_Round] = []  # all in which it was asked
     clock: dict[str, int | float | None] | None = None
@@ -246,28 +246,28 @@ class Record:
         """How `name` answered. KeyError for a name that is not in hosts()."""
         directory = self.directory(name)
         planned = self.planned(name)
-        answer = self._host_file(directory)
-        unstated = "" if answer.state else "host.json does not say how the host answered"
+        host_file = self._host_file(directory)
+        unstated = "" if host_file.state else "host.json does not say how the host answered"
         return HostEntry(
             name=name,
-            groups=tuple(sorted(answer.groups or planned.groups or _groups_from_files(self.evidence_files(directory)))),
-            state=answer.state or "partial",
-            reason=answer.reason or unstated,
-            rounds={entry.round: entry.reason for entry in answer.rounds if entry.state in ANSWERED},
-            clock={key: seconds for key, seconds in (answer.clock or {}).items() if seconds is not None},
+            groups=tuple(sorted(host_file.groups or planned.groups or _groups_from_files(self.evidence_files(directory)))),
+            state=host_file.state or "partial",
+            reason=host_file.reason or unstated,
+            rounds={entry.round: entry.reason for entry in host_file.rounds if entry.state in COLLECTED},
+            clock={key: seconds for key, seconds in (host_file.clock or {}).items() if seconds is not None},
             address=planned.address or "",
             directory=directory,
-            generation=EARLIER_GENERATIONS.get(answer.generation or "", answer.generation),
-            skipped=tuple(answer.skipped),
+            generation=EARLIER_GENERATIONS.get(host_file.generation or "", host_file.generation),
+            skipped=tuple(host_file.skipped),
         )
 
-    def was_asked(self, name: str) -> bool:
+    def was_contacted(self, name: str) -> bool:
         return "host.json" in self.files.names("hosts", self.directory(name))
 
-    def failed_to_answer(self, name: str) -> bool:
+    def failed_to_respond(self, name: str) -> bool:
         """Whether the host was asked, and gave no answer in any round."""
         rounds = self._host_file(self.directory(name)).rounds
-        return bool(rounds) and not any(entry.state in ANSWERED for entry in rounds)
+        return bool(rounds) and not any(entry.state in COLLECTED for entry in rounds)
 
     def _host_file(self, directory: str) -> HostFile:
         """The parsed host.json. If it cannot be read, the host's state is guessed from its evidence."""
@@ -307,12 +307,12 @@ class Record:
         file = evidence_file_of(command_id)
         return file in self.evidence_files(directory) and text.has_section(self.read_text(f"hosts/{directory}/{file}"), command_id)
 
-    def write_answer(
+    def write_host_output(
         self,
         host: str,
         groups: Iterable[str],
         round: int,
-        state: AnswerState,
+        state: CollectionState,
         reason: str,
         outputs: Iterable[Output],
         clock: Mapping[str, Any] | None = None,
@@ -327,14 +327,14 @@ class Record:
         rounds = [entry for entry in earlier.rounds if entry.round != round]
         rounds.append(_Round(round, state, reason))
         rounds.sort(key=lambda entry: entry.round)
-        answer = structs.replace(earlier, name=host, groups=sorted(groups), rounds=rounds, generation=generation or earlier.generation)
-        answer.state, answer.reason = _overall_state(rounds)
-        answer.skipped = sorted({*earlier.skipped, *skipped})
+        host_file = structs.replace(earlier, name=host, groups=sorted(groups), rounds=rounds, generation=generation or earlier.generation)
+        host_file.state, host_file.reason = _overall_state(rounds)
+        host_file.skipped = sorted({*earlier.skipped, *skipped})
         if clock:
-            answer.clock = dict(clock)
-        self.write_json(f"hosts/{directory}/host.json", answer)
+            host_file.clock = dict(clock)
+        self.write_json(f"hosts/{directory}/host.json", host_file)
 
-    def forget_answer(self, host: str, keep: Collection[str] = ()) -> None:
+    def forget_host_output(self, host: str, keep: Collection[str] = ()) -> None:
         """Drop what `host` has answered so far, to make way for a newer answer. keep: commands whose output stays."""
         directory = safe_name(host)
         has_any = any(self.has_output(host, command_id) for command_id in keep)
@@ -366,14 +366,14 @@ class Record:
             existing = self.read_text(path) if file in existing_files else ""
             self.write_text(path, text.append(existing, new_outputs, host))
 
-    def answered_at(self, host: str) -> float:
+    def collected_at(self, host: str) -> float:
         """When the host's last answer was written, in seconds since 1970. Raises OSError if there is none."""
         return (self.path / "hosts" / self.directory(host) / "host.json").stat().st_mtime
 
     def cache_key(self, name: str) -> str:
         """A cheap fingerprint of a host's evidence, from file sizes and times. It differs between copies of a record."""
         keys = self.files.cache_keys("hosts", self.directory(name))
-        return " ".join(f"{file}:{key}" for file, key in keys.items() if is_answer_file(file))
+        return " ".join(f"{file}:{key}" for file, key in keys.items() if is_host_output_file(file))
 
     def evidence_cache_key(self, name: str, command_id: str) -> str | None:
         """Return the fingerprint of the file that holds this command; None if the host has no such file."""
@@ -479,7 +479,7 @@ def evidence_file_of(command_id: str) -> str:
     return safe_name(role) + EVIDENCE_SUFFIX
 
 
-def is_answer_file(file: str) -> bool:
+def is_host_output_file(file: str) -> bool:
     """Whether a file in a host's directory is part of its answer."""
     return file == "host.json" or file.endswith(EVIDENCE_SUFFIX)
 
@@ -495,12 +495,12 @@ def _encode(content: str) -> bytes:
         return content.encode("utf-8", "surrogatepass")
 
 
-def _overall_state(rounds: list[_Round]) -> tuple[AnswerState, str]:
+def _overall_state(rounds: list[_Round]) -> tuple[CollectionState, str]:
     """One state and reason for a host from those of its rounds, of which there is at least one."""
     incomplete = [entry for entry in rounds if entry.state != "complete"]
     if not incomplete:
         return "complete", ""
-    if any(entry.state in ANSWERED for entry in rounds):
+    if any(entry.state in COLLECTED for entry in rounds):
         reasons = [f"round {entry.round}: {entry.reason or entry.state}" for entry in incomplete]
         return "partial", "; ".join(dict.fromkeys(reasons))
     reasons = [entry.reason for entry in incomplete]

@@ -10,7 +10,7 @@ import contextlib
 import re
 
 from ....module_utils._host.redaction.pseudonyms import MARK
-from .record import Record, RecordError, is_answer_file
+from .record import Record, RecordError, is_host_output_file
 
 _NUMBERED = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
 
@@ -46,7 +46,7 @@ def number_secrets(record: Record) -> None:
 
 def _number_in_directory(record: Record, directory: str, numbers: Numbers) -> None:
     with record.files.holding("hosts", directory):
-        for file in filter(is_answer_file, record.files.names("hosts", directory)):
+        for file in filter(is_host_output_file, record.files.names("hosts", directory)):
             path = f"hosts/{directory}/{file}"
             text = record.read_text(path)
             numbered = numbers.renumber(text)

@@ -17,7 +17,7 @@ from .terminal_text import Page
 _CAUSES = 5  # of each kind
 _FACTS = 3  # findings per cause
 _OTHERS = 4  # kinds of findings, and of values
-_ANSWERS = ("complete", "partial", "not_reached", "failed")
+_COLLECTION_STATES = ("complete", "partial", "not_reached", "failed")
 _CONNECTIONS = {"lost": (" !  ", "red"), "opened": (" !  ", "red"), "unknown": (" ?  ", "yellow"), "gained": (" ~  ", "")}
 _CHANGES = {
     "appeared": (" +  ", "yellow"),
@@ -164,7 +164,7 @@ class _Comparison(Page):
             checks = compared["checks"][kind]
             if checks:
                 self.put(" ~  ", t(f"compare.checks_{kind}", n=len(checks), checks=listed(checks)), "dim", most=1)
-        for state in _ANSWERS:
+        for state in _COLLECTION_STATES:
             self._hosts_now_in(state, compared["hosts"]["changed"])
         for name, limit in list(compared["limits"].items())[:_OTHERS]:
             self.put(" ~  ", t("compare.threshold", change=_change(name, limit)), "yellow", most=1)

@@ -34,7 +34,7 @@ from .gc_tuning import without_garbage_collection
 _REPORT_ROLE = "report"
 # The underlay looks for broken files in the errors of every command.
 _ROLE_OF_EVERY_COMMAND = "underlay"
-_HOST_ANSWERED = "meta.host.answered"
+_HOST_RESPONDED = "meta.host.answered"
 _FACTS_OF_EVERY_RULE = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
 
 
@@ -143,9 +143,9 @@ def roles_of(record: Record) -> list[str]:
 
 
 def unneeded_commands(record: Record) -> set[str]:
-    """Return the IDs of the commands that the run's layers do not need. Whoever skips them must tell Record.write_answer()."""
+    """Return the IDs of the commands that the run's layers do not need. Whoever skips them must tell Record.write_host_output()."""
     run, layers = record.run, roles_of(record)
-    only_checks_layers = run.playbook.diagnoses and run.playbook.asks_fleet and not run.watch_s and not run.connectivity
+    only_checks_layers = run.playbook.diagnoses and run.playbook.collects_from_fleet and not run.watch_s and not run.connectivity
     if only_checks_layers and not run.checks and _ROLE_OF_EVERY_COMMAND not in layers:
         return only_for_other_layers(layers)
     return set()
@@ -228,11 +228,11 @@ def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
 
 
 def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:
-    """For a role used alone, give it the checks without a role and _HOST_ANSWERED, because the report role does not run after it."""
+    """For a role used alone, give it the checks without a role and _HOST_RESPONDED, because the report role does not run after it."""
     if not record.run.playbook.is_role:
         return checks
     role = roles_of(record)[0]
-    return [replace(check, role=role) if check.role not in roles() or check.id == _HOST_ANSWERED else check for check in checks]
+    return [replace(check, role=role) if check.role not in roles() or check.id == _HOST_RESPONDED else check for check in checks]
 
 
 @lru_cache(maxsize=1)

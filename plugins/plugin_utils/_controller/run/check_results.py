@@ -63,9 +63,9 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, rules: Rule
             continue
         facts.topology.directory.add(known_servers.servers.values())
         outcomes = findings_of(confirmation.checks_to_repeat(rules, facts.topology), facts, rules)
-        asked = {host for host in round_record.hosts() if round_record.failed_to_answer(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)}
+        collected = {host for host in round_record.hosts() if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)}
         passed = _passed({check for check, _subject in confirmation.resampling.open}, facts, rules)
-        confirmation.apply_round(ConfirmationRound(facts, outcomes, asked, passed, confirmation.vms))
+        confirmation.apply_round(ConfirmationRound(facts, outcomes, collected, passed, confirmation.vms))
         confirmation.plan_resampling(rules)
         confirmation.tool_errors += facts.errors
 

@@ -92,7 +92,7 @@ def _suppression(record: Record, rules: Rules, overview: HostOverview, results: 
         is_limited=record.run.is_limited,
     )
     planned = frozenset(filter(rules.is_in_maintenance, overview.hosts))
-    guarded = {host for host in planned if record.run.playbook.is_role and overview.hosts[host].answered}
+    guarded = {host for host in planned if record.run.playbook.is_role and overview.hosts[host].responded}
     return Suppression(impact, rules.waivers, rules.today, overview.hosts, planned, guarded, rules.edges.traits.having("effect"))
 
 
@@ -116,8 +116,8 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     results = _AllResults(by_role.values(), rules)
     overview = HostOverview.of(record, rules)
     hosts = list(overview.hosts.values())
-    answered = {host.name: host.groups for host in hosts if host.answered}
-    silent = overview.hosts.keys() - answered.keys()
+    responsive = {host.name: host.groups for host in hosts if host.responded}
+    silent = overview.hosts.keys() - responsive.keys()
 
     errors = [*_collection_errors(record), *results.tool_errors]
     errors += _not_yet_reported(overview.crashes, errors)
@@ -129,7 +129,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         roots = waived = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")
     try:
-        root_causes = with_differences(record, answered, roots.causes, effects)
+        root_causes = with_differences(record, responsive, roots.causes, effects)
     except Exception as error:  # the causes hold without them
         root_causes = roots.causes
         errors.append(f"comparing hosts: {crash_text(error)}")
@@ -160,8 +160,8 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         changes=overview.changes,
         changes_source=overview.changes_source,
         last_known=overview.last_known,
-        cut_off=frozenset(host for host in silent if run.is_interrupted and not record.failed_to_answer(host)),
-        lacks_layers=[host for host in answered if not unneeded.issuperset(record.host(host).skipped)],
+        cut_off=frozenset(host for host in silent if run.is_interrupted and not record.failed_to_respond(host)),
+        lacks_layers=[host for host in responsive if not unneeded.issuperset(record.host(host).skipped)],
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
         needed=_needed_checks(rules, suppression.impact),
         scope=scope(run),

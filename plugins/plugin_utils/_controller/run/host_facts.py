@@ -12,8 +12,8 @@ from functools import partial
 from typing import Any
 
 from ....module_utils._host import facts
-from ....module_utils._host.evidence import NO_ANSWER, Evidence
-from ....module_utils._host.services.daemons import why_unanswered
+from ....module_utils._host.evidence import NOT_COLLECTED, Evidence
+from ....module_utils._host.services.daemons import no_response_reason
 from ..model import crash_text
 from ..record.record import Record, RecordError, evidence_file_of
 from ..topology import loading
@@ -29,7 +29,7 @@ _API_PROBE = "api.http"  # explains why the API returned no topology
 def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.HostFacts:
     """Return the facts of one host. skip: subsystems that may be left unknown."""
     if skip and not record.has_memo(*_facts_key(record, host)):
-        return facts.build(*_read_answer(record, host, skip))
+        return facts.build(*_read_host_output(record, host, skip))
     return _cached_facts(record, [host])[0]
 
 
@@ -37,7 +37,7 @@ def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.Hos
 def topology_of(record: Record) -> Topology:
     """Return the cloud's virtual topology."""
     readers = _topology_key(record)
-    topology = record.memo("topology", readers, lambda: loading.load(_read_answer(record, host) for host in readers))
+    topology = record.memo("topology", readers, lambda: loading.load(_read_host_output(record, host) for host in readers))
     topology.directory = directory_of(record)
     if topology.last_known:
         topology.last_known.directory = topology.directory
@@ -52,8 +52,8 @@ def _topology_key(record: Record) -> dict[str, object]:
 
 def _reader_key(record: Record, host: str) -> object:
     entry = record.host(host)
-    failure = (entry.state, entry.reason) if entry.state in NO_ANSWER else None
-    api_failure = why_unanswered(Evidence(record.outputs_beside(host, _API_PROBE), {}), _API_PROBE)
+    failure = (entry.state, entry.reason) if entry.state in NOT_COLLECTED else None
+    api_failure = no_response_reason(Evidence(record.outputs_beside(host, _API_PROBE), {}), _API_PROBE)
     return record.evidence_cache_key(host, _SNAPSHOT_COMMAND), entry.groups, failure, api_failure
 
 
@@ -85,7 +85,7 @@ def _cached_facts(record: Record, hosts: Sequence[str]) -> list[facts.HostFacts]
     """Return the facts of these hosts, and read only the hosts whose files have changed."""
     keys = {host: _facts_key(record, host) for host in hosts}
     changed = [host for host in hosts if not record.has_memo(*keys[host])]
-    built = facts.build_each([_read_answer(record, host) for host in changed])
+    built = facts.build_each([_read_host_output(record, host) for host in changed])
     by_host = dict(zip(changed, built, strict=True))
     return [record.memo(*keys[host], partial(by_host.__getitem__, host)) for host in hosts]
 
@@ -94,7 +94,7 @@ def _facts_key(record: Record, host: str) -> tuple[str, object]:
     return f"facts of {host}", (record.cache_key(host), record.planned(host))
 
 
-def _read_answer(record: Record, host: str, skip: Collection[str] = ()) -> tuple[Any, dict[str, Any]]:
+def _read_host_output(record: Record, host: str, skip: Collection[str] = ()) -> tuple[Any, dict[str, Any]]:
     """The arguments of facts.build() for a host."""
     with record.files.holding("hosts", record.directory(host)):
         entry = record.host(host)

@@ -35,7 +35,7 @@ _MOST_NAMES = 20
 _SECONDS_PER_STATE = 0.5
 
 
-def ask_for_states(record: Record, servers: Iterable[str | None], cloud: str, note: Note) -> None:
+def fetch_vm_states(record: Record, servers: Iterable[str | None], cloud: str, note: Note) -> None:
     """Save Nova's state of these servers (UUIDs, at most _MOST_STATES), if there are credentials. Raises RecordError."""
     uuids = list(dict.fromkeys(filter(None, servers)))[:_MOST_STATES]
     if not uuids or not has_openstack_settings(cloud):
@@ -52,7 +52,7 @@ def ask_for_states(record: Record, servers: Iterable[str | None], cloud: str, no
     record.update_manifest({"lookup": lookup})
 
 
-def ask_for_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note) -> bool:
+def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note) -> bool:
     """Save the names of the first affected servers that no host has named, if there are credentials. Returns whether there are any."""
     affected = (vm for cause in diagnosis["causes"] for vm in cause["impact"]["vms"])
     uuids = list(dict.fromkeys(vm["server"] for vm in affected if vm["server"] and not vm["server_name"]))[:_MOST_NAMES]
@@ -66,7 +66,7 @@ def ask_for_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note) 
     return bool(servers) and late_names(record).write(list(map(owner_of, servers)))
 
 
-def ask_for_maintenance(record: Record, cloud: str, note: Note) -> None:
+def fetch_maintenance_state(record: Record, cloud: str, note: Note) -> None:
     """Save which compute hosts Nova has as disabled or idle, if there are credentials. Raises RecordError."""
     hosts = record.hosts_in("compute")
     if not hosts or not has_openstack_settings(cloud):
@@ -104,12 +104,12 @@ def directory_for_module(record_path: str, asked: Iterable[str] | None, cloud: s
     directory = Directory()
     names = None if asked is None else free_names(asked)
     if names is None or names:
-        servers, directory.gaps = ask_for_vms(names, cloud, note)
+        servers, directory.gaps = fetch_vms(names, cloud, note)
         directory.add(map(owner_of, servers))
     return directory
 
 
-def ask_for_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[list[Server], list[str]]:
+def fetch_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[list[Server], list[str]]:
     """The servers that may match these names (None: all), and a list with the reason if Nova could not be asked."""
     if not has_openstack_settings(cloud):
         return [], [t("lookup.no_credentials")]

@@ -116,7 +116,7 @@ def has_working_endpoints(record: Record, host: str) -> bool:
 
 def needs_watch(round_record: Record, host: str) -> bool:
     """Whether a look has yet to show what the host's agent does with its packets."""
-    return packet_processing.needs_watch(fleet.Host(facts_of(round_record, host), is_asked_again=True))
+    return packet_processing.needs_watch(fleet.Host(facts_of(round_record, host), is_collected_again=True))
 
 
 def fix_on(record: Record, host: str, fix: str) -> str:
@@ -138,8 +138,8 @@ def unconfirmed_members(record: Record, left_out: Mapping[str, Sequence[str]]) -
     """By group, the unasked members whose health the asked ones cannot confirm. left_out: the inventory's unasked hosts, by group."""
     if not left_out:
         return {}
-    asked = LoadedFacts(record).indexed()
-    by_group = {group: redundancy_groups.unconfirmed_members(asked, group, hosts) for group, hosts in left_out.items()}
+    collected = LoadedFacts(record).indexed()
+    by_group = {group: redundancy_groups.unconfirmed_members(collected, group, hosts) for group, hosts in left_out.items()}
     return {group: hosts for group, hosts in by_group.items() if hosts}
 
 

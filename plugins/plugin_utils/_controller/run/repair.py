@@ -41,7 +41,7 @@ def find(facts: LoadedFacts, name: str, uuid: str) -> tuple[str, list[Request]]:
 
 def _require_complete_snapshot(record: Record, fleet: FleetFacts) -> None:
     gaps = [one.reason for one in (fleet["topology_coverage"], *fleet["neutron_differences"]) if one and one.reason]
-    gaps += [f"{host} did not answer" for host in record.hosts_in("compute") if record.failed_to_answer(host)]
+    gaps += [f"{host} did not answer" for host in record.hosts_in("compute") if record.failed_to_respond(host)]
     if gaps:
         raise ApiError(f"the fault was not found, but may still exist: {gaps[0]}")
 
@@ -85,8 +85,8 @@ def _body_of(request: Request, neutron: Neutron) -> object:
     return {**original, **request.body} if request.body else original
 
 
-def _unwrapped(answer: object, path: str) -> Any:
+def _unwrapped(response: object, path: str) -> Any:
     """Neutron wraps an object as {"port": {…}}, and MidoNet takes it bare."""
-    if not isinstance(answer, dict) or len(answer) != 1:
+    if not isinstance(response, dict) or len(response) != 1:
         raise ApiError(f"Neutron did not return {path}")
-    return next(iter(answer.values()))
+    return next(iter(response.values()))

@@ -54,10 +54,10 @@ class Invocation:
     has_live_host: bool = False  # one that is not replayed
     is_under_runner: bool = False  # as in AWX, where the files of a job are gone when it ends
 
-    def left_out(self, asked: Collection[str], groups: Collection[str] = GROUPS) -> list[str]:
+    def left_out(self, collected: Collection[str], groups: Collection[str] = GROUPS) -> list[str]:
         """Return the inventory's members of these groups that are not in `asked`, sorted."""
         members = {host for group in groups for host in self.members.get(group, ())}
-        return sorted(members.difference(asked))
+        return sorted(members.difference(collected))
 
     def turns(self, host_count: int) -> int:
         """Return in how many turns Ansible gets to all hosts: it works on one host for each fork."""

@@ -95,13 +95,13 @@ class Progress:
 
     def wants(self, host: str, source: Source) -> bool:
         """Whether this attempt should still be made."""
-        may_ask_zookeeper = self.nsdb_s < _NSDB_PATIENCE_S and host not in self.failed_clients
+        may_query_zookeeper = self.nsdb_s < _NSDB_PATIENCE_S and host not in self.failed_clients
         is_useful = {
-            "part": may_ask_zookeeper and not self.needs_whole,
+            "part": may_query_zookeeper and not self.needs_whole,
             "root": not self.ensemble.generation,
             "whole": self.ensemble.wasted_s < _FILES_PATIENCE_S,
             "shorter": self.ensemble.size > 1 and host == self.ensemble.furthest_back(),
-            "nsdb": may_ask_zookeeper,
+            "nsdb": may_query_zookeeper,
             "api": True,
             "unconfirmed": host == self.ensemble.furthest_on(),
         }
@@ -121,18 +121,18 @@ class Progress:
             self.reading_s = seconds
 
 
-def plan(record: Record, available: Collection[str], asked_again: Collection[str] | None = None) -> list[Attempt]:
+def plan(record: Record, available: Collection[str], collected_again: Collection[str] | None = None) -> list[Attempt]:
     """The attempts to make, in their order. Raises RecordError.
 
     available    the hosts that this run may ask
-    asked_again  if the record has answers from an earlier attempt, the hosts whose answers are new
+    collected_again  if the record has answers from an earlier attempt, the hosts whose answers are new
     """
     attempts = _attempts(record, available)
     api_readers = [attempt["host"] for attempt in attempts if attempt["source"] == "api"]
     progress = Progress(wants_neutron=wants_neutron(record), ensemble=Ensemble(len(record.hosts_in("zookeeper"))))
-    if asked_again is not None and attempts:
+    if collected_again is not None and attempts:
         _forget_snapshot(record, (*SNAPSHOT_COMMANDS, *API_DETAILS) if api_readers else SNAPSHOT_COMMANDS)
-        progress.outdated = [host for host in api_readers if host not in asked_again]
+        progress.outdated = [host for host in api_readers if host not in collected_again]
     progress.save(record)
     return attempts
 
@@ -188,7 +188,7 @@ def has_read_nsdb(outputs: Iterable[Output]) -> bool:
 def _candidates(record: Record, available: Collection[str], group: str) -> list[str]:
     """The first few hosts of a group, without those that failed to answer."""
     members = (host for host in record.hosts_in(group) if host in available)
-    return list(islice((host for host in members if not record.failed_to_answer(host)), _FILE_READERS))
+    return list(islice((host for host in members if not record.failed_to_respond(host)), _FILE_READERS))
 
 
 def _in_turn(candidates: Mapping[str, list[str]]) -> list[str]:

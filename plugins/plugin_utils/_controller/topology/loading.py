@@ -30,14 +30,14 @@ class _Attempt(NamedTuple):
     nsdb_failure: str
 
 
-def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
+def load(host_outputs: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
     """The most complete topology that any host read, plus what only other hosts know. If none read one, all its lists are unread.
 
     answers  for each host that may have tried, the arguments of facts.build()
     Never raises: `origin` says what went wrong.
     """
-    answers = list(answers)
-    attempts = [_attempt(outputs, host) for outputs, host in answers if _has_tried(outputs, host)]
+    host_outputs = list(host_outputs)
+    attempts = [_attempt(outputs, host) for outputs, host in host_outputs if _has_tried(outputs, host)]
     attempts.sort(key=lambda attempt: (not attempt.is_api_host, attempt.host))
     best = max(attempts, key=_worth, default=None)
     topology = Topology()
@@ -50,12 +50,12 @@ def load(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
     topology.origin.readers = {attempt.host: attempt.about for attempt in attempts}
     topology.origin.reason = _why_incomplete(topology)
     if not topology.ports.was_read:
-        topology.last_known = _last_known(answers)
+        topology.last_known = _last_known(host_outputs)
     return topology
 
 
-def _last_known(answers: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology | None:
-    for outputs, host in answers:
+def _last_known(host_outputs: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology | None:
+    for outputs, host in host_outputs:
         if (FILES_COMMAND, 1) in outputs and (topology := last_known(outputs[FILES_COMMAND, 1].stdout)):
             topology.origin.host = host["name"]
             return topology

@@ -163,12 +163,12 @@ def has_ended(domain: Domain) -> bool:
     return domain["state"] in ("stopped", "crashed", "failed")
 
 
-def unasked_hosts(topology: Topology, asked_ids: Container[str | None]) -> list[str]:
+def uncollected_hosts(topology: Topology, collected_ids: Container[str | None]) -> list[str]:
     """The sorted names of NSDB's other hosts that may run guests: those with bound taps, and living ones without an uplink."""
     with_taps = {binding.host_id for binding in topology.bindings.known if (binding.interface or "").startswith("tap")}
     gateways = {uplink.host_id for uplinks in topology.uplinks.values() for uplink in uplinks}
     alive = {host.id for host in topology.hosts.values() if host.alive is not False and host.id not in gateways}
-    return sorted(names.host(topology, host_id) for host_id in with_taps | alive if host_id not in asked_ids)
+    return sorted(names.host(topology, host_id) for host_id in with_taps | alive if host_id not in collected_ids)
 
 
 def guest_state(libvirt: Libvirt | None, port: GuestPort) -> GuestState | None:

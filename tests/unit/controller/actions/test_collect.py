@@ -13,9 +13,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 def test_a_trace_samples_flows_before_anything_that_may_hang() -> None:
     params = {name: "1" for command in loaders.commands() for name in command.needs}
     wanted = select(loaders.commands(), ["compute"], 2, params=params)
-    asked = collect.adapt_to_playbook(wanted, playbook_named("trace"))
-    number = [one.id for one in asked].index("overlay.path")
-    assert f"c_slow() {{\nc_run {number} " in compile_script(asked, "f" * 16, 30, params)
+    collected = collect.adapt_to_playbook(wanted, playbook_named("trace"))
+    number = [one.id for one in collected].index("overlay.path")
+    assert f"c_slow() {{\nc_run {number} " in compile_script(collected, "f" * 16, 30, params)
     assert collect.adapt_to_playbook(wanted, playbook_named("troubleshoot")) == wanted
 
 

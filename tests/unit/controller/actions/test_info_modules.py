@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, midonet_facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import return_values
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders
@@ -44,8 +44,8 @@ def variables(record, host, **more):
     }
 
 
-def answer(name, task_vars):
-    return info.answer(ACTION, name, SAMPLE_ARGUMENTS.get(name, {}), task_vars)
+def run_module(name, task_vars):
+    return info.run_module(ACTION, name, SAMPLE_ARGUMENTS.get(name, {}), task_vars)
 
 
 def mismatches(returned, documented, place=""):
@@ -75,7 +75,7 @@ def test_what_is_returned_is_what_is_documented(name, record):
     documented = {"type": "dict", "contains": return_values(name)}
     known = 0
     for host in Record.open(record).hosts():
-        result = answer(name, variables(record, host))
+        result = run_module(name, variables(record, host))
         assert list(mismatches(result, documented)) == [], host
         for subsystem in () if info.QUERIES[name].view else info.QUERIES[name].subsystems:
             jsonschema.Draft202012Validator(SCHEMA[subsystem]).validate(result[subsystem])
@@ -102,22 +102,22 @@ def test_every_value_is_described(name):
 @pytest.mark.parametrize("name", MODULES)
 def test_what_the_facts_look_for_was_asked(name, monkeypatch):
     query = info.QUERIES[name]
-    asked = set()
-    replay = task_host.ask
+    collected = set()
+    replay = task_host.collect_or_replay
 
-    def ask(face, task_vars, host, wanted, *rest):
-        asked.update(item.id for item in wanted)
+    def collect(face, task_vars, host, wanted, *rest):
+        collected.update(item.id for item in wanted)
         return replay(face, task_vars, host, wanted, *rest)
 
-    monkeypatch.setattr(task_host, "ask", ask)
+    monkeypatch.setattr(task_host, "collect_or_replay", collect)
     read = set()
     for record in RECORDS:
         for host in Record.open(record).hosts():
-            about = answer(name, variables(record, host))["about"]
+            about = run_module(name, variables(record, host))["about"]
             for one in about.values() if len(query.subsystems) > 1 else [about]:
                 read.update(one["evidence"])
-    assert read <= asked
-    assert asked <= info.commands_of(query)
+    assert read <= collected
+    assert collected <= info.commands_of(query)
 
 
 @pytest.mark.parametrize(
@@ -134,9 +134,9 @@ def test_slow_programs_are_started_only_where_they_are_needed(name, programs):
 def test_a_host_in_no_group_is_asked(name):
     """`ansible somehost -m …`: the host is in no group of ours, or in another one than has the subsystem."""
     record, host = RECORDS[0], sample_host(name)
-    told = answer(name, variables(record, host))
+    told = run_module(name, variables(record, host))
     for groups in ([], ["all", "ungrouped"], ["mine"]):
-        other = answer(name, variables(record, host, group_names=groups))
+        other = run_module(name, variables(record, host, group_names=groups))
         for key in set(told) - {"about"}:
             assert other[key] == told[key]
 
@@ -146,17 +146,17 @@ def sample_host(name):
 
 
 def test_a_host_that_could_not_be_asked(monkeypatch):
-    told = HostAnswer("not_reached", "no way")
-    monkeypatch.setattr(task_host, "ask", lambda *_arguments: told)
-    result = answer("datapath_info", {"inventory_hostname": "a"})
+    told = HostOutput("not_reached", "no way")
+    monkeypatch.setattr(task_host, "collect_or_replay", lambda *_arguments: told)
+    result = run_module("datapath_info", {"inventory_hostname": "a"})
     assert result == {"changed": False, "unreachable": True, "msg": "no way"}
 
 
 def test_a_command_that_is_not_there_is_no_failure(monkeypatch):
     item = next(one for one in loaders.commands() if one.id == "overlay.datapath")
     output = Output(item.id, 1, "failed", 127, 1, "", "sh: mm-dpctl: not found")
-    monkeypatch.setattr(task_host, "ask", lambda *_arguments: HostAnswer("complete", outputs=(output,)))
-    result = answer("datapath_info", {"inventory_hostname": "a"})
+    monkeypatch.setattr(task_host, "collect_or_replay", lambda *_arguments: HostOutput("complete", outputs=(output,)))
+    result = run_module("datapath_info", {"inventory_hostname": "a"})
     assert result["datapath"] is None
     assert result["about"]["datapath"]["state"] == "unknown"
     assert "command not found" in result["about"]["datapath"]["reason"]
@@ -168,61 +168,61 @@ def test_our_own_crash_is_told(monkeypatch):
 
     monkeypatch.setattr(facts.SUBSYSTEMS["datapath"], "build", broken)
     with pytest.raises(RuntimeError, match="ZeroDivisionError: oh"):
-        answer("datapath_info", variables(RECORDS[0], "compute1"))
+        run_module("datapath_info", variables(RECORDS[0], "compute1"))
 
 
 def test_servers_are_connected_to_only_when_they_are_known(monkeypatch):
     calls = []
-    replay = task_host.ask
+    replay = task_host.collect_or_replay
 
-    def ask(face, task_vars, host, wanted, number, params, options):
+    def collect(face, task_vars, host, wanted, number, params, options):
         calls.append((number, sorted(item.id for item in wanted), params))
         return replay(face, task_vars, host, wanted, number, params, options)
 
-    monkeypatch.setattr(task_host, "ask", ask)
-    answer("nsdb_info", variables(RECORDS[0], "compute1"))
+    monkeypatch.setattr(task_host, "collect_or_replay", collect)
+    run_module("nsdb_info", variables(RECORDS[0], "compute1"))
     (first, second) = calls
     assert first == (1, ["agent.config", "agent.log", "api.log", "nsdb.sessions"], {})
     assert second[:2] == (2, ["nsdb.cassandra_connect", "nsdb.zookeeper_connect"])
     assert second[2]["cassandra_servers"] == ["172.16.1.16:9042", "172.16.2.17:9042"]
     calls.clear()
     monkeypatch.setitem(info.QUERIES, "nsdb_info", replace(info.QUERIES["nsdb_info"], second_round=lambda _facts, _arguments: {}))
-    answer("nsdb_info", variables(RECORDS[0], "compute1"))
+    run_module("nsdb_info", variables(RECORDS[0], "compute1"))
     assert len(calls) == 1
 
 
 def pinged(monkeypatch, record, host, **arguments):
     """Parameters of the second call, or the reason why there was none."""
     given = {}
-    replay = task_host.ask
+    replay = task_host.collect_or_replay
 
-    def ask(face, task_vars, host, wanted, number, params, options):
+    def collect(face, task_vars, host, wanted, number, params, options):
         given.update(params)
         return replay(face, task_vars, host, wanted, number, params, options)
 
-    monkeypatch.setattr(task_host, "ask", ask)
-    result = info.answer(ACTION, "ping_info", arguments, variables(record, host))
+    monkeypatch.setattr(task_host, "collect_or_replay", collect)
+    result = info.run_module(ACTION, "ping_info", arguments, variables(record, host))
     return given or result["about"]["reason"]
 
 
 def test_servers_that_nobody_names(monkeypatch):
     """Then the answer says why it does not tell more."""
-    found = answer("nsdb_info", variables(RECORDS[0], "zk1"))
+    found = run_module("nsdb_info", variables(RECORDS[0], "zk1"))
     assert found["about"]["state"] == "unknown"
     assert found["about"]["reason"].startswith("no servers to test: ")
 
 
 def some_facts(subset, host, **more):
-    return midonet_facts.answer(ACTION, {"gather_subset": subset}, variables(RECORDS[0], host, **more))["ansible_facts"]["midonet"]
+    return midonet_facts.run_module(ACTION, {"gather_subset": subset}, variables(RECORDS[0], host, **more))["ansible_facts"]["midonet"]
 
 
 def test_named_facts_are_asked_of_any_host_and_at_any_cost(monkeypatch):
-    asked = []
-    monkeypatch.setattr(task_host, "ask", lambda *arguments: asked.append({one.id for one in arguments[3]}) or HostAnswer("complete"))
+    collected = []
+    monkeypatch.setattr(task_host, "collect_or_replay", lambda *arguments: collected.append({one.id for one in arguments[3]}) or HostOutput("complete"))
     some_facts(["agent", "bgp"], "api1")
     some_facts(["all"], "api1")
     some_facts(["!links"], "api1")
-    named, *others = asked
+    named, *others = collected
     assert {"agent.log", "agent.host_id", "agent.tracers", "bgp.summary", "bgp.zebra"} <= named
     for one in others:
         assert "agent.packages" in one
@@ -257,27 +257,27 @@ def test_packets_leave_with_the_address_and_size_of_the_way_to_the_peer(monkeypa
 def test_the_paths_to_a_network_are_asked_for_in_a_second_call(monkeypatch):
     calls = []
 
-    def ask(face, task_vars, host, wanted, number, params, options):
+    def collect(face, task_vars, host, wanted, number, params, options):
         calls.append((number, [item.id for item in wanted], params))
-        return HostAnswer("complete")
+        return HostOutput("complete")
 
-    monkeypatch.setattr(task_host, "ask", ask)
-    info.answer(ACTION, "bgp_info", {"prefix": "198.51.100.0/24"}, variables(RECORDS[0], "gw1"))
+    monkeypatch.setattr(task_host, "collect_or_replay", collect)
+    info.run_module(ACTION, "bgp_info", {"prefix": "198.51.100.0/24"}, variables(RECORDS[0], "gw1"))
     assert calls[1:] == [(2, ["bgp.paths"], {"bgp_prefix": ["198.51.100.0", "24"]})]
     assert "bgp.paths" not in calls[0][1]
     calls.clear()
-    info.answer(ACTION, "bgp_info", {}, variables(RECORDS[0], "gw1"))
+    info.run_module(ACTION, "bgp_info", {}, variables(RECORDS[0], "gw1"))
     assert len(calls) == 1
 
 
 @pytest.mark.parametrize("prefix", ["198.51.100.1/24", "gw1", "::/0", "198.51.100.0/24; reboot"])
 def test_only_networks_are_looked_for(prefix):
     with pytest.raises(UserError, match=r"^bgp_info: prefix: "):
-        info.answer(ACTION, "bgp_info", {"prefix": prefix}, variables(RECORDS[0], "gw1"))
+        info.run_module(ACTION, "bgp_info", {"prefix": prefix}, variables(RECORDS[0], "gw1"))
 
 
 def test_facts_name_the_module_that_can_tell_what_they_cannot():
-    found = midonet_facts.answer(ACTION, {"gather_subset": ["probes"]}, variables(RECORDS[0], "zk1"))["ansible_facts"]["midonet"]
+    found = midonet_facts.run_module(ACTION, {"gather_subset": ["probes"]}, variables(RECORDS[0], "zk1"))["ansible_facts"]["midonet"]
     assert found["about"]["probes"]["state"] in ("unknown", "not_applicable")
     without = {"about": {"probes": {"state": "unknown", "reason": "underlay.ping was not collected in round 2"}}, "probes": None}
     assert "ping_info" in subsets.result(without, ["probes"])["about"]["probes"]["reason"]
@@ -286,7 +286,7 @@ def test_facts_name_the_module_that_can_tell_what_they_cannot():
 @pytest.mark.parametrize("arguments", [{"peers": ["gw1; reboot"]}, {"peers": []}, {"peers": ["172.16.2.44"], "source": "-I"}])
 def test_only_addresses_are_pinged(arguments):
     with pytest.raises(UserError, match=r"^ping_info: "):
-        info.answer(ACTION, "ping_info", arguments, variables(RECORDS[0], "compute1"))
+        info.run_module(ACTION, "ping_info", arguments, variables(RECORDS[0], "compute1"))
 
 
 def test_bindings_of_this_host_are_held_against_its_interfaces():
@@ -347,12 +347,12 @@ def test_what_a_module_does_without_is_not_missed():
 
 def test_a_subset_that_nobody_knows():
     with pytest.raises(UserError, match=r"lnks is not a subset; did you mean links\?"):
-        midonet_facts.answer(ACTION, {"gather_subset": ["lnks"]}, variables(RECORDS[0], "compute1"))
+        midonet_facts.run_module(ACTION, {"gather_subset": ["lnks"]}, variables(RECORDS[0], "compute1"))
 
 
 def test_nothing_is_asked_for_a_subset_of_nothing(monkeypatch):
-    monkeypatch.setattr(task_host, "ask", lambda *_arguments: pytest.fail("asked"))
-    result = midonet_facts.answer(ACTION, {"gather_subset": ["hardware"]}, variables(RECORDS[0], "compute1"))
+    monkeypatch.setattr(task_host, "collect_or_replay", lambda *_arguments: pytest.fail("asked"))
+    result = midonet_facts.run_module(ACTION, {"gather_subset": ["hardware"]}, variables(RECORDS[0], "compute1"))
     assert result == {"ansible_facts": {"midonet": {"about": {}}}}
 
 
@@ -366,8 +366,8 @@ def test_examples_are_tasks_and_the_first_asks(name):
 
 def test_the_group_holds_all_modules_that_ask():
     groups = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_text())["action_groups"]
-    asks = {path.stem for path in (ROOT / "plugins" / "modules").glob("*.py") if "attributes.actiongroup_info" in path.read_text()}
-    assert set(groups["info"]) == asks == {*MODULES, "midonet_facts", "reachability_info"}
+    collecting = {path.stem for path in (ROOT / "plugins" / "modules").glob("*.py") if "attributes.actiongroup_info" in path.read_text()}
+    assert set(groups["info"]) == collecting == {*MODULES, "midonet_facts", "reachability_info"}
 
 
 def test_what_to_do_about_flows_without_python():

@@ -49,14 +49,14 @@ def test_a_subset_that_nobody_knows():
             wanted_subsystems(["all", word], KNOWN)
 
 
-def answer(*frames):
+def stream_of(*frames):
     return "".join(f"\n=={NONCE} {frame}\n{text}" for frame, text in frames).encode()
 
 
 def test_outputs(monkeypatch):
     caps = {"a.one": 100, "a.two": 3, "a.three": 100, "a.four": 9}
     monkeypatch.setattr(on_host.compiled, "COMMANDS", [{"id": name, "timeout_s": 5, "cap_bytes": cap} for name, cap in caps.items()])
-    said = answer(
+    said = stream_of(
         ("hello 1 1000000000.5 legacy", ""),
         ("out 0 1500", "text\n"),
         ("err 0 0 20", ""),
@@ -75,7 +75,7 @@ def test_outputs(monkeypatch):
     assert (three.state, three.exit_code, three.stderr) == ("failed", 127, "not found")
     assert four.state == "not_run"
     assert found.generation == "legacy"
-    assert on_host.read(answer(("hello 1 1000000000.5 -", "")), NONCE).generation is None
+    assert on_host.read(stream_of(("hello 1 1000000000.5 -", "")), NONCE).generation is None
 
 
 def test_an_answer_of_nothing():

@@ -12,11 +12,11 @@ def test_it_names_who_is_missing() -> None:
     counter = progress.Progress(1000, 30)
     counter.stop()
     for number in range(999):
-        counter.asked(f"compute{number}", 0)
+        counter.started(f"compute{number}", 0)
     assert counter.line(1) == "0 of 1,000 answered, waiting for compute0, compute1, compute2 and 996 more"
     for number in range(998):
-        counter.done(f"compute{number}", answered=number > 1)
-    counter.asked("gw1", 100)
+        counter.done(f"compute{number}", responded=number > 1)
+    counter.started("gw1", 100)
     assert counter.line(109) == "996 of 1,000 answered, waiting for compute998, gw1, 21 s left"
 
 
@@ -24,7 +24,7 @@ def test_a_watch_is_not_waiting_for_answers() -> None:
     counter = progress.Progress(11, 600, watches=True)
     counter.stop()
     for number in range(11):
-        counter.asked(f"compute{number}", 0)
+        counter.started(f"compute{number}", 0)
     assert counter.line(60) == "watching 11 hosts, 540 s left"
 
 

@@ -61,10 +61,10 @@ def test_mistakes(text, said):
 
 def test_about_stands_beside_what_is_not_fully_known():
     known, partial = {"state": "known"}, {"state": "partial"}
-    ask = query.Query("a", {})
-    assert ask.result({"a": 1, "about": known}) == {"result": 1}
-    assert ask.result({"a": 1, "about": partial}) == {"result": 1, "about": partial}
-    assert ask.result({"a": 1, "about": {"a": known, "b": partial}}) == {"result": 1, "about": {"b": partial}}
+    selector = query.Query("a", {})
+    assert selector.result({"a": 1, "about": known}) == {"result": 1}
+    assert selector.result({"a": 1, "about": partial}) == {"result": 1, "about": partial}
+    assert selector.result({"a": 1, "about": {"a": known, "b": partial}}) == {"result": 1, "about": {"b": partial}}
 
 
 @pytest.mark.parametrize("module", ["bgp_info", "host_bindings_info", "flows_info"])

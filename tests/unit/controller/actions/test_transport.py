@@ -73,16 +73,16 @@ SUDO = SimpleNamespace(name="sudo", pipelining=True)
 SU = SimpleNamespace(name="su", pipelining=False)
 
 
-def ask(action, deadline=20.0):
+def collect(action, deadline=20.0):
     return Transport(action, {}).run(ITEMS, {}, deadline, 2)
 
 
 def test_one_call_with_the_script_on_standard_input():
     action = Action()
-    answer = ask(action)
-    assert [output.stdout for output in answer.outputs] == ["one\n", "two\n", "\udcff\r\n"]
-    assert answer.complete and {output.round for output in answer.outputs} == {2}
-    assert abs(answer.clock["skew_s"]) <= answer.clock["skew_error_s"] < 5
+    collected = collect(action)
+    assert [output.stdout for output in collected.outputs] == ["one\n", "two\n", "\udcff\r\n"]
+    assert collected.complete and {output.round for output in collected.outputs} == {2}
+    assert abs(collected.clock["skew_s"]) <= collected.clock["skew_error_s"] < 5
     ((command, data, no_log, pipelining),) = action.calls
     assert command.startswith("FLAVOUR=vanilla MIDONET_COLLECTOR=") and command.endswith("/ /bin/sh -s") and len(data) > 40000
     assert no_log and pipelining, "hidden from -vvv, and the connection keeps its input for us"
@@ -92,18 +92,18 @@ def test_one_call_with_the_script_on_standard_input():
 def test_a_step_of_the_controllers_clock_does_not_shrink_the_margin_of_error(monkeypatch):
     def slow_login_then_step(command, data):
         time.sleep(0.3)
-        answered = Action().shell(command, data)
+        reply = Action().shell(command, data)
         monkeypatch.setattr(transport, "time", SimpleNamespace(time=lambda: time.time() - 60, monotonic=time.monotonic))
-        return answered
+        return reply
 
-    clock = ask(Action(slow_login_then_step)).clock
+    clock = collect(Action(slow_login_then_step)).clock
     assert abs(clock["skew_s"]) <= clock["skew_error_s"]
 
 
 @pytest.mark.parametrize("action", [Action(become=SU), Action(has_pipelining=False), Action(become=SimpleNamespace(name="su"))])
 def test_arguments_where_input_cannot_be_used(action):
-    answer = ask(action)
-    assert answer.complete and [output.stdout for output in answer.outputs] == ["one\n", "two\n", "\udcff\r\n"]
+    collected = collect(action)
+    assert collected.complete and [output.stdout for output in collected.outputs] == ["one\n", "two\n", "\udcff\r\n"]
     assert len(action.calls) == 2 and all(data is None and len(command) < 31_000 for command, data, *_rest in action.calls)
 
 
@@ -119,7 +119,7 @@ def test_requiretty_is_answered_by_arguments(how):
         return how
 
     action = Action(call, SUDO)
-    assert ask(action).complete and len(action.calls) == 3
+    assert collect(action).complete and len(action.calls) == 3
 
 
 @pytest.mark.parametrize(
@@ -164,7 +164,7 @@ def test_requiretty_is_answered_by_arguments(how):
 )
 def test_reasons(call, become, kind, reason):
     with pytest.raises(kind) as caught:
-        ask(Action(call, become))
+        collect(Action(call, become))
     assert str(caught.value) == reason
 
 
@@ -176,14 +176,14 @@ def test_a_reason_that_no_log_hides_costs_no_second_login():
     action = Action(call)
     action.options["reconnection_retries"] = 3
     with pytest.raises(NotReached, match=r"^ops@x: Permission denied \(publickey\).$"):
-        ask(action)
+        collect(action)
     assert (len(action.calls), action.options["reconnection_retries"]) == (1, 3)
 
 
 def test_a_refused_become_is_not_repeated_for_each_argument():
     action = Action(lambda *_: reply(1, "su: Authentication failure\n"), SU)
     with pytest.raises(HostFailed):
-        ask(action)
+        collect(action)
     assert len(action.calls) == 1
 
 
@@ -193,7 +193,7 @@ def test_the_prompt_of_sudo_rs_is_named():
         raise AnsibleConnectionFailure("Timeout (12s) waiting for privilege escalation prompt: ")
 
     with pytest.raises(HostFailed, match="prompt of sudo-rs"):
-        ask(Action(call, SUDO))
+        collect(Action(call, SUDO))
 
 
 def overrun(command, data):
@@ -216,8 +216,8 @@ def host_with(*calls, run_id=""):
 
 def test_a_slow_host_keeps_its_output_and_gets_more_time_for_the_rest():
     host = host_with(overrun, Action().shell)
-    answer = host.collect(ITEMS)
-    assert (answer.state, [output.stdout for output in answer.outputs][:2]) == ("complete", ["one\n", "two\n"])
+    collected = host.collect(ITEMS)
+    assert (collected.state, [output.stdout for output in collected.outputs][:2]) == ("complete", ["one\n", "two\n"])
     second_script = host.action.calls[1][1]
     assert b"echo one" not in second_script and b" soft=8700 " in second_script
     assert "midonet_host_deadline" in host.action.said[0]
@@ -225,13 +225,13 @@ def test_a_slow_host_keeps_its_output_and_gets_more_time_for_the_rest():
 
 @pytest.mark.parametrize("second", [overrun, raising(AnsibleConnectionFailure("ssh: no route"))])
 def test_a_host_that_stays_slow_is_partial(second):
-    answer = host_with(overrun, second).collect(ITEMS)
-    assert (answer.outputs[0].stdout, access_problem(answer.state, answer.reason)) == ("one\n", "slow")
+    collected = host_with(overrun, second).collect(ITEMS)
+    assert (collected.outputs[0].stdout, access_problem(collected.state, collected.reason)) == ("one\n", "slow")
 
 
 def test_a_silent_host_gets_no_more_time():
-    answer = host_with(lambda *_: signal.raise_signal(signal.SIGALRM)).collect(ITEMS)
-    assert access_problem(answer.state, answer.reason) == "unresponsive"
+    collected = host_with(lambda *_: signal.raise_signal(signal.SIGALRM)).collect(ITEMS)
+    assert access_problem(collected.state, collected.reason) == "unresponsive"
 
 
 def test_a_command_that_changes_the_host_is_not_repeated():
@@ -261,7 +261,7 @@ def test_the_alarm(monkeypatch):
 
     began = time.monotonic()
     with pytest.raises(HostSlow, match="no answer within"):
-        ask(Action(call), 0.3)
+        collect(Action(call), 0.3)
     assert time.monotonic() - began < 10
     assert started[0].poll() is not None, "its process was ended"
 
@@ -274,13 +274,13 @@ def test_the_alarm(monkeypatch):
     ],
 )
 def test_errors_of_ssh_that_look_like_others(error, problem):
-    answer = host_with(raising(AnsibleConnectionFailure(error))).collect(ITEMS)
-    assert access_problem(answer.state, answer.reason) == problem
+    collected = host_with(raising(AnsibleConnectionFailure(error))).collect(ITEMS)
+    assert access_problem(collected.state, collected.reason) == problem
 
 
 def test_output_survives_a_broken_connection():
     def call(command, data):
         ssh._handle_error(0, b"ssh", (255, Action().shell(command, data)["stdout"].partition("two\n")[0].encode(), b""), True, "x")
 
-    answer = host_with(call).collect(ITEMS)
-    assert (answer.state, answer.outputs[0].stdout) == ("partial", "one\n")
+    collected = host_with(call).collect(ITEMS)
+    assert (collected.state, collected.outputs[0].stdout) == ("partial", "one\n")

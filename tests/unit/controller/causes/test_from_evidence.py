@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
-from collected_hosts import Answered, fleet_views
+from collected_hosts import CollectedHost, fleet_views
 from simulator import healthy, nsdb_edits
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -104,7 +104,7 @@ class Broken:
             about |= {"state": "not_reached", "reason": "ssh: connection timed out", "clock": None}
         if host in self.without_clock:
             about |= {"clock": None}
-        return Answered(self.evidence[host], about)
+        return CollectedHost(self.evidence[host], about)
 
 
 @cache

@@ -19,7 +19,7 @@ from simulator.model import Generation, Host
 
 Edit = Callable[[Host, Output], str]
 Diagnosis = dict[str, Any]
-Answers = list[tuple[str, tuple[list[Output], list[Output]]]]
+HostOutputs = list[tuple[str, tuple[list[Output], list[Output]]]]
 
 
 @dataclass
@@ -27,7 +27,7 @@ class Cloud:
     """A healthy fleet whose outputs can be edited before it is diagnosed."""
 
     world: Any
-    answers: Answers
+    host_outputs: HostOutputs
     directory: Path
 
     def of(self, group: str) -> list[Host]:
@@ -36,21 +36,21 @@ class Cloud:
     def diagnose(self, edit: Edit) -> Diagnosis:
         fleet = self.world.fleet
         record = Record.create(self.directory, write.manifest(fleet))
-        for name, rounds in self.answers:
+        for name, rounds in self.host_outputs:
             host = fleet.hosts[name]
             clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}
             for number, outputs in enumerate(rounds, start=1):
                 edited = [replace(output, stdout=edit(host, output)) for output in outputs]
-                record.write_answer(name, host.groups, number, "complete", "", edited, clock if number == 1 else None)
+                record.write_host_output(name, host.groups, number, "complete", "", edited, clock if number == 1 else None)
         diagnosis = pipeline.diagnose(record)
         assert diagnosis["tool_errors"] == []
         return diagnosis
 
 
 @cache
-def healthy(hosts: int, generation: Generation) -> tuple[Any, Answers]:
+def healthy(hosts: int, generation: Generation) -> tuple[Any, HostOutputs]:
     world, _expected = generate.fleet(hosts, generation, 1, ())
-    return world, list(write.answers(world))
+    return world, list(write.host_outputs(world))
 
 
 @pytest.fixture(params=[(14, "legacy"), (14, "v5")], ids=["14-legacy", "14-v5"])
@@ -295,7 +295,7 @@ def test_drops_towards_a_vm_are_seen_although_the_counters_of_taps_are_usually_s
 
 def test_a_vm_that_takes_no_packet_at_all_is_a_fault_without_libvirt(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
-    before = next(output.stdout for output in dict(cloud.answers)[victim.name][0] if output.item == "underlay.ip_link")
+    before = next(output.stdout for output in dict(cloud.host_outputs)[victim.name][0] if output.item == "underlay.ip_link")
 
     def edit(host: Host, output: Output) -> str:
         if host is victim and output.item == "vm.libvirt":

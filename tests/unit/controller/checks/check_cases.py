@@ -15,26 +15,26 @@ from simulator import healthy, nsdb_edits
 CASES: list[dict[str, Any]] = yaml.load(Path(__file__).with_name("cases.yml").read_text("utf-8"), yaml.CSafeLoader)
 _API_ITEMS = ("topology.rest", "topology.host_bindings", "topology.subnets", "topology.neutron_copy", "topology.rules")
 
-Answer = tuple[healthy.Evidence, dict[str, Any]]  # the arguments of facts.build()
+HostEvidence = tuple[healthy.Evidence, dict[str, Any]]  # the arguments of facts.build()
 
 
-def changed_answers(case: dict[str, Any]) -> dict[str, Answer]:
+def changed_outputs(case: dict[str, Any]) -> dict[str, HostEvidence]:
     """By name, the answers of the hosts that the case touches."""
     changes = [*case.get("and", []), case]
-    asks_api = any(item in _API_ITEMS for change in changes for item in _items(change))
-    answers: dict[str, Answer] = {}
+    queries_api = any(item in _API_ITEMS for change in changes for item in _items(change))
+    by_host: dict[str, HostEvidence] = {}
     for change in changes:
         for name in change["host"] if isinstance(change["host"], list) else [change["host"]]:
-            evidence = answers[name][0] if name in answers else healthy.evidence(name, tries_nsdb=not (asks_api and name == "a1"))
-            answers[name] = _changed_host(name, evidence, change)
-    return answers
+            evidence = by_host[name][0] if name in by_host else healthy.evidence(name, tries_nsdb=not (queries_api and name == "a1"))
+            by_host[name] = _changed_host(name, evidence, change)
+    return by_host
 
 
 def _items(change: dict[str, Any]) -> list[str]:
     return [change["item"]] if isinstance(change.get("item"), str) else change.get("item", [])
 
 
-def _changed_host(name: str, evidence: healthy.Evidence, change: dict[str, Any]) -> Answer:
+def _changed_host(name: str, evidence: healthy.Evidence, change: dict[str, Any]) -> HostEvidence:
     host = healthy.host(name)
     if "host_state" in change:
         host.update(state=change["host_state"], reason="the connection timed out")

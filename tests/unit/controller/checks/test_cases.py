@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from collected_hosts import Answered, fleet_views
-from check_cases import CASES, changed_answers
+from collected_hosts import CollectedHost, fleet_views
+from check_cases import CASES, changed_outputs
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
@@ -25,12 +25,12 @@ def evaluate(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
 
 @pytest.fixture(scope="module")
 def healthy_facts() -> dict[str, dict[str, Any]]:
-    return {name: Answered(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
+    return {name: CollectedHost(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
 
 
 def changed(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
     """The fleet's facts after the case's one change; only the facts of the hosts that it touches are made anew."""
-    touched = {name: Answered(*answer) for name, answer in changed_answers(case).items()}
+    touched = {name: CollectedHost(*collected) for name, collected in changed_outputs(case).items()}
     return list({**healthy_facts, **touched}.values())
 
 
@@ -94,7 +94,7 @@ def test_every_check_has_its_three_cases() -> None:
 
 def test_a_silent_fleet_is_unknown_throughout() -> None:
     """Nothing passes without evidence, and nothing is blamed but the silence."""
-    silent = [Answered({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
+    silent = [CollectedHost({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
     found = evaluate(list(CHECKS), silent)
     assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}
     assert {one.check for one in found} == set(CHECKS)
@@ -103,7 +103,7 @@ def test_a_silent_fleet_is_unknown_throughout() -> None:
 def test_a_smoke_run_has_no_second_round() -> None:
     """One round: what needs a second sample is skipped, nothing fails."""
     first = [
-        Answered({key: output for key, output in evidence.items() if key[1] == 1}, healthy.host(name))
+        CollectedHost({key: output for key, output in evidence.items() if key[1] == 1}, healthy.host(name))
         for name, evidence in healthy.fleet().items()
     ]
     found = evaluate(list(CHECKS), first)

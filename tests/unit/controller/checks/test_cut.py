@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from collected_hosts import Answered, fleet_views
+from collected_hosts import CollectedHost, fleet_views
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
@@ -26,7 +26,7 @@ CASES = [
 
 @pytest.fixture(scope="module")
 def built() -> dict[str, dict[str, Any]]:
-    return {name: Answered(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
+    return {name: CollectedHost(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()}
 
 
 def _bad(every: dict[str, dict[str, Any]]) -> set[tuple[str, str, str]]:
@@ -43,7 +43,7 @@ def test_nothing_fails_because_a_text_was_cut(built: dict[str, dict[str, Any]], 
     seen = []
     for at in {ends[0], ends[len(ends) // 2] - 2, ends[len(ends) * 2 // 3], ends[-1] - 2} if ends else ():
         evidence[item, 1] = replace(output, stdout=output.stdout[: max(at, 0)], truncated=True)
-        changed = Answered(evidence, healthy.host(name))
+        changed = CollectedHost(evidence, healthy.host(name))
         if changed not in seen or item.startswith("topology."):
             seen.append(changed)
             assert _bad({**built, name: changed}) == set(), f"cut at {at} of {len(output.stdout)}"

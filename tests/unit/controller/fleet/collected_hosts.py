@@ -13,16 +13,16 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 
-class Answered(dict[str, Any]):
+class CollectedHost(dict[str, Any]):
     """The facts of a host, from the arguments of facts.build()."""
 
     def __init__(self, outputs: Mapping[Any, Any], host: Mapping[str, Any]) -> None:
         super().__init__(facts.build(outputs, host))
-        self.answer = dict(outputs), host
+        self.collected = dict(outputs), host
 
 
 def topology_of(hosts: Iterable[Any]) -> Topology:
-    return loading.load(host.answer for host in hosts if isinstance(host, Answered))
+    return loading.load(host.collected for host in hosts if isinstance(host, CollectedHost))
 
 
 def fleet_facts(hosts: Iterable[Any]) -> dict[str, Any]:

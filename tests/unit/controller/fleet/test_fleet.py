@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import server_pings, routing
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
-from collected_hosts import Answered, fleet_facts, topology_of
+from collected_hosts import CollectedHost, fleet_facts, topology_of
 from simulator import healthy
 
 SCHEMA = known_schemas()["fleet"]
@@ -33,7 +33,7 @@ def problems(built: dict[str, Any]) -> list[str]:
 
 @pytest.fixture(scope="module")
 def every() -> list[dict[str, Any]]:
-    return [Answered(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()]
+    return [CollectedHost(evidence, healthy.host(name)) for name, evidence in healthy.fleet().items()]
 
 
 def test_schema_fits_a_healthy_fleet(every: list[dict[str, Any]]) -> None:
@@ -112,13 +112,13 @@ def test_a_large_fleet_is_sampled(count: int) -> None:
 
 
 def test_round_two(every: list[dict[str, Any]]) -> None:
-    asked = fleet_facts(every)["round_two"].get("c1", {})
-    assert asked["tunnel_address"] == "172.16.0.11"
-    assert asked["tunnel_peers"] == ["172.16.0.12", "172.16.0.13", "172.16.0.14", "172.16.0.15"]
-    assert asked["tunnel_payload"] == "1472"
-    assert asked["zookeeper_servers"] == ["10.0.0.16:2181", "10.0.0.17:2181", "10.0.0.18:2181"]
-    assert asked["cassandra_servers"] == ["10.0.0.19:9042", "10.0.0.20:9042"]
-    assert asked["server_addresses"] == ["10.0.0.16", "10.0.0.17", "10.0.0.18", "10.0.0.19", "10.0.0.20", "10.0.0.21"]
+    params = fleet_facts(every)["round_two"].get("c1", {})
+    assert params["tunnel_address"] == "172.16.0.11"
+    assert params["tunnel_peers"] == ["172.16.0.12", "172.16.0.13", "172.16.0.14", "172.16.0.15"]
+    assert params["tunnel_payload"] == "1472"
+    assert params["zookeeper_servers"] == ["10.0.0.16:2181", "10.0.0.17:2181", "10.0.0.18:2181"]
+    assert params["cassandra_servers"] == ["10.0.0.19:9042", "10.0.0.20:9042"]
+    assert params["server_addresses"] == ["10.0.0.16", "10.0.0.17", "10.0.0.18", "10.0.0.19", "10.0.0.20", "10.0.0.21"]
     assert set(fleet_facts(every)["round_two"].get("a1", {})) == {"zookeeper_servers", "server_addresses", "server_payload"}
     assert fleet_facts(every)["round_two"].get("z1", {}) == {
         "zookeeper_peers": ["10.0.0.17:3888", "10.0.0.18:3888"],
@@ -137,16 +137,16 @@ def test_what_is_no_address_is_not_asked_for(every: list[dict[str, Any]]) -> Non
 
 
 def test_round_two_without_an_api_host(every: list[dict[str, Any]]) -> None:
-    asked = fleet_facts(one for one in every if one["host"]["name"] != "a1")["round_two"].get("c1", {})
-    assert set(asked) == {"zookeeper_servers", "cassandra_servers", "server_addresses", "server_payload"}
+    params = fleet_facts(one for one in every if one["host"]["name"] != "a1")["round_two"].get("c1", {})
+    assert set(params) == {"zookeeper_servers", "cassandra_servers", "server_addresses", "server_payload"}
 
 
 def test_each_server_is_pinged_by_a_few_hosts(every: list[dict[str, Any]]) -> None:
     agents = [copy.deepcopy(every[0]) for _number in range(60)]
     for number, one in enumerate(agents):
         one["host"]["name"] = one["host"]["hostname"] = f"c{100 + number}"
-    asked = fleet_facts([*every, *agents])["round_two"]
-    pinged = Counter(address for one in asked.values() for address in one.get("server_addresses", ()))
+    params = fleet_facts([*every, *agents])["round_two"]
+    pinged = Counter(address for one in params.values() for address in one.get("server_addresses", ()))
     assert set(pinged.values()) == {server_pings.CLIENTS_PER_SERVER}
 
 
@@ -338,7 +338,7 @@ def test_a_server_that_serves_and_does_not_tell_its_mode_may_lead(every: list[di
 
 def test_a_dead_server_is_known_by_elimination(every: list[dict[str, Any]]) -> None:
     """The one ZooKeeper server that told nothing is the one whose address nobody has."""
-    changed = [one if one["host"]["name"] != "z1" else Answered({}, {**healthy.host("z1"), "state": "not_reached"}) for one in every]
+    changed = [one if one["host"]["name"] != "z1" else CollectedHost({}, {**healthy.host("z1"), "state": "not_reached"}) for one in every]
     clients = fleet_facts(changed)["zookeeper_clients"]
     assert {entry["peer"] for entry in clients if entry["server"] == "10.0.0.16:2181"} == {"z1"}
 

@@ -13,14 +13,14 @@ import pytest
 import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from collected_hosts import Answered, fleet_facts
+from collected_hosts import CollectedHost, fleet_facts
 
 PAIRS = ("2015.06-agents", "2015.06-every-kind", "5.6.0-agents", "5.6.0-every-kind")
 WHOLE = {"complete": True, "reason": None, "has_broken_nodes": False, "nsdb_failure": ""}
 
 
 def coverage(outputs: list[Output]) -> dict[str, Any]:
-    api = Answered({(output.item, 1): output for output in outputs}, {"name": "api1", "groups": ["api"], "state": "complete"})
+    api = CollectedHost({(output.item, 1): output for output in outputs}, {"name": "api1", "groups": ["api"], "state": "complete"})
     return fleet_facts([api])["topology_coverage"]
 
 

@@ -14,7 +14,7 @@ import pytest
 import read_datapath
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from collected_hosts import Answered, fleet_views
+from collected_hosts import CollectedHost, fleet_views
 from simulator import healthy
 
 ROLES = Path(__file__).parents[4] / "roles"
@@ -79,7 +79,7 @@ def sampled(name: str, packets: list[Packet], times: tuple[float, float], seed: 
         text = "\n".join(["Name: midonet", "Index: 7", read_datapath.describe_port(port), "### tunnels", *totals, ""])
         started = datetime.fromtimestamp(BOOTED + int(now), timezone.utc).isoformat()
         evidence["overlay.datapath", round_number] = Output("overlay.datapath", round_number, exit_code=0, stdout=text, started=started)
-    return Answered(evidence, healthy.host(name))
+    return CollectedHost(evidence, healthy.host(name))
 
 
 def period(chance: Random, apart_s: float) -> tuple[float, float]:

@@ -25,7 +25,7 @@ def only(hosts, *names):
 
 
 @pytest.mark.parametrize(
-    ("group", "asked", "left_out", "expected"),
+    ("group", "collected", "left_out", "expected"),
     [
         ("gateway", ["gw1"], ["gw2"], ["gw2"]),
         ("gateway", ["gw1", "api1"], [], ["gw2"]),
@@ -37,8 +37,8 @@ def only(hosts, *names):
         ("cassandra", ["cas1"], ["cas2", "cas3"], ["cas2", "cas3"]),
     ],
 )
-def test_members_of_a_healthy_fleet(hosts, group, asked, left_out, expected):
-    assert unconfirmed_members(only(hosts, *asked), group, left_out) == expected
+def test_members_of_a_healthy_fleet(hosts, group, collected, left_out, expected):
+    assert unconfirmed_members(only(hosts, *collected), group, left_out) == expected
 
 
 @pytest.mark.parametrize(("synced", "expected"), [(2, []), (1, ["zk1", "zk2"]), (None, ["zk1", "zk2"])])

@@ -52,7 +52,7 @@ def built(sketch: Sketch | Topology, unread: Collection[str] = (), is_whole: boo
     for bridge in topology.bridges.with_stubs():  # as if it came from the API
         bridge.ports.location = bridge.router_ports.location = "/ports"
     if "neutron" in sketch:
-        topology.neutron_answers.append(model.NeutronAnswer("api1", _neutron(sketch["neutron"]), topology.neutron))
+        topology.neutron_answers.append(model.NeutronResponse("api1", _neutron(sketch["neutron"]), topology.neutron))
     _add_owned_lists(topology, sketch)
     if is_whole:
         _complete_lists(topology, unread)

@@ -21,14 +21,14 @@ def output(text: str) -> Output:
     return Output("underlay.date", 1, "ok", 0, 10, text)
 
 
-def made(path: Path, answers: dict[str, tuple[str, str]], **manifest) -> Record:
+def made(path: Path, by_host: dict[str, tuple[str, str]], **manifest) -> Record:
     """A record of hosts with their state and what they said."""
     manifest = {"started": "2026-11-22T03:00:00+00:00", "finished": "2026-11-22T03:01:00+00:00", **manifest}
-    hosts = {name: {"groups": ["compute"], "address": "192.0.2.1", "labels": {"rack": "r1"}} for name in answers}
+    hosts = {name: {"groups": ["compute"], "address": "192.0.2.1", "labels": {"rack": "r1"}} for name in by_host}
     record = Record.create(path, {"kind": "troubleshoot", "hosts": hosts, **manifest})
-    for name, (state, text) in answers.items():
+    for name, (state, text) in by_host.items():
         said = [output(text)] if text else []
-        record.write_answer(name, ["compute"], 1, state, "" if state == "complete" else "why", said)
+        record.write_host_output(name, ["compute"], 1, state, "" if state == "complete" else "why", said)
     return record
 
 

@@ -75,7 +75,7 @@ def manifest(*hosts: str) -> dict:
 def record(tmp_path: Path) -> Record:
     made = Record.create(tmp_path / "records" / "one", manifest("compute1", "compute2"))
     clock = {"skew_s": 0.5, "skew_error_s": 0.1}
-    made.write_answer("compute1", ["compute"], 1, "complete", "", [output(), output("agent.config", "x")], clock)
+    made.write_host_output("compute1", ["compute"], 1, "complete", "", [output(), output("agent.config", "x")], clock)
     return made
 
 
@@ -102,7 +102,7 @@ def test_what_is_no_safe_name(directory: str) -> None:
 def test_hostile_names_round_trip(tmp_path: Path) -> None:
     made = Record.create(tmp_path / "record", manifest(*HOSTILE_NAMES))
     for name in HOSTILE_NAMES:
-        made.write_answer(name, ["compute"], 1, "complete", "", [output(stdout=name)])
+        made.write_host_output(name, ["compute"], 1, "complete", "", [output(stdout=name)])
     for damage in ("nothing", "manifest", "host.json"):
         if damage == "manifest":
             (made.path / "manifest.json").write_text('{"hosts": {"comp')
@@ -161,33 +161,33 @@ def test_host_entry(record: Record) -> None:
 
 def test_the_generation_that_the_collector_saw_is_kept(record: Record) -> None:
     assert record.host("compute1").generation is None
-    record.write_answer("compute1", ["compute"], 1, "complete", "", [], generation="v5")
-    record.write_answer("compute1", ["compute"], 2, "not_reached", "ssh: timed out", [])
+    record.write_host_output("compute1", ["compute"], 1, "complete", "", [], generation="v5")
+    record.write_host_output("compute1", ["compute"], 2, "not_reached", "ssh: timed out", [])
     assert Record.open(record.path).host("compute1").generation == "v5"
 
 
 def test_earlier_names_of_generations_are_read(record: Record) -> None:
-    record.write_answer("compute1", ["compute"], 1, "complete", "", [], generation="legacy")
+    record.write_host_output("compute1", ["compute"], 1, "complete", "", [], generation="legacy")
     assert Record.open(record.path).host("compute1").generation == "legacy"
 
 
 def test_rounds_add_up(record: Record) -> None:
-    record.write_answer("compute1", ["compute"], 2, "not_reached", "ssh: timed out", [])
+    record.write_host_output("compute1", ["compute"], 2, "not_reached", "ssh: timed out", [])
     entry = record.host("compute1")
     assert (entry.state, entry.reason, entry.rounds) == ("partial", "round 2: ssh: timed out", {1: ""})
     assert entry.clock["skew_s"] == 0.5
-    record.write_answer("compute1", ["compute"], 2, "complete", "", [output(round=2)])
+    record.write_host_output("compute1", ["compute"], 2, "complete", "", [output(round=2)])
     assert record.host("compute1").state == "complete"
     assert set(record.outputs("compute1")) == {("underlay.ip_link", 1), ("underlay.ip_link", 2), ("agent.config", 1)}
-    record.write_answer("compute2", ["compute"], 1, "failed", "garbage", [])
-    record.write_answer("compute2", ["compute"], 2, "failed", "garbage", [])
+    record.write_host_output("compute2", ["compute"], 1, "failed", "garbage", [])
+    record.write_host_output("compute2", ["compute"], 2, "failed", "garbage", [])
     assert (record.host("compute2").state, record.host("compute2").reason) == ("failed", "garbage")
 
 
 def _write(path: Path, number: int) -> None:
     writer = Record.for_writing(path)
     for round in (1, 2):
-        writer.write_answer(f"host{number}", ["compute"], round, "complete", "", [output(stdout=f"{number}\n" * 1000, round=round)])
+        writer.write_host_output(f"host{number}", ["compute"], round, "complete", "", [output(stdout=f"{number}\n" * 1000, round=round)])
 
 
 def test_parallel_writers(tmp_path: Path) -> None:
@@ -268,7 +268,7 @@ def test_a_malicious_record_cannot_reach_out(tmp_path: Path, record: Record) -> 
     with pytest.raises(RecordError):
         read.write_text("../outside", "")
     with pytest.raises(RecordError):
-        read.write_answer("compute2", [], 1, "complete", "", [output()])
+        read.write_host_output("compute2", [], 1, "complete", "", [output()])
     assert sorted(path.name for path in secret.iterdir()) == ["agent.evidence", "host.json"]
     assert sorted(path.name for path in tmp_path.iterdir()) == ["records", "secret"]
 
@@ -296,7 +296,7 @@ def test_a_worker_knows_its_host_without_the_manifest(record: Record) -> None:
     """It must not read what is long for a large fleet."""
     (record.path / "manifest.json").rename(record.path / "away.json")
     worker = Record.for_writing(record.path)
-    worker.write_answer("compute2", ["compute"], 1, "partial", "slow", [output()])
+    worker.write_host_output("compute2", ["compute"], 1, "partial", "slow", [output()])
     assert (worker.host("compute2").groups, worker.host("compute2").state) == (("compute",), "partial")
     assert len(worker.outputs("compute2")) == 1
 

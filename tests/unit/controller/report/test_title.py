@@ -63,7 +63,7 @@ def test_nova_names_the_affected_servers_that_no_host_has_named(tmp_path, monkey
     with openstack({vm["project"]: "acme"}, [{"id": vm["server"], "name": "billing", "tenant_id": vm["project"]}]) as nova:
         for name, value in nova.environment.items():
             monkeypatch.setenv(name, value)
-        assert nova_lookup.ask_for_names(record, diagnosis, "", pytest.fail)
+        assert nova_lookup.fetch_vm_names(record, diagnosis, "", pytest.fail)
     [cause] = pipeline.diagnose(record)["causes"]
     assert cause["title"] == '"acme/billing" runs on gw1, but its port is bound to compute1'
     assert cause["impact"]["projects"][0]["name"] == "acme"

@@ -51,7 +51,7 @@ def ping(tree: dict, source: str, destination: str) -> traceroute.Answer:
 
 def diagnose(output: Output, path, *others: Output) -> dict:
     record = Record.create(path, {"kind": "troubleshoot", "roles": ["topology"], "hosts": {"nsdb1": {"groups": ["api"]}}})
-    record.write_answer("nsdb1", ["api"], 1, "complete", "", [*recorded_nsdb.redacted(output), *others], generation="v5")
+    record.write_host_output("nsdb1", ["api"], 1, "complete", "", [*recorded_nsdb.redacted(output), *others], generation="v5")
     return pipeline.diagnose(record)
 
 

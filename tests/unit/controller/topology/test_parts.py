@@ -12,7 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.connection_changes import connection_changes
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronAnswer
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import NeutronResponse
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
     all_port_endpoints,
@@ -58,7 +58,7 @@ def test_a_namesake_that_only_neutron_knows_needs_the_whole(tree):
     part = read(tree, OUTWARDS.names)
     own = read(tree).neutron
     own.ports["other"] = replace(own.ports[resolve_endpoint(part, "10.0.0.11")["port"]], id="other")
-    part.neutron_answers.append(NeutronAnswer("api1", own, part.neutron))
+    part.neutron_answers.append(NeutronResponse("api1", own, part.neutron))
     assert needs_whole(part, [OUTWARDS])
 
 
@@ -70,7 +70,7 @@ def test_a_part_refuses_other_names(tree):
 def test_a_record_of_a_part_passes_no_check_of_the_whole_cloud(tree, tmp_path):
     record = Record.create(tmp_path / "record", {"hosts": {"api1": {"groups": ["api"]}}})
     output = Output("topology.nsdb", exit_code=0, stdout=nsdb.snapshot(tree, names=OUTWARDS.names)[0])
-    record.write_answer("api1", ["api"], 1, "complete", "", [output])
+    record.write_host_output("api1", ["api"], 1, "complete", "", [output])
     counts = pipeline.evaluate(record, "topology").counts
     of_the_cloud = ("sg.chains", "translation", "promises", "disabled", "dead_ends", "coverage", "nodes", "test.left")
     assert {check: set(counts[f"topology.{check}"]) for check in of_the_cloud} == {check: {"unknown"} for check in of_the_cloud}

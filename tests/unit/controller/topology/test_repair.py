@@ -71,7 +71,7 @@ def test_the_clean_up_leaves_a_new_member_its_address(afterwards, is_undone):
 def test_check_mode_and_another_cloud_get_no_request(check_mode, zone, sent, monkeypatch):
     midonet = Mock(objects=Mock(return_value=[{"id": zone}]))
     run = Mock(invocation=Mock(log_in=lambda: midonet, is_check_mode=check_mode))
-    monkeypatch.setattr(action, "ask_openstack", Mock())
+    monkeypatch.setattr(action, "query_openstack", Mock())
     with nullcontext() if zone == "ours" else pytest.raises(ApiError, match="other tunnel zones"):
         action._send(run, [api_repairs.delete(PORTS, "a")], {"ours"})
     assert methods_sent(midonet) == sent

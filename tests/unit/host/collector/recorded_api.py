@@ -73,7 +73,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     disable_nagle_algorithm = True  # or each body waits 40 ms behind its head
 
     def do_POST(self) -> None:
-        self.server.asked.append(("POST", self.path, self.headers["Accept"]))
+        self.server.requests.append(("POST", self.path, self.headers["Accept"]))
         time.sleep(self.server.silent_s)
         if self.server.refuses:
             self._send(*self.server.refuses)
@@ -82,15 +82,15 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         release, path, accept = self.server.release, self.path.removeprefix("/midonet-api"), self.headers["Accept"]
-        self.server.asked.append(("GET", path, accept))
+        self.server.requests.append(("GET", path, accept))
         if self.headers["X-Auth-Token"] != TOKEN:
             self._send(401, "application/vnd.org.midonet.Error-v1+json", b'{"message":"No token was passed in.","code":401}')
             return
         time.sleep(self.server.request_s)
         if path in self.server.meets:
             self.server.meets[path].wait(10)
-        if path in self.server.answers:
-            self._send(*self.server.answers[path])
+        if path in self.server.responses:
+            self._send(*self.server.responses[path])
             return
         status, kind, body = response(release, path)
         # 5.x compares the whole header with each type that it serves; 2015.06 negotiates.
@@ -135,7 +135,7 @@ def api(release: str, home: Path) -> Iterator[_Server]:
     meets      by path, a barrier that its request waits at
     """
     server = _Server(("127.0.0.1", 0), _Handler)
-    server.release, server.asked, server.refuses, server.answers, server.silent_s = release, [], None, {}, 0  # type: ignore[attr-defined]
+    server.release, server.requests, server.refuses, server.responses, server.silent_s = release, [], None, {}, 0  # type: ignore[attr-defined]
     server.meets, server.request_s = {}, 0  # type: ignore[attr-defined]
     threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     url = f"http://127.0.0.1:{server.server_port}/midonet-api"

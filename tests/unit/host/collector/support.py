@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import compile_script, process_key
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import Answer, decode
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import CollectorOutput, decode
 
 SHELLS = {
     "dash": ["dash"],
@@ -103,8 +103,8 @@ class Run:
             self.files_left = [path.name for path in Path(directory).iterdir()]
         self.raw = done.stdout
         self.noise = done.stderr.decode(errors="replace")
-        self.answer: Answer = decode(done.stdout, nonce, items)
-        self.outputs = {output.item.removeprefix("test."): output for output in self.answer.outputs}
+        self.collected: CollectorOutput = decode(done.stdout, nonce, items)
+        self.outputs = {output.item.removeprefix("test."): output for output in self.collected.outputs}
         # Who was killed a moment ago may not have gone yet.
         self.left = processes_with(key)
         for _ in range(20):

@@ -55,9 +55,9 @@ def members(listed: dict, group: str) -> list[str]:
 def serve_neutron_cloud(server, **replaced: object) -> None:
     bodies = recorded_cloud.listings() | {f"/{name}": body for name, body in replaced.items()}
     for path in ("/hosts", "/ports"):
-        server.answers[path] = (200, "application/json", json.dumps(bodies[path]).encode())
+        server.responses[path] = (200, "application/json", json.dumps(bodies[path]).encode())
     for host in bodies["/hosts"]:
-        server.answers[f"/conf/runtime/{host['id']}"] = (200, "text/plain", SETTINGS.encode())
+        server.responses[f"/conf/runtime/{host['id']}"] = (200, "text/plain", SETTINGS.encode())
 
 
 @pytest.mark.slow

@@ -12,7 +12,7 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.modules import reachability_info as module
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import reachability_info
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostAnswer
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from support import Run
 from test_topology_fallback import cloud
@@ -22,16 +22,16 @@ from test_topology_fallback import cloud
 def ask(tmp_path, monkeypatch):
     def in_a_local_shell(_action, _task_vars, _host, commands, round_number, params, _options):
         commands = [replace(command, after="") for command in commands if command.id != "api.http"]
-        outputs = Run(commands, env={"HOME": str(tmp_path)}, params=params).answer.outputs
-        return HostAnswer("complete", outputs=tuple(replace(output, round=round_number) for output in outputs))
+        outputs = Run(commands, env={"HOME": str(tmp_path)}, params=params).collected.outputs
+        return HostOutput("complete", outputs=tuple(replace(output, round=round_number) for output in outputs))
 
     def ask_module(*questions, variant="healthy"):
         task_vars = {"inventory_hostname": "api1", "group_names": ["api"]}
         given = [dict(zip(("from", "to", "service"), question, strict=True)) for question in questions]
         with cloud(tmp_path, variant):
-            return reachability_info.answer(SimpleNamespace(template=lambda value: value), {"questions": given}, task_vars)["questions"]
+            return reachability_info.run_module(SimpleNamespace(template=lambda value: value), {"questions": given}, task_vars)["questions"]
 
-    monkeypatch.setattr(task_host, "ask", in_a_local_shell)
+    monkeypatch.setattr(task_host, "collect_or_replay", in_a_local_shell)
     return ask_module
 
 

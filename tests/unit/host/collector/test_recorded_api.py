@@ -23,10 +23,10 @@ ITEMS = {one.id: one for one in load_commands([ROOT / "roles" / role / "commands
 RELEASES = ("midonet-5.6.0", "midonet-2015.06")
 
 
-def asked(home: Path, *names: str, path: str | None = None) -> dict:
+def collect(home: Path, *names: str, path: str | None = None) -> dict:
     """The facts of an API host that was asked these items."""
     run = Run([ITEMS[name] for name in names], env={"HOME": str(home)}, path=path)
-    outputs = {(one.item, 1): one for one in Pseudonymiser(b"k").scrub_all(run.answer.outputs, ITEMS.values(), 30)}
+    outputs = {(one.item, 1): one for one in Pseudonymiser(b"k").scrub_all(run.collected.outputs, ITEMS.values(), 30)}
     host = {"name": "api1", "groups": ["api"], "state": "complete"}
     return with_topology(facts.build(outputs, host), outputs, host)
 
@@ -39,7 +39,7 @@ def recorded(release: str, path: str) -> list:
 @pytest.mark.parametrize("release", RELEASES)
 def test_every_list_is_whole(release, tmp_path):
     with recorded_api.api(release, tmp_path) as server:
-        found = asked(tmp_path, "topology.rest", "topology.host_bindings", "topology.subnets")
+        found = collect(tmp_path, "topology.rest", "topology.host_bindings", "topology.subnets")
     topology, about = found["topology"], found["about"]["topology"]
     assert about["reason"] == "" and about["state"] == "known"
     for ours, path in {
@@ -65,14 +65,14 @@ def test_every_list_is_whole(release, tmp_path):
     assert {(one.host_id, one.interface, one.port_id) for one in topology.bindings.all()} == bindings
     assert not [one for host in topology.hosts.all() for one in host.addresses if "/" in one]
     # Everything is asked with one type at a time.
-    assert not [accept for _method, _path, accept in server.asked if "," in accept]
+    assert not [accept for _method, _path, accept in server.requests if "," in accept]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("release", RELEASES)
 def test_what_belongs_to_a_router_or_a_bridge(release, tmp_path):
     with recorded_api.api(release, tmp_path):
-        topology = asked(tmp_path, "topology.rest", "topology.subnets")["topology"]
+        topology = collect(tmp_path, "topology.rest", "topology.subnets")["topology"]
     owners = {one.router_id if release == "midonet-5.6.0" else one.port_id for one in topology.bgp_peers.known}
     ports = {one.id: one.device_id for one in topology.ports.all()}
     speaking = {ports.get(one, one) for one in owners}
@@ -90,16 +90,16 @@ def test_a_list_too_large_for_the_hosts_memory_is_cut(tmp_path, monkeypatch):
     (tmp_path / "meminfo").write_text("MemAvailable: 3200 kB\n")
     monkeypatch.setitem(script.sections(), "c_memory", script.sections()["c_memory"].replace("/proc", str(tmp_path)))
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
-        server.answers["/chains"] = (200, "application/json", json.dumps(recorded("midonet-5.6.0", "/chains") * 1000).encode())
-        about = asked(tmp_path, "topology.rest")["about"]["topology"]
+        server.responses["/chains"] = (200, "application/json", json.dumps(recorded("midonet-5.6.0", "/chains") * 1000).encode())
+        about = collect(tmp_path, "topology.rest")["about"]["topology"]
     assert "too large for the free memory" in about["reason"]
     assert about["cut"]
 
 
 def test_a_list_that_stays_refused_is_told(tmp_path):
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
-        server.answers["/chains"] = (406, "", b"")
-        found = asked(tmp_path, "topology.rest")
+        server.responses["/chains"] = (406, "", b"")
+        found = collect(tmp_path, "topology.rest")
     assert not found["topology"].chains.was_read
     assert "/chains: status 406" in found["about"]["topology"]["reason"]
 
@@ -110,7 +110,7 @@ def test_a_login_without_an_answer(tmp_path, curl):
     """As when Keystone hangs."""
     with recorded_api.api("midonet-2015.06", tmp_path) as server:
         server.silent_s = 20
-        found = asked(tmp_path, "topology.rest", path=None if curl else path_without_curl(tmp_path / "bin"))
+        found = collect(tmp_path, "topology.rest", path=None if curl else path_without_curl(tmp_path / "bin"))
     assert found["api"]["login"] == {"http_status": None, "accepted": False, "blamed": "silence"}
 
 
@@ -119,7 +119,7 @@ def test_lists_are_asked_for_at_the_same_time(tmp_path):
     """An API that asks Keystone about each request takes a second for the smallest list."""
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         server.meets = dict.fromkeys(("/tunnel_zones", "/ports", "/routers"), threading.Barrier(3))
-        found = asked(tmp_path, "topology.rest")
+        found = collect(tmp_path, "topology.rest")
     assert found["about"]["topology"]["state"] == "known"
 
 
@@ -133,7 +133,7 @@ def test_lists_are_asked_for_at_the_same_time(tmp_path):
 def test_an_api_that_cannot_tell_anything_is_asked_once(tmp_path, status, message, fact):
     body = json.dumps({"message": message, "code": status}).encode()
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
-        server.answers["/hosts"] = (status, "application/vnd.org.midonet.Error-v1+json", body)
-        found = asked(tmp_path, "topology.rest")
-    assert [path for _method, path, _accept in server.asked] == ["/midonet-api/login", "/hosts"]
+        server.responses["/hosts"] = (status, "application/vnd.org.midonet.Error-v1+json", body)
+        found = collect(tmp_path, "topology.rest")
+    assert [path for _method, path, _accept in server.requests] == ["/midonet-api/login", "/hosts"]
     assert fact(found["api"])

@@ -45,24 +45,24 @@ class Api(http.server.BaseHTTPRequestHandler):
         self.server.logins += 1
         wanted = "Basic " + base64.b64encode(f"admin:{PASSWORD}".encode()).decode()
         if self.path == "/midonet-api/login" and self.headers["Authorization"] == wanted and self.headers["X-Auth-Project"] == "admin":
-            self._answer(200, json.dumps({"key": TOKEN, "expires": "never"}), "application/vnd.org.midonet.Token-v1+json")
+            self._respond(200, json.dumps({"key": TOKEN, "expires": "never"}), "application/vnd.org.midonet.Token-v1+json")
         else:
-            self._answer(401, json.dumps({"message": "Invalid credentials", "code": 401}), "application/json")
+            self._respond(401, json.dumps({"message": "Invalid credentials", "code": 401}), "application/json")
 
     def do_GET(self) -> None:
         path = self.path.removeprefix("/midonet-api")
-        self.server.asked.append((path, self.headers["Accept"]))
+        self.server.requests.append((path, self.headers["Accept"]))
         if self.headers["X-Auth-Token"] != TOKEN:
-            self._answer(401, "{}", "application/json")
+            self._respond(401, "{}", "application/json")
         elif path.endswith("/bgp_peers"):
             peer = {"id": "b", "routerId": ROUTER, "asNumber": 64513, "address": "192.168.1.254", "password": PASSWORD, "holdTime": 180}
-            self._answer(200, json.dumps([peer, {**peer, "password": None}]), "application/vnd.org.midonet.collection.BgpPeer-v1+json")
+            self._respond(200, json.dumps([peer, {**peer, "password": None}]), "application/vnd.org.midonet.collection.BgpPeer-v1+json")
         elif path in LISTS:
-            self._answer(200, (FIXTURES / f"{LISTS[path]}.txt").read_text(), "application/vnd.org.midonet.collection.Port-v3+json")
+            self._respond(200, (FIXTURES / f"{LISTS[path]}.txt").read_text(), "application/vnd.org.midonet.collection.Port-v3+json")
         else:
-            self._answer(404, json.dumps({"message": "no such thing", "code": 404}), "application/vnd.org.midonet.Error-v1+json")
+            self._respond(404, json.dumps({"message": "no such thing", "code": 404}), "application/vnd.org.midonet.Error-v1+json")
 
-    def _answer(self, code: int, body: str, kind: str) -> None:
+    def _respond(self, code: int, body: str, kind: str) -> None:
         data = body.encode()
         self.send_response(code)
         self.send_header("Content-Type", kind)
@@ -78,7 +78,7 @@ class Api(http.server.BaseHTTPRequestHandler):
 @pytest.fixture
 def api(tmp_path):
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Api)
-    server.asked, server.logins = [], 0
+    server.requests, server.logins = [], 0
     thread = threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True)
     thread.start()
     write_rc(tmp_path, server.server_port)
@@ -126,7 +126,7 @@ def test_a_login_and_lists(api, tmp_path, shell, curl):
     assert [one["id"] for one in json.loads(body)] == [one["id"] for one in json.loads((FIXTURES / "_rest/ports_v5.2.txt").read_text())]
     assert "http://" not in output.stdout
     assert parts["/traces"].split()[1] == "404"
-    assert dict(api.asked)["/ports"] == "application/vnd.org.midonet.collection.Port-v3+json"
+    assert dict(api.requests)["/ports"] == "application/vnd.org.midonet.collection.Port-v3+json"
     peers = json.loads(parts[f"/routers/{ROUTER}/bgp_peers"].split("\n\n", 1)[1])
     assert [(one["password"], one["holdTime"]) for one in peers] == [("***REDACTED***", 180), (None, 180)]
     assert "Canary9x7Q" not in run.raw.decode()
@@ -151,7 +151,7 @@ def test_a_login_that_hangs_is_not_repeated(api, tmp_path):
 def test_names_that_look_like_links_are_kept(tmp_path):
     rows = [{"name": name, "uri": "http://api/x"} for name in ("http://shop.example", 'see "http://wiki"', 'a "http://wiki')]
     (tmp_path / "answer").write_text(f"HTTP/1.1 200 OK\n\n{json.dumps(rows)}\n")
-    said = Run([item("a", f"c_answers /x <{tmp_path}/answer")]).outputs["a"].stdout
+    said = Run([item("a", f"c_responses /x <{tmp_path}/answer")]).outputs["a"].stdout
     assert json.loads(said.splitlines()[-1]) == [{**row, "uri": ""} for row in rows]
 
 
@@ -159,7 +159,7 @@ def test_no_file_of_the_client_and_a_wrong_password(api, tmp_path):
     write_rc(tmp_path, api.server_port, "wrong")
     output = Run([ITEM], env={"HOME": str(tmp_path)}).outputs["topology.rest"]
     assert (output.state, output.stdout.split()[:4]) == ("failed", ["###", "login", output.stdout.split()[2], "401"])
-    assert api.asked == []
+    assert api.requests == []
     (tmp_path / ".midonetrc").unlink()
     output = Run([ITEM], env={"HOME": str(tmp_path)}).outputs["topology.rest"]
     assert (output.state, output.stdout) == ("failed", "") and "cannot be read" in output.stderr

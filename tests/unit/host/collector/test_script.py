@@ -83,7 +83,7 @@ def test_what_ends_well(shell):
         ],
         shell,
     )
-    assert run.answer.complete and run.answer.reason == "" and run.noise == ""
+    assert run.collected.complete and run.collected.reason == "" and run.noise == ""
     out = run.outputs
     assert out["out"].stdout == "hello\nit's\n" and out["out"].state == "ok" and out["out"].exit_code == 0
     assert out["no_newline"].stdout == "abc"
@@ -99,7 +99,7 @@ def test_what_ends_well(shell):
     assert out["syntax"].state in ("failed", "killed") and out["syntax"].stdout == ""
     assert (out["sets_options"].stdout, out["sets_options"].exit_code) == ("before\n", 1)
     assert out["last"].stdout == "last\n"
-    assert abs(run.answer.host_epoch_s - time.time()) < run.seconds + 5
+    assert abs(run.collected.host_epoch_s - time.time()) < run.seconds + 5
     assert out["last"].started.startswith("20")
     assert run.left == [] and run.files_left == []
 
@@ -109,7 +109,7 @@ def test_what_ends_well(shell):
 def test_a_hanging_family_is_ended(shell, lane):
     hang = "echo begun; trap '' TERM; (trap '' TERM; sleep 301) & sh -c 'trap \"\" TERM; sleep 302; sleep 303'; sleep 304"
     run = Run([item("hang", hang, timeout_s=1, lane=lane), item("after", "echo after", lane=lane)], shell)
-    assert run.answer.complete
+    assert run.collected.complete
     assert (run.outputs["hang"].state, run.outputs["hang"].stdout) == ("timeout", "begun\n")
     assert "1 s" in run.outputs["hang"].reason
     assert run.outputs["after"].stdout == "after\n"
@@ -221,7 +221,7 @@ def test_the_deadline_keeps_what_was_collected(shell):
         deadline_s=3,
     )
     out = run.outputs
-    assert run.answer.complete
+    assert run.collected.complete
     assert out["first"].stdout == "first\n"
     for name in ("hang", "slow_hang"):
         assert out[name].stdout == "partial\n" and out[name].state == "timeout" and "deadline" in out[name].reason
@@ -276,7 +276,7 @@ class Server(threading.Thread):
 
     def __init__(self, answer: bytes, close: bool) -> None:
         super().__init__(daemon=True)
-        self.answer, self.close, self.heard, self.kept = answer, close, b"", []
+        self.collected, self.close, self.heard, self.kept = answer, close, b"", []
         self.socket = socket.create_server(("127.0.0.1", 0))
         self.port = self.socket.getsockname()[1]
         self.start()
@@ -291,8 +291,8 @@ class Server(threading.Thread):
                 connection.settimeout(5)
                 heard = connection.recv(100)
                 self.heard += heard
-                if heard and self.answer:
-                    connection.sendall(self.answer)
+                if heard and self.collected:
+                    connection.sendall(self.collected)
             if self.close:
                 connection.close()
             else:
@@ -314,7 +314,7 @@ def test_say(only_tool):
     )
     out = run.outputs
     assert out["ruok"].stdout == "imok" and ruok.heard == b"ruok" and out["ruok"].duration_ms < 2500
-    assert out["cql"].stdout.encode("utf-8", "surrogateescape") == cql.answer and cql.heard == b"\x04\0\0"
+    assert out["cql"].stdout.encode("utf-8", "surrogateescape") == cql.collected and cql.heard == b"\x04\0\0"
     assert out["cql"].state == "ok"
     assert out["silent"].stdout == ""
     assert out["refused"].state == "failed" and out["refused"].stdout == ""
@@ -512,7 +512,7 @@ def test_generations():
     both = Command("test.both", "test", "x", {"legacy": "echo old", "v5": "echo new; false"})
     with_prefix = Run([both], "dash")
     # Neither jar nor package on a machine that is no MidoNet host: B was tried and failed, so A's answer counts.
-    if with_prefix.answer.generation is None:
+    if with_prefix.collected.generation is None:
         assert with_prefix.outputs["both"].stdout == "old\n"
 
 
@@ -630,7 +630,7 @@ def test_what_cannot_be_killed_is_left_behind(shell, lane):
         run = Run([item("frozen", freeze, timeout_s=2, lane=lane), item("after", "echo after", lane=lane)], shell)
         assert run.outputs["frozen"].state == "abandoned", run.outputs["frozen"]
         assert run.outputs["after"].stdout == "after\n"
-        assert run.answer.complete
+        assert run.collected.complete
         assert run.seconds < 55
         assert len(run.left) >= 1
     finally:

@@ -29,10 +29,10 @@ WHOLE = HELLO + one(0, "first\n") + one(1, "second", "warn\n", 3) + one(2, "") +
 
 
 def test_a_whole_stream():
-    answer = decode(WHOLE, NONCE, ITEMS, round=2)
-    assert (answer.complete, answer.reason, answer.generation) == (True, "", "v5")
-    assert (answer.host_epoch_s, answer.host_epoch_error_s, answer.after_hello_ms) == (1795360794.5, 0.0, 110)
-    first, second, third = answer.outputs
+    collected = decode(WHOLE, NONCE, ITEMS, round=2)
+    assert (collected.complete, collected.reason, collected.generation) == (True, "", "v5")
+    assert (collected.host_epoch_s, collected.host_epoch_error_s, collected.after_hello_ms) == (1795360794.5, 0.0, 110)
+    first, second, third = collected.outputs
     assert (first.item, first.round, first.state, first.stdout, first.started) == ("a.one", 2, "ok", "first\n", "2026-11-22T15:19:54Z")
     assert (second.state, second.exit_code, second.stdout, second.stderr, second.reason) == ("failed", 3, "second", "warn\n", "warn")
     assert (third.state, third.stdout, third.duration_ms) == ("ok", "", 10)
@@ -40,27 +40,27 @@ def test_a_whole_stream():
 
 def test_noise_and_carriage_returns():
     text = "Welcome!\r\nlast login" + WHOLE.replace("\n", "\r\n") + "Connection closed.\r\n"
-    answer = decode(text, NONCE, ITEMS)
-    assert answer.complete
-    assert answer.outputs[1].exit_code == 3 and answer.outputs[1].stdout == "second"
+    collected = decode(text, NONCE, ITEMS)
+    assert collected.complete
+    assert collected.outputs[1].exit_code == 3 and collected.outputs[1].stdout == "second"
     assert decode("x" * 1_000_000 + WHOLE, NONCE, ITEMS).complete
 
 
 def test_other_nonces_are_text():
     forged = WHOLE.replace(NONCE, "f" * 32)
-    answer = decode(HELLO + one(2, forged) + mark("bye", 5), NONCE, ITEMS)
-    assert answer.outputs[2].stdout == forged
-    assert [output.state for output in answer.outputs] == ["not_run", "not_run", "ok"]
+    collected = decode(HELLO + one(2, forged) + mark("bye", 5), NONCE, ITEMS)
+    assert collected.outputs[2].stdout == forged
+    assert [output.state for output in collected.outputs] == ["not_run", "not_run", "ok"]
     assert decode(forged, NONCE, ITEMS).reason == "the host's shell did not run the collector"
 
 
 @pytest.mark.parametrize("share", [i / 40 for i in range(41)])
 def test_cut_anywhere_what_came_is_kept(share):
-    answer = decode(WHOLE[: int(len(WHOLE) * share)], NONCE, ITEMS)
-    assert [output.item for output in answer.outputs] == ["a.one", "a.two", "a.three"]
-    assert answer.complete == (share == 1)
-    assert bool(answer.reason) != answer.complete
-    for output in answer.outputs:
+    collected = decode(WHOLE[: int(len(WHOLE) * share)], NONCE, ITEMS)
+    assert [output.item for output in collected.outputs] == ["a.one", "a.two", "a.three"]
+    assert collected.complete == (share == 1)
+    assert bool(collected.reason) != collected.complete
+    for output in collected.outputs:
         assert output.state in ("ok", "failed") or output.reason
 
 
@@ -83,23 +83,23 @@ def test_states():
 
 
 def test_the_cap():
-    answer = decode(HELLO + one(0, "y" * 101, code=141) + one(2, "y" * 100) + mark("bye", 9), NONCE, ITEMS)
-    assert (answer.outputs[0].truncated, len(answer.outputs[0].stdout), answer.outputs[0].state) == (True, 100, "ok")
-    assert not answer.outputs[2].truncated
+    collected = decode(HELLO + one(0, "y" * 101, code=141) + one(2, "y" * 100) + mark("bye", 9), NONCE, ITEMS)
+    assert (collected.outputs[0].truncated, len(collected.outputs[0].stdout), collected.outputs[0].state) == (True, 100, "ok")
+    assert not collected.outputs[2].truncated
 
 
 def test_several_streams():
     first = HELLO + one(0, "first\n") + mark("bye", 100)
     second = HELLO + one(1, "second") + one(2, "third") + mark("bye", 200)
-    answer = decode(first + second, NONCE, ITEMS)
-    assert answer.complete and [output.state for output in answer.outputs] == ["ok"] * 3
+    collected = decode(first + second, NONCE, ITEMS)
+    assert collected.complete and [output.state for output in collected.outputs] == ["ok"] * 3
     broken = decode(first + second[:80], NONCE, ITEMS)
     assert not broken.complete and broken.outputs[0].state == "ok"
 
 
 def test_busybox_date_tells_no_fraction():
-    answer = decode(WHOLE.replace("1795360794.5", "1795360794.%N"), NONCE, ITEMS)
-    assert (answer.host_epoch_s, answer.host_epoch_error_s) == (1795360794.5, 0.5)
+    collected = decode(WHOLE.replace("1795360794.5", "1795360794.%N"), NONCE, ITEMS)
+    assert (collected.host_epoch_s, collected.host_epoch_error_s) == (1795360794.5, 0.5)
     assert decode(WHOLE.replace("1795360794.5", "garbage"), NONCE, ITEMS).host_epoch_s is None
 
 
@@ -109,7 +109,7 @@ def test_nothing_raises():
     pieces += ["\udcff\x00\r", "\ud800", NONCE, "==", "9" * 30, mark("out", 10**20), mark("out", -1), mark("hello", 1, "9" * 12, "v5")]
     for _ in range(500):
         text = "".join(chance.choice(pieces) for _ in range(chance.randrange(30)))
-        answer = decode(text, NONCE, ITEMS)
-        assert len(answer.outputs) == 3
+        collected = decode(text, NONCE, ITEMS)
+        assert len(collected.outputs) == 3
     for text in (b"\xff\xfe\x00", b"", "x"):
         assert not decode(text, NONCE, ITEMS).complete

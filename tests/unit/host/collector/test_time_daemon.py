@@ -12,14 +12,14 @@ from support import Run
 ROOT = Path(__file__).parents[4]
 (COMMAND,) = [command for command in load_commands([ROOT / "roles/underlay/commands.yml"]) if command.id == "underlay.time_daemon"]
 
-ANSWERS = "echo 'the status'"
+RESPONDS = "echo 'the status'"
 CHRONY_IS_DOWN = "echo '506 Cannot talk to daemon'; exit 1"
 NTPD_IS_DOWN = "echo 'ntpq: read: Connection refused' >&2"
 
 
 @pytest.mark.parametrize(
     ("chronyc", "ntpq", "is_needed"),
-    [(ANSWERS, NTPD_IS_DOWN, False), (CHRONY_IS_DOWN, ANSWERS, False), (CHRONY_IS_DOWN, NTPD_IS_DOWN, True)],
+    [(RESPONDS, NTPD_IS_DOWN, False), (CHRONY_IS_DOWN, RESPONDS, False), (CHRONY_IS_DOWN, NTPD_IS_DOWN, True)],
 )
 def test_timedatectl_is_the_last_resort(chronyc: str, ntpq: str, is_needed: bool, tmp_path: Path) -> None:
     for name, script in {"chronyc": chronyc, "ntpq": ntpq, "timedatectl": "echo 'from systemd'"}.items():

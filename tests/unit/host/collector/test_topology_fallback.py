@@ -27,8 +27,8 @@ def serving(home, bodies: dict, request_s: float = 0) -> Iterator[list]:
     with recorded_api.api("midonet-5.6.0", home) as server:
         server.request_s = request_s
         for path, body in bodies.items():
-            server.answers[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
-        yield server.asked
+            server.responses[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())
+        yield server.requests
 
 
 def cloud(home, variant: str = "healthy") -> AbstractContextManager[list]:
@@ -37,7 +37,7 @@ def cloud(home, variant: str = "healthy") -> AbstractContextManager[list]:
 
 def run(home, command_ids, timeout_s=PATIENCE_S, **options) -> list:
     commands = [replace(COMMANDS[command_id], role="test", timeout_s=timeout_s, after="") for command_id in command_ids]
-    outputs = Run(commands, env={"HOME": str(home)}, **options).answer.outputs
+    outputs = Run(commands, env={"HOME": str(home)}, **options).collected.outputs
     assert [(output.state, output.stderr) for output in outputs] == [("ok", "")] * len(outputs)
     return list(Pseudonymiser(b"key").scrub_all(outputs, COMMANDS.values(), 30))
 
@@ -69,9 +69,9 @@ def test_a_cloud_that_is_too_large_is_read_until_the_deadline(tmp_path):
     bodies["/chains"] += [{"id": f"{number:08x}-0000-4000-8000-000000000000", "name": "more"} for number in range(3000)]
     with serving(tmp_path, bodies, request_s=0.037) as asked:
         [output] = run(tmp_path, ["topology.rules"], timeout_s=20)
-    chains_asked = sum(path.endswith("/rules") for _method, path, _accept in asked)
-    assert 0 < chains_asked < 3000
-    assert output.stdout.count("/rules\n") == chains_asked
+    chains_requested = sum(path.endswith("/rules") for _method, path, _accept in asked)
+    assert 0 < chains_requested < 3000
+    assert output.stdout.count("/rules\n") == chains_requested
     assert not any(path.endswith("_table") for _method, path, _accept in asked)
 
 
@@ -80,7 +80,7 @@ def test_the_rest_of_a_list_is_dropped_at_once_when_time_is_up(tmp_path, shell):
     """Skipping it batch by batch made a busy host miss the deadline, and lose all that it had read."""
     command = "c_in_time() { echo late; false; }; rest_login && seq 30000 | rest_each /chains/ID/rules collection.Rule-v2"
     with cloud(tmp_path):
-        [output] = Run([item("late", command)], shell, env={"HOME": str(tmp_path)}).answer.outputs
+        [output] = Run([item("late", command)], shell, env={"HOME": str(tmp_path)}).collected.outputs
     assert (output.state, output.stderr) == ("ok", "")
     assert output.stdout.splitlines().count("late") == 1
 

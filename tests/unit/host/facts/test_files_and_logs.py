@@ -290,12 +290,12 @@ LOGIN = "### login\nHTTP/1.1 200 OK\n"
 ROUTER = "5a7d6f1e-33c2-4d0e-90a2-17d1e0000001"
 
 
-def answered(path: str, name: str) -> str:
+def http_response(path: str, name: str) -> str:
     return f"### {path}\n{OK_HEAD}{(FIXTURES / name).read_text()}\n"
 
 
 REST = LOGIN + "".join(
-    answered(path, name)
+    http_response(path, name)
     for path, name in {
         "/system_state": "rest_system_state/v5.2.txt",
         "/ports": "_rest/ports_v5.2.txt",
@@ -326,9 +326,9 @@ def test_the_topology_by_rest() -> None:
 
 def test_details_by_rest() -> None:
     bridge = "b1f0c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"
-    said = LOGIN + answered("/hosts", "rest_hosts/v5.2.txt") + answered("/hosts/x/interfaces", "rest_hosts/interfaces_v5.2.txt")
-    said += answered("/tunnel_zones", "_rest/tunnel_zones_v5.2.txt")
-    said += answered("/tunnel_zones/y/hosts", "_rest/tunnel_zones_members_v5.2.txt")
+    said = LOGIN + http_response("/hosts", "rest_hosts/v5.2.txt") + http_response("/hosts/x/interfaces", "rest_hosts/interfaces_v5.2.txt")
+    said += http_response("/tunnel_zones", "_rest/tunnel_zones_v5.2.txt")
+    said += http_response("/tunnel_zones/y/hosts", "_rest/tunnel_zones_members_v5.2.txt")
     said += f'### /bridges/{bridge}/dhcp\n{OK_HEAD}[{{"subnetPrefix":"10.1.0.0","subnetLength":24}}]\n'
     said += f'### /bridges/{bridge}/dhcp/10.1.0.0_24/hosts\n{OK_HEAD}[{{"macAddr":"fa:16:3e:00:00:01","ipAddr":"10.1.0.5"}}]\n'
     found = built("api", topology__rest_details=said)["topology"]
@@ -379,12 +379,12 @@ NEUTRON = (
 def test_what_neutron_lists() -> None:
     said = printed(NEUTRON, "Unable to establish connection to http://api1:9696/v2.0/routers\n", 1)
     found = built("api", topology__neutron=said)
-    [answer] = as_data(found["topology"].neutron_answers)
-    neutron = answer["objects"]
+    [response] = as_data(found["topology"].neutron_answers)
+    neutron = response["objects"]
     assert (neutron["networks"], neutron["routers"], neutron["security_groups"]) == ([], None, [])
     assert [(one["status"], one["addresses"]) for one in neutron["ports"]] == [("active", ["10.0.0.3", "2001:db8::3"]), ("down", [])]
-    assert [(one["host"], one["alive"]) for one in answer["agents"]] == [("compute1", True), ("net1", False)]
-    assert answer["error"].startswith("Unable to establish connection")
+    assert [(one["host"], one["alive"]) for one in response["agents"]] == [("compute1", True), ("net1", False)]
+    assert response["error"].startswith("Unable to establish connection")
     # Those that were asked for later.
     assert (neutron["security_group_rules"], neutron["floating_ips"]) == (None, None)
     assert "rules" not in found["about"]["topology"]["reason"]

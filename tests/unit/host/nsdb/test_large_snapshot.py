@@ -37,14 +37,14 @@ def test_a_large_cloud_gets_more_time_and_a_higher_cap(monkeypatch):
     (reader,) = [replace(command, cap_bytes=2000) for command in loaders.commands() if command.id == "topology.nsdb"]
     said = []
     with recorded_nsdb.served(tree) as server:
-        answer = server.answer
+        respond = server.respond
 
         def claim_many_rules(operation, path):
-            error, body = answer(operation, path)
+            error, body = respond(operation, path)
             is_count = (operation, path) == (recorded_nsdb.GET_DATA, f"{recorded_nsdb.MODELS}/Rule")
             return error, body[:-12] + (900_000).to_bytes(4, "big") + body[-8:] if is_count else body
 
-        server.answer = claim_many_rules
+        server.respond = claim_many_rules
         monkeypatch.setenv("MIDO_ZOOKEEPER_HOSTS", server.address)
         (output,) = nsdb_call.run(call, [reader], 60, said.append).outputs
     assert (output.state, output.truncated) == ("ok", False)

@@ -144,17 +144,17 @@ def test_an_ensemble_out_of_conf_and_out_of_its_file(dynamic: bool, members: lis
         f"server.{number}={one['host']}:{one['peer_port']}:{one['election_port']}{kinds[one['observer']]}{tail}\n"
         for number, one in enumerate(members, 1)
     )
-    answer = (
+    response = (
         f"clientPort={port}\n"
         + ("secureClientPort=-1\n" if dynamic else "")
         + "dataDir=/d/version-2\ndataDirSize=67108880\ndataLogDir=/l/version-2\n"
     )
-    answer += f"dataLogSize=458\ntickTime={tick}\nmaxClientCnxns=60\nminSessionTimeout=4000\nmaxSessionTimeout=40000\n"
-    answer += "serverId=2\ninitLimit=10\nsyncLimit=5\n"
-    answer += "electionAlg=3\nelectionPort=3888\nquorumPort=2888\npeerType=0\n" + (
+    response += f"dataLogSize=458\ntickTime={tick}\nmaxClientCnxns=60\nminSessionTimeout=4000\nmaxSessionTimeout=40000\n"
+    response += "serverId=2\ninitLimit=10\nsyncLimit=5\n"
+    response += "electionAlg=3\nelectionPort=3888\nquorumPort=2888\npeerType=0\n" + (
         f"membership: \n{listed}version=100000000" if dynamic else ""
     )
-    parsed = four_letter_words.parse_conf(answer)
+    parsed = four_letter_words.parse_conf(response)
     assert (parsed.state, parsed.unread) == ("ok", [])
     assert parsed.data == {"max_client_connections": 60, "min_session_timeout_ms": 4000, "max_session_timeout_ms": 40000}
     file = zoo_cfg.parse_config(f"# our own\ntickTime = {tick}\ndataDir=/d\nclientPort={port}\n{listed}")

@@ -9,14 +9,14 @@
 # shellcheck disable=SC2086  # lists of words are split on purpose
 # shellcheck disable=SC2154  # variables come from other parts of the script
 
-#:: ask_api
-# ask_api PORT: send an anonymous request to the local API, whose default port is PORT. Returns 1 if it connects but gets no reply.
-ask_api() {
+#:: probe_api
+# probe_api PORT: send an anonymous request to the local API, whose default port is PORT. Returns 1 if it connects but gets no reply.
+probe_api() {
   patience_s=6
   c_at=$(api_at "$1")
-  c_answer=$(printf 'GET /midonet-api/ HTTP/1.0\r\nHost: localhost\r\nAccept: */*\r\n\r\n' | say $c_at)
-  printf '%s\n' "$c_answer"
-  [ -n "$c_answer" ] || case $(connect $c_at) in *' open') return 1 ;; esac
+  c_response=$(printf 'GET /midonet-api/ HTTP/1.0\r\nHost: localhost\r\nAccept: */*\r\n\r\n' | say $c_at)
+  printf '%s\n' "$c_response"
+  [ -n "$c_response" ] || case $(connect $c_at) in *' open') return 1 ;; esac
 }
 
 #:: try_token
@@ -68,11 +68,11 @@ c_rest() {
   done
 }
 
-#:: c_answers
-# c_answers "PATH…": print each response from standard input under "### PATH": status line, content type, and body without link URLs,
+#:: c_responses
+# c_responses "PATH…": print each response from standard input under "### PATH": status line, content type, and body without link URLs,
 # passwords and tokens. Names that look like links are kept by escaping one character.
 # The pipeline holds several copies of a response, so it is cut off at 1/32 of the available memory, and at 256 MB.
-c_answers() {
+c_responses() {
   c_memory
   {
     (c_cap $((c_free > 0 && c_free < 8000000 ? c_free * 32 : 256000000)))
@@ -127,7 +127,7 @@ rest_login() {
     printf '%s\n' "$c_text"
     return
   fi
-  printf '%s\n' "$c_text" | c_answers login
+  printf '%s\n' "$c_text" | c_responses login
   return 1
 }
 
@@ -137,7 +137,7 @@ c_setting() {
 }
 
 #:: rest_get
-# rest_get PATH TYPE…: print an API response in the format of c_answers. TYPE is the part between "application/vnd.org.midonet." and
+# rest_get PATH TYPE…: print an API response in the format of c_responses. TYPE is the part between "application/vnd.org.midonet." and
 # "+json", newest first. Types are tried one at a time because 5.x rejects a list (406). The last resort is any type, which returns old
 # formats up to 2015.06.
 rest_get() {
@@ -145,7 +145,7 @@ rest_get() {
   shift
   for rest_type in "$@" '*/*'; do
     case $rest_type in '*/*') ;; *) rest_type=application/vnd.org.midonet.$rest_type+json ;; esac
-    c_text=$(c_rest GET "$c_name" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$c_name")
+    c_text=$(c_rest GET "$c_name" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_responses "$c_name")
     case $c_text in "### $c_name${nl}HTTP/"[0-9]" 406"* | "### $c_name${nl}HTTP/"[0-9].[0-9]" 406"*) ;; *) break ;; esac
   done
   printf '%s\n' "$c_text"
@@ -178,7 +178,7 @@ c_in_time() {
 
 # c_batch "PATH…": request these paths over one connection, with the type that rest_get found.
 c_batch() {
-  [ -z "$1" ] || c_rest GET "$1" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_answers "$1"
+  [ -z "$1" ] || c_rest GET "$1" "X-Auth-Token: $rest_token" "Accept: $rest_type" | c_responses "$1"
 }
 
 #:: rest_in_time

@@ -71,7 +71,7 @@ def has_whole_sample(fleet: Fleet, host: Host) -> bool:
 
 def is_searched(fleet: Fleet, host: Host) -> bool:
     """Tell whether the host's sample would show the flows in question, because it is whole or was taken for them."""
-    return has_whole_sample(fleet, host) or (host.is_asked_again and host.is_complete("flow_sample"))
+    return has_whole_sample(fleet, host) or (host.is_collected_again and host.is_complete("flow_sample"))
 
 
 def addresses_of(conversations: Iterable[Conversation]) -> list[str]:

@@ -168,7 +168,7 @@ def build_revalidated_flows(fleet: Fleet, replays: list[Replay]) -> Built[Iterab
     for host in fleet.agents:
         own = by_host.get(host.name, [])
         entries += _disagreements(own, outvoted, past, recent) or [_without_disagreement(host, own)]
-        if host.is_asked_again:
+        if host.is_collected_again:
             entries[-1].agreeing = sorted({replay.traffic for replay in own if replay.verdict == "agrees"})
     explained = {entry.ending for entry in entries if entry.changed}
     for entry in entries:
@@ -211,7 +211,7 @@ def _disagreements(
     ages_s = []
     for entry, replay in zip(entries, examples[:_MOST_EXPLAINED], strict=False):
         # Most first disagreements are gone at the second look, and not worth an earlier topology.
-        is_worth_it = replay.host.is_asked_again or replay.decision in outvoted
+        is_worth_it = replay.host.is_collected_again or replay.decision in outvoted
         if past and is_worth_it and (event := _missed_change(past, replay, entry.path.split())):
             entry.changed = event.text
             ages_s.append(event.age_s)
@@ -244,7 +244,7 @@ def _entry(replay: Replay) -> RevalidatedFlows:
         host=replay.host.name,
         interface=str(topology.port(flow.port_id).interface),
         ending=replay.ending,
-        sampled_at=replay.host.asked_at,
+        sampled_at=replay.host.collected_at,
         traffic=replay.traffic,
         source=flow.received.source,
         destination=flow.received.destination,

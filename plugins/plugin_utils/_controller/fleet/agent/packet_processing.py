@@ -67,7 +67,7 @@ def _processing(host: Host) -> PacketProcessing:
     if host.state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why("datapath"))
     activity, packets, seconds = _observe(host)
-    if activity == "not_shown" and host.is_asked_again and host.datapath["delta"] is None:
+    if activity == "not_shown" and host.is_collected_again and host.datapath["delta"] is None:
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")
     is_open = activity in ("just_frozen", "no_result")
     return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds, needs_watch=is_open)
@@ -107,7 +107,7 @@ def _has_result(host: Host, growth: Growth, metrics: Throughput | None) -> bool:
     """Whether the agent has done anything between the samples. A denied ping leaves no flow, so a watch also accepts fainter signs."""
     if growth["flows"] or _sends_packets(growth):
         return True
-    if not host.is_asked_again:
+    if not host.is_collected_again:
         return False
     pipeline = host.agent["pipeline"]
     if metrics is None or pipeline is None or 2 * metrics["seconds"] > WATCH_LIMIT_S:
@@ -123,12 +123,12 @@ def _unanswered_demand(host: Host, growth: Growth | None, metrics: Throughput | 
     upcalls = _upcalls(growth) if growth and _shows_no_result(growth) else 0
     if growth and upcalls >= _LEAST_PACKETS:
         return _Observation(_without_result(host, growth, metrics), upcalls, growth["seconds"])
-    activity: Activity = "just_frozen" if host.is_asked_again else "no_result"
+    activity: Activity = "just_frozen" if host.is_collected_again else "no_result"
     if metrics and _unfinished(metrics):
         return _Observation(activity, _unfinished(metrics), metrics["seconds"])
     if growth and upcalls >= _LEAST_DEMAND:
         return _Observation(activity, upcalls, growth["seconds"])
-    if growth and upcalls and host.is_asked_again:  # the watch goes on, in case more follow
+    if growth and upcalls and host.is_collected_again:  # the watch goes on, in case more follow
         return _Observation("no_result", upcalls, growth["seconds"])
     return _NOT_SHOWN
 
@@ -201,5 +201,5 @@ def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> A
     kept_all_flows = all(peer["delta"] and peer["delta"]["intact"] for peer in peers)
     due_to_expire = sum(peer["flows"] for peer in peers) * min(1, growth["seconds"] / FLOW_LIFETIME_S)
     if not kept_all_flows or due_to_expire < _LEAST_EXPIRIES:
-        return "just_frozen" if host.is_asked_again else "no_result"
+        return "just_frozen" if host.is_collected_again else "no_result"
     return "just_frozen" if metrics else "frozen"

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Annotated
 
 from ...topology.explain import names
-from ...topology.vm_state import GuestPort, GuestState, Outcome, ActionOwner, guest_state, has_ended, is_live, unasked_hosts
+from ...topology.vm_state import GuestPort, GuestState, Outcome, ActionOwner, guest_state, has_ended, is_live, uncollected_hosts
 from ...topology.model import Owner, Port
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
@@ -92,7 +92,7 @@ class Guests:
     def _unseen(self) -> list[str]:
         """The compute hosts that did not show their guests, and the agents in use that the run did not ask."""
         silent = [host.name for host in self._fleet.in_group("compute") if not shows_all_guests(host)]
-        return sorted({*silent, *unasked_hosts(self._fleet.topology, self._fleet.by_id)})
+        return sorted({*silent, *uncollected_hosts(self._fleet.topology, self._fleet.by_id)})
 
 
 def shows_all_guests(host: Host) -> bool:
@@ -124,8 +124,8 @@ def guest_lookup(fleet: Fleet) -> Guests:
 def build_guests(fleet: Fleet, guest_lookup: Guests, transitional_states: TransitionalStates) -> Built[Iterable[Guest] | None]:
     """The libvirt guest of each bound port that has one; null without libvirt or a topology."""
     evidence = ("vm.libvirt",)
-    answered = [host for host in fleet.agents if host.links is not None or host.facts["libvirt"]]
-    if answered and all(host.state("libvirt") == "not_applicable" for host in answered):
+    responsive = [host for host in fleet.agents if host.links is not None or host.facts["libvirt"]]
+    if responsive and all(host.state("libvirt") == "not_applicable" for host in responsive):
         return None, about("not_applicable", "no host showed libvirt")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence)

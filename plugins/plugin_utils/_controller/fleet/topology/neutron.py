@@ -18,7 +18,7 @@ from ...network.ip import is_ipv4, short_name
 from ...topology.explain import names, security_groups
 from ...topology.explain.api_repairs import collecting_offers
 from ...topology.explain.remedies import remedy
-from ...topology.model import NeutronAnswer, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
+from ...topology.model import NeutronResponse, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
 from ..agent.bindings import tap_name
 from ..agent.transitional_states import TransitionalStates, has_just_migrated
 from ..builders import fleet_fact
@@ -58,46 +58,46 @@ _MOST_NAMED_VMS = 5
 @fleet_fact("neutron_differences")
 def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[NeutronDifference] | None]:
     """One entry for each object in which Neutron and MidoNet differ, and for each list without one; null when Neutron was not asked."""
-    answers = fleet.topology.neutron_answers
+    responses = fleet.topology.neutron_answers
     if not _has_neutron(fleet.topology):
         return None, about("not_applicable", "MidoNet is not known to have objects of Neutron")
-    if not answers:
+    if not responses:
         snapshot_info = fleet.topology.origin.reading
         return None, about("unknown", "NSDB was not read in full" if snapshot_info and snapshot_info.unread else "Neutron was not asked")
-    answer = max(answers, key=lambda answer: not _why_not_comparable(answer))  # the first comparable one, else the first
-    evidence = [{"host": answer.host, "item": "topology.neutron"}]
-    reason = _why_not_comparable(answer)
+    response = max(responses, key=lambda response: not _why_not_comparable(response))  # the first comparable one, else the first
+    evidence = [{"host": response.host, "item": "topology.neutron"}]
+    reason = _why_not_comparable(response)
     if reason:
         return None, about("unknown", reason, (), evidence)
     # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
-    topology = dataclasses.replace(fleet.topology, neutron=answer.copy)
-    return _Comparison(fleet, answer, topology, transitional_states).differences(), about("known", "", (), evidence)
+    topology = dataclasses.replace(fleet.topology, neutron=response.copy)
+    return _Comparison(fleet, response, topology, transitional_states).differences(), about("known", "", (), evidence)
 
 
 @fleet_fact("neutron_service")
 def build_neutron_service(fleet: Fleet) -> Built[Iterable[NeutronService] | None]:
     """Whether Neutron answers: one entry. Null without Neutron, or without credentials that may list its objects."""
-    answers = fleet.topology.neutron_answers
-    listed = [answer for answer in answers if _lists_networks_and_ports(answer.objects)]
-    failed = [answer for answer in answers if answer.is_outage]
+    responses = fleet.topology.neutron_answers
+    listed = [response for response in responses if _lists_networks_and_ports(response.objects)]
+    failed = [response for response in responses if response.is_outage]
     if not _has_neutron(fleet.topology) or not (listed or failed):
         return None, about("not_applicable", "there is no Neutron, or no login for it")
-    answer = (listed or failed)[0]
-    service = NeutronService(host="", outage="" if listed else str(answer.error))
-    return [service], about("known", "", (), [{"host": answer.host, "item": "topology.neutron"}])
+    response = (listed or failed)[0]
+    service = NeutronService(host="", outage="" if listed else str(response.error))
+    return [service], about("known", "", (), [{"host": response.host, "item": "topology.neutron"}])
 
 
 def _has_neutron(topology: Topology) -> bool:
     return any(side.networks or side.ports for side in (topology.neutron, topology.neutrons_own))
 
 
-def _why_not_comparable(answer: NeutronAnswer) -> str:
+def _why_not_comparable(response: NeutronResponse) -> str:
     """Why nothing can be compared; empty when it can."""
-    neutron, copy = answer.objects, answer.copy
+    neutron, copy = response.objects, response.copy
     if not _lists_networks_and_ports(neutron):
-        return answer.error or "Neutron did not list its networks and ports in time"
+        return response.error or "Neutron did not list its networks and ports in time"
     if not _lists_networks_and_ports(copy):
-        return answer.error or "MidoNet's copy of Neutron's networks and ports was not read"
+        return response.error or "MidoNet's copy of Neutron's networks and ports was not read"
     has_networks = neutron.networks or copy.networks
     if has_networks and set(neutron.networks).isdisjoint(set(copy.networks)):
         return "Neutron and MidoNet have no network in common: the credentials are for another cloud, or NSDB is empty"
@@ -111,11 +111,11 @@ def _lists_networks_and_ports(side: NeutronObjects) -> bool:
 class _Comparison:
     """Neutron against MidoNet's copy, limited to the objects that both must have."""
 
-    def __init__(self, fleet: Fleet, answer: NeutronAnswer, topology: Topology, transitional_states: TransitionalStates) -> None:
-        neutron = answer.objects
-        malformed = (objects.malformed for objects in answer.copy.catalogs.values())
-        self._left_out = set(answer.changing).union(*malformed)
-        for side in (neutron, answer.copy):  # NSDB keeps a rule inside its group
+    def __init__(self, fleet: Fleet, response: NeutronResponse, topology: Topology, transitional_states: TransitionalStates) -> None:
+        neutron = response.objects
+        malformed = (objects.malformed for objects in response.copy.catalogs.values())
+        self._left_out = set(response.changing).union(*malformed)
+        for side in (neutron, response.copy):  # NSDB keeps a rule inside its group
             self._left_out |= _ids_referring_to(side.security_group_rules.values(), "group", self._left_out)
         self._fleet = fleet
         self._transitional_states = transitional_states

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 
 from ...model import Attachment, Vm
 from ...topology.explain import names
-from ...topology.vm_state import has_ended, unasked_hosts
+from ...topology.vm_state import has_ended, uncollected_hosts
 from ...topology.relations import distances_from, floating_ips
 from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
 from ..agent.bindings import tap_name
@@ -54,7 +54,7 @@ def _is_stopped(topology: Topology, vm: Vm, idle_taps: Collection[str], live_gue
 def _live_guests(fleet: Fleet) -> set[str | None] | None:
     """Return the UUIDs of all VMs that libvirt runs, or None if a host could run one unnoticed."""
     computes = fleet.in_group("compute")
-    if unasked_hosts(fleet.topology, fleet.by_id) or {host.state("libvirt") for host in computes} != {"known"}:
+    if uncollected_hosts(fleet.topology, fleet.by_id) or {host.state("libvirt") for host in computes} != {"known"}:
         return None
     listings = filter(None, (host.facts["libvirt"] for host in computes))
     return {domain["uuid"] for libvirt in listings for domain in libvirt["domains"] if not has_ended(domain)}

@@ -28,8 +28,8 @@ def build_tunnel_policies(
     fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]]
 ) -> Built[Iterable[TunnelPolicies]]:
     """For each agent host that was asked for its IPsec policies, what they do to tunnels."""
-    asked = [host for host in fleet.agents if host.state("ipsec") != "not_applicable"]
-    policies = [_policies_of(fleet, host, probed_peers.get(host.name, []), endpoint_by_host) for host in asked]
+    collected = [host for host in fleet.agents if host.state("ipsec") != "not_applicable"]
+    policies = [_policies_of(fleet, host, probed_peers.get(host.name, []), endpoint_by_host) for host in collected]
     return policies, about(evidence=["underlay.ipsec"])
 
 

@@ -162,9 +162,9 @@ def _progress_of_follower(follower: _Member, leader: _Member) -> Progress:
 
 def _trails(member: _Member, other: _Member) -> bool:
     """Whether the member still lacks, at its second sample, a transaction that the other had at its first."""
-    if member.host.asked_at is None or other.host.asked_at is None:
+    if member.host.collected_at is None or other.host.collected_at is None:
         return False
-    was_asked_later = member.host.asked_at + member.second["after_s"] >= other.host.asked_at + _SAME_ROUND_S
+    was_collected_later = member.host.collected_at + member.second["after_s"] >= other.host.collected_at + _SAME_ROUND_S
     # Until the first write after an election, the leader reports its new epoch and the followers their last transaction.
     is_transaction = other.first["zxid"] & _COUNTER_MASK != 0
-    return was_asked_later and is_transaction and member.second["zxid"] < other.first["zxid"]
+    return was_collected_later and is_transaction and member.second["zxid"] < other.first["zxid"]

@@ -54,7 +54,7 @@ class ConcurrentChanges:
         if first_taps is None:
             return False
         first = first_taps.get(tap.name, _Tap())
-        was_rebound = self._was_bound_since_answer(port, tap.host, first)
+        was_rebound = self._was_bound_since_collection(port, tap.host, first)
         if later_taps is None:
             return was_rebound
         later = later_taps.get(tap.name, _Tap())
@@ -62,7 +62,7 @@ class ConcurrentChanges:
             return was_rebound and port.is_active and first.is_in_datapath
         return was_rebound or (later != first and first.is_in_datapath != port.is_active)
 
-    def _was_bound_since_answer(self, port: Port, host: str, tap: _Tap) -> bool:
+    def _was_bound_since_collection(self, port: Port, host: str, tap: _Tap) -> bool:
         """Whether the port was bound or unbound after the host listed its links in round 1.
 
         A later write by Neutron hides a binding. But Nova binds only existing taps, so an active port without a tap also counts.
@@ -73,8 +73,8 @@ class ConcurrentChanges:
         may_be_binding = change.writer == "binding" or (not tap.ifindex and port.is_active)
         if not may_be_binding:
             return False
-        answered_s, read_s = self._ended_s(host, _LINKS_COMMAND), self._ended_s(self._topology.origin.host, NSDB_COMMAND)
-        return answered_s is not None and read_s is not None and read_s - change.age_s > answered_s
+        collected_s, read_s = self._ended_s(host, _LINKS_COMMAND), self._ended_s(self._topology.origin.host, NSDB_COMMAND)
+        return collected_s is not None and read_s is not None and read_s - change.age_s > collected_s
 
     def _ended_s(self, host: str, command_id: str) -> float | None:
         """When a command of round 1 ended, in seconds since 1970 by the controller's clock."""

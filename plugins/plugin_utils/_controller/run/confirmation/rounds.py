@@ -82,14 +82,14 @@ class ConfirmationRound:
     """What a look has shown. The absence of a finding counts only where it was able to see."""
 
     def __init__(
-        self, facts: LoadedFacts, findings: Sequence[Finding], asked: set[str], passed: Collection[FindingKey], earlier_vms: dict[str, Vm]
+        self, facts: LoadedFacts, findings: Sequence[Finding], collected: set[str], passed: Collection[FindingKey], earlier_vms: dict[str, Vm]
     ) -> None:
         self.facts = facts
         self.fleet = facts.indexed()
         self.topology = facts.topology
         self.is_narrow = bool(self.topology.searched_hosts)  # it has read only RoundPlan.part
         self.findings = findings
-        self.asked = asked
+        self.collected = collected
         self.passed = passed  # only of the checks with inconclusive findings
         self._earlier_vms = earlier_vms
         undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
@@ -132,7 +132,7 @@ class ConfirmationRound:
     def _has_expired_in_time(self, flow: Finding) -> bool:
         """Tell whether a flow was still right when it was sampled, or this pass came within a minute of the change."""
         outdated_at, sampled_at = flow.values.get("outdated_at"), flow.values.get("sampled_at")
-        now = next(host.asked_at for host in self.facts.hosts if host.name == flow.subject.host)
+        now = next(host.collected_at for host in self.facts.hosts if host.name == flow.subject.host)
         if not (outdated_at and sampled_at and now):
             return False
         return bool(sampled_at <= outdated_at or now <= outdated_at + FLOW_LIFETIME_S)
@@ -225,7 +225,7 @@ class Confirmation:
         overview = HostOverview.of(record, rules)
         confirmation.vms = {vm.port: vm for vm in overview.vms}
         confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
-        confirmation.silent = set(filter(record.failed_to_answer, record.hosts()))
+        confirmation.silent = set(filter(record.failed_to_respond, record.hosts()))
         by_topic = group_by(confirmation._first_findings(), topic_of)
         for topic in dict.fromkeys(map(topic_of, unconfirmed)):
             confirmation.open[topic] = confirmation._build_problem(by_topic[topic], topology)
@@ -402,7 +402,7 @@ class Confirmation:
 
     def _advance(self, topic: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Settle one suspicion, or note why it stays open. before, now: as the last look and this one show it."""
-        if not before.hosts.issubset(this_round.asked):
+        if not before.hosts.issubset(this_round.collected):
             return
         if this_round.has_failed(before):
             before.obstacle = "unread"
@@ -418,7 +418,7 @@ class Confirmation:
             before.obstacle = "changing" if this_round.topology.overlaps_writes else "unread"
             return
         was_overtaken = before.obstacle == "overtaken"  # a sighting that a change explains confirms nothing
-        confirmed = self._confirmed(before, now) if now.hosts.issubset(this_round.asked) and not was_overtaken else []
+        confirmed = self._confirmed(before, now) if now.hosts.issubset(this_round.collected) and not was_overtaken else []
         if confirmed:
             self._settle(topic, confirmed)
         elif now.claims:

@@ -50,20 +50,20 @@ def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[
     _note_checks_of_other_roles(run, rules.checks, role)
     needed_for = {check.id: check.definition.report.needed_for for check in rules.checks}
     groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
-    how_to_ask = _how_to_ask(run.invocation, record.hosts(), groups)
-    entries = [_as_dict(finding, needed_for.get(finding.check, ()), how_to_ask) for finding in findings if finding.status != "skipped"]
+    inclusion_hint = _inclusion_hint(run.invocation, record.hosts(), groups)
+    entries = [_as_dict(finding, needed_for.get(finding.check, ()), inclusion_hint) for finding in findings if finding.status != "skipped"]
 
-    asked = {group: record.hosts_in(group) for group in groups}
-    left_out = {group: run.invocation.left_out(hosts, [group]) for group, hosts in asked.items() if hosts}
+    collected = {group: record.hosts_in(group) for group in groups}
+    left_out = {group: run.invocation.left_out(hosts, [group]) for group, hosts in collected.items() if hosts}
     unconfirmed = pipeline.unconfirmed_members(record, left_out)
     return {
         "findings": entries,
-        "members": asked,
+        "members": collected,
         "accept_incomplete": record.run.accept_incomplete,
         # The refusal for each group that has members of unknown state.
         "unasked": {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unconfirmed.items()},
         # The members that must not be counted on, whether they were asked or not.
-        "out_of_service": {group: list(filter(rules.is_out_of_service, asked[group] + others)) for group, others in left_out.items()},
+        "out_of_service": {group: list(filter(rules.is_out_of_service, collected[group] + others)) for group, others in left_out.items()},
     }
 
 
@@ -90,15 +90,15 @@ def _progress_line(results: CheckResults) -> str:
     return f"{results.role} {host_count:>{20 - len(results.role)}}  {phrases or t('progress.nothing')}"
 
 
-def _how_to_ask(invocation: Invocation, asked: Sequence[str], groups: Sequence[str]) -> str:
+def _inclusion_hint(invocation: Invocation, collected: Sequence[str], groups: Sequence[str]) -> str:
     """Advice to include the unasked hosts of these groups, or else the unasked API hosts, which most roles need; "" if there are none."""
-    left_out = invocation.left_out(asked, groups) or invocation.left_out(asked, ["api"])
+    left_out = invocation.left_out(collected, groups) or invocation.left_out(collected, ["api"])
     if not left_out:
         return ""
     return t("guard.add_to_limit" if invocation.has_limit else "guard.add_to_play", hosts=plain.hosts(left_out))
 
 
-def _as_dict(finding: Finding, needed_for: Sequence[str], how_to_ask: str) -> dict[str, Any]:
+def _as_dict(finding: Finding, needed_for: Sequence[str], inclusion_hint: str) -> dict[str, Any]:
     """Convert a finding to a dictionary for playbooks."""
     subject = finding.subject
     if finding.is_unsettled and not needed_for:
@@ -107,7 +107,7 @@ def _as_dict(finding: Finding, needed_for: Sequence[str], how_to_ask: str) -> di
     if finding.status in ("unknown", "error"):
         message = finding.reason
     if finding.status == "unknown" and needed_for:
-        remedy = remedy or how_to_ask
+        remedy = remedy or inclusion_hint
     return {
         "check": finding.check,
         "status": finding.status,

@@ -80,12 +80,12 @@ def plan_round_2(run: RunState) -> None:
 
 def round_2(run: RunState) -> Iterator[Step]:
     """Run the commands that depend on other hosts, and read the counters again."""
-    hosts = answering_hosts(run)
+    hosts = responsive_hosts(run)
     jobs: dict[str, Job] = {host: Round(2, known_params({**run.round_2.get(host, {}), **_flow_search(run, host)})) for host in hosts}
     yield Step("Collect, round 2", jobs, counter=_counter(2, hosts))
 
 
-def answering_hosts(run: RunState) -> list[str]:
+def responsive_hosts(run: RunState) -> list[str]:
     """Return the hosts that answered in round 1. The run does not wait for the deadline of the others again."""
     return [host for host in run.hosts if run.record.host(host).rounds]
 
@@ -133,6 +133,6 @@ def _record_errors(run: RunState, *steps: Step) -> None:
     if reasons and len(reasons) == len(record.hosts()) and not logged_internal_errors(str(record.path)):
         raise UserError(f"Ansible could not query any host: {next(iter(reasons.values()))}")
     for host, reason in reasons.items():
-        if not record.was_asked(host):
+        if not record.was_contacted(host):
             with contextlib.suppress(RecordError):
-                record.write_answer(host, record.planned(host).groups, 1, "not_reached", f"Ansible could not query it: {reason}", ())
+                record.write_host_output(host, record.planned(host).groups, 1, "not_reached", f"Ansible could not query it: {reason}", ())

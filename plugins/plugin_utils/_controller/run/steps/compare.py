@@ -43,7 +43,7 @@ def _compare(run: RunState, before: Record | None, after: Record) -> dict[str, A
     # Nova knows only the present, so it is not asked about a record of an earlier run.
     is_live = not options.after and not topology_readers.Progress.of(after).is_replayed
     if is_live and isinstance(earlier, Past):
-        nova_lookup.ask_for_states(after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), run.invocation.cloud, run.note)
+        nova_lookup.fetch_vm_states(after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), run.invocation.cloud, run.note)
     return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
 
 

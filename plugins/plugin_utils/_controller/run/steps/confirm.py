@@ -66,15 +66,15 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     round_record = Record.create(record.path / CONFIRMATION_DIR / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
     topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=part, ensemble=ensemble).save(round_record)
-    nova_lookup.ask_for_states(round_record, plan.servers, run.invocation.cloud, run.note)
+    nova_lookup.fetch_vm_states(round_record, plan.servers, run.invocation.cloud, run.note)
     params = pipeline.plan(record).params if record.run.slices else {}
 
     title = f"Confirmation round {number}"
     jobs = first_round(run, plan.hosts, plan.addresses)
     if 2 in plan.rounds:
         yield Step(title, jobs, confirmation=number)
-        answering = {host: known_params(params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
-        jobs = {host: WatchAgent(own) if host in plan.watched else Round(2, own) for host, own in answering.items()}
+        responsive = {host: known_params(params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
+        jobs = {host: WatchAgent(own) if host in plan.watched else Round(2, own) for host, own in responsive.items()}
     yield Step(title, jobs, then=snapshot_jobs(attempts), confirmation=number)
     number_secrets(round_record)
 

@@ -66,7 +66,7 @@ def create(run: RunState) -> None:
         run.say("\n".join([*script_lines, t("progress.planned")]))
         run.outcome.fails = False
         return
-    if invocation.playbook.asks_fleet:
+    if invocation.playbook.collects_from_fleet:
         run.hosts = list(dict.fromkeys(host for group in _SERVERS_FIRST for host in record.hosts_in(group)))
     _find_maintenance(run)
 
@@ -104,8 +104,8 @@ def _find_maintenance(run: RunState) -> None:
     for pattern in run.record.run.maintenance:
         if not fnfilter(known, pattern):
             run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, known, lists_known=False))
-    if run.record.run.playbook.asks_fleet and not run.invocation.is_replay:
-        nova_lookup.ask_for_maintenance(run.record, run.invocation.cloud, run.note)
+    if run.record.run.playbook.collects_from_fleet and not run.invocation.is_replay:
+        nova_lookup.fetch_maintenance_state(run.record, run.invocation.cloud, run.note)
 
 
 def open_unchanged(run: RunState) -> None:
@@ -261,8 +261,8 @@ def record_named(options: Options) -> Record:
 
 def raise_if_collector_is_broken(record: Record) -> None:
     """Raise RuntimeError if the collector ran on no host and also fails locally."""
-    answers = map(record.host, record.hosts())
-    ran_nowhere = all(answer.state == "failed" and answer.reason.startswith(NOT_RUN) for answer in answers)
+    entries = map(record.host, record.hosts())
+    ran_nowhere = all(entry.state == "failed" and entry.reason.startswith(NOT_RUN) for entry in entries)
     if not record.hosts() or not ran_nowhere:
         return
     local_error = try_collector()

@@ -13,7 +13,7 @@ from http import HTTPStatus
 from typing import Any
 
 from ...inventory.client import ApiError
-from ...inventory.login import ask_openstack
+from ...inventory.login import query_openstack
 from ...texts import t
 from ...texts.plain import plain
 from ...topology.explain.api_repairs import Request
@@ -49,8 +49,8 @@ def _send(run: RunState, requests: Sequence[Request], zones: set[str]) -> None:
     midonet = run.invocation.log_in()
     if zones != {zone.get("id") for zone in midonet.objects("/tunnel_zones", "TunnelZone-v1")}:
         raise ApiError(t("repair.other_cloud", url=midonet.url))
-    openstack = ask_openstack(run.invocation.cloud, _TIMEOUT_S, "logging in", lambda connection: connection)
-    neutron = partial(_ask_neutron, openstack)
+    openstack = query_openstack(run.invocation.cloud, _TIMEOUT_S, "logging in", lambda connection: connection)
+    neutron = partial(_call_neutron, openstack)
     for request, body in repairs.prepare(requests, neutron):
         run.note(f"{request.method} /{request.path}", "neutron" if request.is_for_neutron else "midonet")
         if body and run.invocation.is_diff_mode:
@@ -64,7 +64,7 @@ def _send(run: RunState, requests: Sequence[Request], zones: set[str]) -> None:
     run.note(t("repair.checked" if run.invocation.is_check_mode else "repair.done", n=len(requests)), "repair")
 
 
-def _ask_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
+def _call_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # openstacksdk's would reach the screen

@@ -10,7 +10,7 @@ from typing import Any
 from ...diagnosis.impact import hosts_at_fault
 from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import UNEXPLAINED, checked_nothing, extent, unmet_requirements
-from ...record.record import ANSWERED, RecordError
+from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain, t
 from .. import nova_lookup, pipeline
@@ -25,7 +25,7 @@ def diagnose(run: RunState) -> None:
     record, invocation, options = run.record, run.invocation, run.options
     diagnosis = pipeline.diagnose(record)
     is_live = not (options.record or options.records or invocation.is_replay)
-    if is_live and nova_lookup.ask_for_names(record, diagnosis, invocation.cloud, run.note):
+    if is_live and nova_lookup.fetch_vm_names(record, diagnosis, invocation.cloud, run.note):
         diagnosis = pipeline.diagnose(record)
 
     stored_report = f"{options.handover}/report.html" if options.handover else ""
@@ -53,7 +53,7 @@ def summarize_collection(run: RunState) -> None:
     if not record.run.left_out and not record.run.plan:  # the parts of a fleet must not delete each other
         prune(record.path, run.options.keep_records)
     run.note(short_path(record.path), "record")
-    silent = [host for host in record.hosts() if record.host(host).state not in ANSWERED]
+    silent = [host for host in record.hosts() if record.host(host).state not in COLLECTED]
     outcome.fails = False
     if silent and not record.run.plan:
         outcome.verdict = "incomplete"

@@ -22,7 +22,7 @@ from ...inventory.nova_vms import Server
 from ...model import UUID
 from ...network.service import Service
 from ...record.manifest import Lookup, SoughtName
-from ...record.record import ANSWERED, Record, RecordError, evidence_file_of
+from ...record.record import COLLECTED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
 from ...report.terminal_text import Page
 from ...report.path_screen import path_screen, server_screen
@@ -64,7 +64,7 @@ from ..host_facts import facts_of, topology_of
 from ..jobs import ListVms, Round, Step
 from ..record_dir import short_path
 from ..state import Invocation, RunState
-from .collect import answering_hosts
+from .collect import responsive_hosts
 
 _TOPOLOGY_FILE = evidence_file_of(topology_readers.NSDB_COMMAND)
 _ROUND_OF_TOOLS = 3
@@ -80,7 +80,7 @@ def resolve_names(run: RunState) -> Iterator[Step]:
     record = run.record
     found = Lookup([SoughtName(name) for name in nova_lookup.free_names(_names(run))])
     if found.unknown and run.invocation.has_live_host:
-        vms, found.gaps = nova_lookup.ask_for_vms(found.unknown, run.invocation.cloud, run.note)
+        vms, found.gaps = nova_lookup.fetch_vms(found.unknown, run.invocation.cloud, run.note)
         in_inventory = {host_key(host): host for host in record.hosts()}
         vm_names.resolve_names(found, [{**vm, "host": in_inventory.get(host_key(vm["host"]))} for vm in vms])
     if found.unknown:
@@ -106,7 +106,7 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
     """Find the VMs in the topology, and choose the hosts to collect from and the opt-in tools to run there."""
     record, options = run.record, run.options
     if not topology_readers.Progress.of(record).is_final:
-        nova_lookup.ask_for_states(record, _servers_meant(_topology(record), _names(run)), run.invocation.cloud, run.note)
+        nova_lookup.fetch_vm_states(record, _servers_meant(_topology(record), _names(run)), run.invocation.cloud, run.note)
     endpoints, _choices, _past = _resolve(run)
     hosts_by_id = _hosts_by_id(record)
     is_unplugged = any(port["server"] and (port["active"] is False or not port["host_id"]) for port in endpoints)
@@ -165,7 +165,7 @@ def _announce(run: RunState, host: str, action: str) -> None:
 
 def start_tools(run: RunState) -> Iterator[Step]:
     """Start the opt-in tools. Each undoes itself after a while, even if the run does not get so far."""
-    run.tools = {host: run.tools[host] for host in answering_hosts(run) if host in run.tools}
+    run.tools = {host: run.tools[host] for host in responsive_hosts(run) if host in run.tools}
     yield Step("Start the opt-in tools", dict(run.tools))
 
 
@@ -369,7 +369,7 @@ def _dated(past: Past, clauses: Iterable[str]) -> list[tuple[str, str]]:
 def _has_host_evidence(record: Record, host: str) -> bool:
     """Whether a host has answered, and with more than the topology."""
     files = set(record.evidence_files(record.directory(host)))
-    return record.host(host).state in ANSWERED and bool(files - {_TOPOLOGY_FILE})
+    return record.host(host).state in COLLECTED and bool(files - {_TOPOLOGY_FILE})
 
 
 def _topology(record: Record) -> Topology:
@@ -377,7 +377,7 @@ def _topology(record: Record) -> Topology:
     topology = topology_of(record)
     if topology.ports.was_read:
         return topology
-    reasons = [f"{host}: {about['reason']}" for host, about in topology.origin.readers.items() if record.was_asked(host)]
+    reasons = [f"{host}: {about['reason']}" for host, about in topology.origin.readers.items() if record.was_contacted(host)]
     why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
     raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
 
@@ -385,16 +385,16 @@ def _topology(record: Record) -> Topology:
 def _narrow_run(run: RunState, ends: Sequence[_Ports], attachments: Sequence[Attachment], with_gateways: bool) -> None:
     """Choose the hosts to query next, and the flows to search them for."""
     record = run.record
-    hosts_to_ask = {attachment.host for attachment in attachments if attachment.host} | nova_lookup.hosts_with_servers(record)
+    hosts_to_collect = {attachment.host for attachment in attachments if attachment.host} | nova_lookup.hosts_with_servers(record)
     if with_gateways:
-        hosts_to_ask |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
-    kept = hosts_to_ask | {host for host in record.hosts() if record.was_asked(host)}
+        hosts_to_collect |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
+    kept = hosts_to_collect | {host for host in record.hosts() if record.was_contacted(host)}
     hosts = {name: host for name, host in record.run.hosts.items() if name in kept}
     left_out = record.run.left_out + len(record.hosts()) - len(kept)
     record.update_manifest({"hosts": hosts, "left_out": left_out})
     run.flow_search = _flow_search_params(ends, attachments)
-    run.sample_addresses = dict.fromkeys(hosts_to_ask, _search_terms(list(chain.from_iterable(ends))))
-    run.hosts = sorted(hosts_to_ask)
+    run.sample_addresses = dict.fromkeys(hosts_to_collect, _search_terms(list(chain.from_iterable(ends))))
+    run.hosts = sorted(hosts_to_collect)
 
 
 def _flow_search_params(ends: Sequence[_Ports], attachments: Sequence[Attachment]) -> dict[str, list[str]]:

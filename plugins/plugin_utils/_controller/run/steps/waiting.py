@@ -44,7 +44,7 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
         elapsed_s = round(time.time() - since_s)
         left_s = limit_s - elapsed_s
         diagnosis = _diagnosis_so_far(record)
-        hosts = hosts_to_ask(record, diagnosis)
+        hosts = hosts_to_collect(record, diagnosis)
         up_s = times_up(record, diagnosis, up_s, elapsed_s)
         if hosts and all(_has_refused(record, host) for host in hosts):
             run.note(t("wait.refused", hosts=plain.hosts(hosts)), "wait")
@@ -95,7 +95,7 @@ def _diagnosis_so_far(record: Record) -> Diagnosis:
         record.assume(manifest)
 
 
-def hosts_to_ask(record: Record, diagnosis: Diagnosis) -> list[str]:
+def hosts_to_collect(record: Record, diagnosis: Diagnosis) -> list[str]:
     """The hosts with faults or gaps; all of them if the diagnosis names none. Unexplained messages are not waited for."""
     verdict = diagnosis["verdict"]
     if verdict["outcome"] in (HEALTHY, UNEXPLAINED):

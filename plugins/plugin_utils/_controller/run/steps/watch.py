@@ -10,7 +10,7 @@ from ...texts import t
 from ..errors import UserError
 from ..jobs import Counter, Job, Step, Watch
 from ..state import Invocation, RunState
-from .collect import answering_hosts
+from .collect import responsive_hosts
 
 _DEFAULT_S = 600
 _SHORTEST_TURN_S = 30
@@ -23,7 +23,7 @@ def watch(run: RunState) -> Iterator[Step]:
     seconds, turns = run.record.run.watch_s, run.record.run.turns
     run.note(t("watch.turns" if turns > 1 else "watch.plan", n=len(run.hosts), seconds=seconds, turns=turns), "watch")
     of_test = run.test.params if run.test else {}
-    hosts = list(filter(run.watch.get, answering_hosts(run)))
+    hosts = list(filter(run.watch.get, responsive_hosts(run)))
     jobs: dict[str, Job] = {host: Watch(seconds, {**run.watch[host], **of_test.get(host, {})}) for host in hosts}
     yield Step("Watch", jobs, counter=Counter(t("progress.watched"), hosts, seconds))
 

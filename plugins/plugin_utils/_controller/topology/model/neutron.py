@@ -236,7 +236,7 @@ class NeutronObjects:
 
 
 @dataclass(eq=False)
-class NeutronAnswer:
+class NeutronResponse:
     """What Neutron itself has listed."""
 
     host: Annotated[str, "The host with whose evidence it is kept."]

@@ -16,7 +16,7 @@ from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, R
 from .history import History
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
 from .partial_collections import Catalog, Listing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
-from .neutron import NeutronAnswer, NeutronObjects, is_neutrons_own
+from .neutron import NeutronResponse, NeutronObjects, is_neutrons_own
 from .origin import BrokenObject, Change, Origin
 from .owners import Directory, Owner
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
@@ -49,7 +49,7 @@ class Topology:
     vteps: Annotated[Listing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
     neutron: Annotated[NeutronObjects, "MidoNet's copy of what Neutron sent."] = field(default_factory=NeutronObjects)
     neutron_copy_failed: Annotated[bool, "A request to the API for that copy failed or was cut off."] = False
-    neutron_answers: Annotated[list[NeutronAnswer], "What Neutron itself lists; empty if it was not asked."] = field(default_factory=list)
+    neutron_answers: Annotated[list[NeutronResponse], "What Neutron itself lists; empty if it was not asked."] = field(default_factory=list)
     changes: Annotated[list[Change], "The last writes to the newest objects, newest first; empty from the API."] = field(
         default_factory=list
     )
@@ -146,7 +146,7 @@ class Topology:
         if port and port.server:
             return self.directory.owner(port.server, port.project)
         neutron_id = (port and port.vif) or port_id
-        sides = (*(answer.objects for answer in self.neutron_answers), self.neutron)
+        sides = (*(response.objects for response in self.neutron_answers), self.neutron)
         neutron_port = next((side.ports[neutron_id] for side in sides if neutron_id in side.ports), None)
         project = port.project if port else None
         if neutron_port is None or is_neutrons_own(neutron_port):
@@ -283,7 +283,7 @@ class Topology:
     @property
     def neutrons_own(self) -> NeutronObjects:
         """Neutron's own lists, from the first host that got its ports; all unread if none did."""
-        return next((answer.objects for answer in self.neutron_answers if answer.objects.ports.was_read), NeutronObjects())
+        return next((response.objects for response in self.neutron_answers if response.objects.ports.was_read), NeutronObjects())
 
     # Chains
 

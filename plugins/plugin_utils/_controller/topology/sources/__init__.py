@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from .....module_utils._host.api import rest
 from .....module_utils._host.evidence import Evidence, Missing, subsystem
-from .....module_utils._host.services.daemons import why_unanswered
+from .....module_utils._host.services.daemons import no_response_reason
 from ..model import Topology
 from . import api, neutron, nsdb
 
@@ -57,7 +57,7 @@ def _from_nsdb(evidence: Evidence) -> Topology:
         raise Missing(evidence.describe_gaps())
     if any(zone.type == "vtep" for zone in topology.zones.values()):
         api.ApiSource(evidence.without_gaps(), topology).read_vteps()
-    neutron.add_answers(evidence, topology)
+    neutron.add_responses(evidence, topology)
     return topology
 
 
@@ -65,7 +65,7 @@ def _from_api(evidence: Evidence) -> Topology:
     topology = Topology()
     source = api.ApiSource(evidence, topology)
     source.read_all()
-    neutron.add_answers(evidence, topology)
+    neutron.add_responses(evidence, topology)
     if not (source.has_read_any or topology.neutron.was_read or topology.neutrons_own.ports):
         raise Missing(_why_nothing_was_read(evidence))
     topology.origin.source = "api"
@@ -78,6 +78,6 @@ def _why_nothing_was_read(evidence: Evidence) -> str:
     of_nsdb = evidence.without_gaps()
     _note_failure(of_nsdb, nsdb.COMMAND)
     # The anonymous request comes first. If it hangs, no others are sent.
-    api_hangs = evidence.output(rest.LISTS) is None and why_unanswered(evidence, "api.http") is not None
+    api_hangs = evidence.output(rest.LISTS) is None and no_response_reason(evidence, "api.http") is not None
     of_api = "the API does not answer" if api_hangs else evidence.describe_gaps() or "the API returned nothing"
     return "; ".join(filter(None, (of_nsdb.describe_gaps(), of_api)))

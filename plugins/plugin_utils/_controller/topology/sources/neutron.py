@@ -19,7 +19,7 @@ from .....module_utils._host.evidence import Evidence, Output
 from .....module_utils._host.parsing.parsed import OK
 from .....module_utils._host.parsing.sections import sections
 from .....module_utils._host.topology import neutron_list
-from ..model import Catalog, GroupRule, NeutronAgent, NeutronAnswer, NeutronObjects, Topology
+from ..model import Catalog, GroupRule, NeutronAgent, NeutronResponse, NeutronObjects, Topology
 from ..model.fields import Dialect, declared_fields, inner_type
 from .decoding import Malformed, Raw, decode, list_in
 
@@ -65,14 +65,14 @@ def rules_inside(group: Raw) -> list[GroupRule]:
     return [neutron_object(GroupRule, "api", rule) for rule in list_in(group, "security_group_rules", dict)]
 
 
-def add_answers(evidence: Evidence, topology: Topology) -> None:
+def add_responses(evidence: Evidence, topology: Topology) -> None:
     """Add what Neutron has answered, and what MidoNet's API has answered about its copy."""
     output = _output_of(evidence, COMMAND)
     # In older records, Neutron's lists come with a copy of their own.
     copy = _copy_from_api({**_output_of(evidence, COPY_COMMAND).sections, **output.sections})
     topology.neutron = replace(topology.neutron, **{name: objects for name, objects in copy.catalogs.items() if objects.was_read})
     if output.sections or output.error:
-        topology.neutron_answers.append(_answer(evidence.name, output, topology))
+        topology.neutron_answers.append(_parse_response(evidence.name, output, topology))
 
 
 def has_copy_failed(evidence: Evidence, copy: NeutronObjects) -> bool:
@@ -129,17 +129,17 @@ def _sees_one_project(neutron: NeutronObjects, copy: NeutronObjects) -> bool:
     return neutron.ports.was_read and len(seen) <= 1 and bool(unlisted - seen)
 
 
-def _answer(host: str, output: _Output, topology: Topology) -> NeutronAnswer:
+def _parse_response(host: str, output: _Output, topology: Topology) -> NeutronResponse:
     """Decode Neutron's lists. They stay unread if the output was cut, or if the credentials see only one project."""
     texts = {} if output.is_cut else output.sections
-    answer = NeutronAnswer(host, NeutronObjects(), topology.neutron, _changing(texts, topology), output.error or None)
-    answer.is_outage = bool(_OUTAGE.search(output.error))
-    for name, objects in answer.objects.catalogs.items():
+    response = NeutronResponse(host, NeutronObjects(), topology.neutron, _changing(texts, topology), output.error or None)
+    response.is_outage = bool(_OUTAGE.search(output.error))
+    for name, objects in response.objects.catalogs.items():
         _fill(objects, _whole_list(texts.get(name, "")), partial(neutron_object, _CLASSES[name], "api"))
-    _fill(answer.agents, _whole_list(texts.get("agents", "")), partial(neutron_object, NeutronAgent, "api"))
-    if _sees_one_project(answer.objects, answer.copy):
-        return replace(answer, objects=NeutronObjects(), error="the credentials for Neutron see only one project, and MidoNet has others")
-    return answer
+    _fill(response.agents, _whole_list(texts.get("agents", "")), partial(neutron_object, NeutronAgent, "api"))
+    if _sees_one_project(response.objects, response.copy):
+        return replace(response, objects=NeutronObjects(), error="the credentials for Neutron see only one project, and MidoNet has others")
+    return response
 
 
 def _copy_from_api(responses: Mapping[str, str]) -> NeutronObjects:

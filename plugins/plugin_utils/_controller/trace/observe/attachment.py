@@ -20,7 +20,7 @@ from ...network.endpoint import EXTERNAL
 from ...network.ip import is_in_network
 from ...record.commands import with_labels
 from ...texts import t
-from ...topology.vm_state import GuestPort, GuestState, guest_state, is_live, unasked_hosts
+from ...topology.vm_state import GuestPort, GuestState, guest_state, is_live, uncollected_hosts
 from ...topology.model import Host, Port, Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase
@@ -288,8 +288,8 @@ class Attachment:
     def why_unknown(self, subsystem: str) -> Text:
         """Why a part of the host's facts is missing."""
         if self.facts is None:
-            was_asked = self.host or self.outside
-            return phrase("unseen.silent" if was_asked else "unseen.inventory", host=self.host_label)
+            was_collected = self.host or self.outside
+            return phrase("unseen.silent" if was_collected else "unseen.inventory", host=self.host_label)
         about = self.facts["about"].get(subsystem)
         if about and about["reason"]:
             return f"{self.host_label}: {with_labels(about['reason'])}"
@@ -360,7 +360,7 @@ def _guest_behind(attachment: Attachment, topology: Topology, facts: Mapping[str
         server_id=attachment.endpoint["server"],
         mac=attachment.endpoint["mac"],
         runs_on=[name for name, host in facts.items() if _runs_server(host, attachment.endpoint["server"])],
-        unseen=unasked_hosts(topology, inventory_names_by_host_id(seen)),
+        unseen=uncollected_hosts(topology, inventory_names_by_host_id(seen)),
     )
     return guest_state(attachment.facts["libvirt"], port)
 

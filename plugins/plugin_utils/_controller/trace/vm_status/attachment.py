@@ -14,7 +14,7 @@ from ...model import duration
 from ...texts import t
 from ...topology.explain import drops
 from ...topology.explain.remedies import remedy
-from ...topology.vm_state import GuestState, unasked_hosts
+from ...topology.vm_state import GuestState, uncollected_hosts
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from .faults import Faults
@@ -163,7 +163,7 @@ class HostedPort:
         without_it = self.topology.directory.absent.get(self.vm["server"] or "")
         change = self.topology.last_changes.get(self.vm["port"])
         may_be_new = change is None or (change.writer != "binding" and change.age_s <= PLUG_LIMIT_S)
-        return without_it is not None and not unasked_hosts(self.topology, without_it) and not may_be_new
+        return without_it is not None and not uncollected_hosts(self.topology, without_it) and not may_be_new
 
 
 def server_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
