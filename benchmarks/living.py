@@ -47,7 +47,7 @@ from simulator import generate  # noqa: E402
 
 HOST_FAULTS = ("S05", "S09", "S22", "S25", "S29", "S34", "S43", "S50", "S52")  # of testbed/faults
 RUNS_PER_MISS = 20
-LONGEST_RATIO = 1.05
+MAX_RATIO = 1.05
 PORTS_PER_DELETED = 100
 
 
@@ -145,7 +145,7 @@ class Benchmark:
         all_are_green = all(run.exit_code == 0 for turn in turns for run in turn)
         yield Result(
             f"a still cloud takes {wall:.3f} times as long as at {earlier.name}, and {processor:.3f} times the processor time",
-            all_are_green and wall <= LONGEST_RATIO,
+            all_are_green and wall <= MAX_RATIO,
         )
 
     @contextlib.contextmanager

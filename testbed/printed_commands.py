@@ -9,8 +9,8 @@ import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-LONGEST_PROOF = 160
-LONGEST_TITLE = 120
+MAX_PROOF_LENGTH = 160
+MAX_TITLE_LENGTH = 120
 LOGIN = "-i hosts.ini --become"
 # Only the API knows whether a VTEP is connected.
 _ABOUT_THE_API = ("api.", "overlay.vtep.")
@@ -29,7 +29,7 @@ def nests_quotes(command: str) -> bool:
 def flaws_of_proof(proof: str, check: str) -> Iterator[str]:
     """The operator's login does not count for the length. Hosts whose services are in different containers get a call each."""
     calls = re.sub(r"(ansible \S+) .*? -m ", rf"\1 {LOGIN} -m ", proof).split("; ansible ")
-    if max(map(len, calls)) > LONGEST_PROOF:
+    if max(map(len, calls)) > MAX_PROOF_LENGTH:
         yield f"too long: {proof}"
     if nests_quotes(proof):
         yield f"nests quotes: {proof}"
@@ -46,7 +46,7 @@ def flaws_of_fix(fix: str) -> Iterator[str]:
 def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
     """Of all titles, proofs and fixes in a diagnosis."""
     titles = (entry["title"] for entry in (*diagnosis["causes"], *diagnosis["warnings"]))
-    found = [f"no short title: {title}" for title in titles if len(title) > LONGEST_TITLE or _WHOLE_ID_OR_CUT.search(title)]
+    found = [f"no short title: {title}" for title in titles if len(title) > MAX_TITLE_LENGTH or _WHOLE_ID_OR_CUT.search(title)]
     for cause in diagnosis["causes"]:
         for proof in cause["prove"]:
             found += flaws_of_proof(proof, cause["findings"][0]["check"])

@@ -53,7 +53,7 @@ def fleet(
 
 def main(arguments: list[str] | None = None) -> int:
     parser = argparse.ArgumentParser(description="Write the record of a simulated fleet.")
-    parser.add_argument("--hosts", type=int, default=30, help=f"{layout.FEWEST} to {layout.MOST} hosts (default 30)")
+    parser.add_argument("--hosts", type=int, default=30, help=f"{layout.MIN_HOSTS} to {layout.MAX_HOSTS} hosts (default 30)")
     parser.add_argument(
         "--generation",
         type=lambda word: {"A": "legacy", "B": "v5"}.get(word, word),

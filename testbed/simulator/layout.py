@@ -37,7 +37,7 @@ from simulator.model import (
     drawn_between,
 )
 
-FEWEST, MOST = 3, 10_000
+MIN_HOSTS, MAX_HOSTS = 3, 10_000
 MANAGEMENT = "eth0"
 UNDERLAY = "eth1"
 UPLINK = "eth2"
@@ -91,8 +91,8 @@ def mac(prefix: int, number: int) -> str:
 
 def kinds(count: int) -> list[tuple[str, ...]]:
     """The groups of each host. Small fleets share hosts between services, as small clouds do."""
-    if not FEWEST <= count <= MOST:
-        raise ValueError(f"a fleet has {FEWEST} to {MOST} hosts, not {count}")
+    if not MIN_HOSTS <= count <= MAX_HOSTS:
+        raise ValueError(f"a fleet has {MIN_HOSTS} to {MAX_HOSTS} hosts, not {count}")
     if count < 9:
         first: list[tuple[str, ...]] = [("zookeeper", "cassandra", "api"), ("zookeeper", "gateway"), ("zookeeper", "compute")]
         more: list[tuple[str, ...]] = [("compute",), ("gateway",), ("compute",), ("cassandra",), ("cassandra",)]

@@ -36,7 +36,7 @@ _OUTSIDE = IPv4Network("100.128.0.0/9")
 _KINDS = ("networks", "subnets", "routers", "ports", "floating_ips", "security_groups", "firewalls")
 
 _PARETO_SHAPE = 1.15
-_MOST_VMS = 80
+_MAX_VMS = 80
 # Shares of the tenants.
 _ON_SHARED_NETWORK = 0.25
 _WITH_FIREWALL = 0.03
@@ -178,7 +178,7 @@ class _Cloud:
 
     def add_tenant(self, name: str) -> None:
         tenant = _Tenant(name, layout.identity(self._chance).replace("-", ""))
-        size = min(int(self._chance.paretovariate(_PARETO_SHAPE)), _MOST_VMS)
+        size = min(int(self._chance.paretovariate(_PARETO_SHAPE)), _MAX_VMS)
         networks = [self._shared] if self._happens(_ON_SHARED_NETWORK) else self._add_own_networks(tenant, size)
         default, *further = self._add_groups(tenant, size, networks)
         for number in range(size):

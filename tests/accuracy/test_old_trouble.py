@@ -18,7 +18,7 @@ from simulator.model import STARTED, Fleet, Host
 pytestmark = pytest.mark.parametrize("size", [30, pytest.param(300, marks=pytest.mark.slow)])
 
 NOW = datetime.fromtimestamp(STARTED, timezone.utc)
-MOST_LINES = 60
+MAX_LINES = 60
 
 
 def test_smoke_is_green_without_them(size: int, tmp_path: Path) -> None:
@@ -60,7 +60,7 @@ def test_a_new_fault_of_one_vm_is_shown_after_the_larger_outage(size: int, tmp_p
     assert [vm["port"] for vm in new["impact"]["vms"]] == [victim.port], screen
     assert {host.name for host in dead} <= {finding["subject"]["host"] for cause in old for finding in cause["findings"]}, screen
     assert victim.tap in re.split(r"^ *3  ", screen, flags=re.MULTILINE)[0], screen
-    assert len(screen.splitlines()) <= MOST_LINES, screen
+    assert len(screen.splitlines()) <= MAX_LINES, screen
 
 
 def _fleet(size: int) -> tuple[Fleet, list[Host]]:

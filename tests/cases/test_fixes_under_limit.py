@@ -87,8 +87,8 @@ def test_a_host_cannot_choose_the_command(fixes: Fixes) -> None:
 
 @pytest.mark.parametrize(("most", "words"), [(6, "172.16.1.42/31 172.16.2.32 172.16.2.44/31 172.16.2.46 |"), (5, "8 peers are too many")])
 def test_many_peers_are_merged_but_never_widened(fixes: Fixes, monkeypatch: pytest.MonkeyPatch, most: int, words: str) -> None:
-    monkeypatch.setattr(firewall_fixes, "_MOST_ADDRESSES", 2)
-    monkeypatch.setattr(firewall_fixes, "_MOST_NETWORKS", most)
+    monkeypatch.setattr(firewall_fixes, "_MAX_ADDRESSES", 2)
+    monkeypatch.setattr(firewall_fixes, "_MAX_NETWORKS", most)
     assert words in fixes(FIREWALL, "compute1", rules("ufw"))["udp/6677"]
 
 

@@ -49,7 +49,7 @@ _UNFINISHED = {
 _NOT_FOUND = re.compile(r"(?:\S*sh|main|environment)(?:\[\d+\])?: (?:.*: )?(\S+): (?:command |inaccessible or )?not found.*")
 _ISO_TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d{1,6})?")
 _PACKAGE_VERSION = re.compile(r"^(?:midolman|midonet-cluster|midonet-api)\s+(?:\d+:)?(\d+)\.\d+", re.MULTILINE)
-_LONGEST_LINE = 160
+_MAX_LINE_LENGTH = 160
 
 
 class Missing(Exception):
@@ -472,7 +472,7 @@ def _was_not_obtained(output: Output) -> bool:
     return output.exit_code in (NOT_EXECUTABLE, COMMAND_NOT_FOUND) and not _stdout(output).strip()
 
 
-def first_line(text: str | None, longest: int = _LONGEST_LINE) -> str:
+def first_line(text: str | None, longest: int = _MAX_LINE_LENGTH) -> str:
     """The first non-blank line, shortened, without control characters or shell noise."""
     if not text:
         return ""

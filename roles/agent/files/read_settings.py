@@ -21,12 +21,12 @@ from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, each_c
 ROOT = "/midonet"
 MARK_OF_V5 = ("/usr/share/midolman/midolman.jar", "/usr/share/midonet-cluster")
 
-MOST_S = 10
+TIMEOUT_S = 10
 NO_SERVER = 75
 
 # MidoNet 5 stores JSON, and 2015.06 HOCON. Both have one setting a line, and references such as ${zookeeper.session_timeout}.
 MEMBER = re.compile(r"""(?:"([^"\\]*)"|([\w-]+))(?: : |=| )(.+?),?\Z""")
-MOST_REFERENCES = 20
+MAX_REFERENCES = 20
 BARE_WORD = re.compile(r'"(?!include|true|false|null)[A-Za-z][A-Za-z0-9-]*"\Z')
 
 
@@ -80,7 +80,7 @@ def is_annotation(path, settings):
 
 
 def resolve(value, settings):
-    for _step in range(MOST_REFERENCES):
+    for _step in range(MAX_REFERENCES):
         if not value.startswith("${"):
             return value
         value = settings[tuple(value[2:-1].split("."))]
@@ -115,7 +115,7 @@ def main(host_id_file):
     # In any order, so that the hosts of a fleet do not all ask the same server.
     for server in sorted(servers.split(","), key=lambda _server: random.random()):
         try:
-            lines = list(render(read_settings(ZooKeeper(server.strip(), time.time() + MOST_S), host_id)))
+            lines = list(render(read_settings(ZooKeeper(server.strip(), time.time() + TIMEOUT_S), host_id)))
         except EnvironmentError:
             continue
         except (KeyError, ValueError, struct.error):

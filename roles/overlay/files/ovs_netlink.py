@@ -66,7 +66,7 @@ KEY_FORMS = {
     17: (">2H", "SCTP{src=%d, dst=%d}"),
 }
 
-MOST_FLOWS = 100000
+MAX_FLOWS = 100000
 # The flows of a connectivity test are not summed. They end at different times on the two hosts, which would look like loss.
 TEST_MAC_PREFIX = b"\xd2\xa6\x7e"
 

@@ -32,7 +32,7 @@ from ovs_netlink import (
     KEY_FORMS,
     KEY_IN_PORT,
     KEY_TUNNEL,
-    MOST_FLOWS,
+    MAX_FLOWS,
     TEST_MAC_PREFIX,
     TUNNEL_DESTINATION,
     TUNNEL_ID,
@@ -62,7 +62,7 @@ PORT_COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "tx
 # Their tunnels lead to no agent.
 OTHER_TUNNEL_PORTS = ("tnvxlan-vtep", "tnvxlan-recirc", "tnvxlan-fip64")
 
-MOST_KEYS = 1000  # so that a scan of tunnel keys cannot fill the output
+MAX_KEYS = 1000  # so that a scan of tunnel keys cannot fill the output
 LARGE_PACKET_BYTES = 1200
 
 Port = namedtuple("Port", "number name type counters")
@@ -103,7 +103,7 @@ def show(channel):
     ]
     lines += [describe_port(port) for port in ports]
     lines.append("### tunnels")
-    if not 0 < flow_count <= MOST_FLOWS:
+    if not 0 < flow_count <= MAX_FLOWS:
         return lines + ["0 of %d flows at 0" % flow_count]
     # Read the clock first, so that any later use counts as current.
     now = uptime_centiseconds()
@@ -182,7 +182,7 @@ def totals(flows, ports, now):
     columns = ("flows", "packets", "bytes", "large", "mean", "dropped", "used_ms")
     lines = ["%d of %d flows at %d" % (count, count, now)]
     lines += [" ".join([peer] + ["%.0f" % total[column] for column in columns]) for peer, total in sorted(by_peer.items())]
-    lines += ["%s drops %d" % dropped for dropped in sorted(by_key.items())[:MOST_KEYS]]
+    lines += ["%s drops %d" % dropped for dropped in sorted(by_key.items())[:MAX_KEYS]]
     return lines + ["port %s %d" % loss for loss in sorted(lost.items())]
 
 

@@ -28,7 +28,7 @@ from ovs_netlink import (
     KEY_TCP,
     KEY_TCP_FLAGS,
     KEY_UDP,
-    MOST_FLOWS,
+    MAX_FLOWS,
     TEST_MAC_PREFIX,
     TUNNEL_DESTINATION,
     TUNNEL_SOURCE,
@@ -74,7 +74,7 @@ def sample(channel, size, *addresses):
         return ["0 of 0 flows"]
     _hits, _misses, _lost, flow_count = struct.unpack_from("=4Q", datapath[DATAPATH_STATS])
     flows = (flow for _index, flow in dump(channel, families["ovs_flow"], index))
-    most_flows = MOST_FLOWS if addresses else ENOUGH_FLOWS
+    most_flows = MAX_FLOWS if addresses else ENOUGH_FLOWS
     lines = sample_lines(islice(flows, most_flows), 10 * uptime_centiseconds(), int(size), addresses)
     return ["%d of %d flows" % (len(lines), max(flow_count, len(lines)))] + lines
 

@@ -38,7 +38,7 @@ UNUSED_IN_RULES = frozenset(
 
 Kind = collections.namedtuple("Kind", "name pattern open_steps decode fields")
 
-MOST_CACHED_RULES = 2000
+MAX_CACHED_RULES = 2000
 decoded_rules = {}
 
 
@@ -51,7 +51,7 @@ def rule(data, kind):
     if not data:
         raise ValueError("cut")
     essence = IDLE_IN_RULE.sub(b"", b"\n" + data)[1:]
-    if len(decoded_rules) > MOST_CACHED_RULES:
+    if len(decoded_rules) > MAX_CACHED_RULES:
         decoded_rules.clear()
     if essence not in decoded_rules:
         decoded_rules[essence] = protobuf(essence, kind) if essence else {}

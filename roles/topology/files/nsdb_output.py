@@ -17,7 +17,7 @@ NEEDS_MORE_TIME = 76
 ENTRIES_PER_BLOCK = 2000
 ZLIB_LEVEL = 4  # 4 % more output than the default, in 70 % of the time
 # This many of the newest objects are printed with their time and writer. Each writer costs a request.
-MOST_DATED = 10000
+MAX_DATED = 10000
 
 Written = collections.namedtuple("Written", "zxid pattern key mtime_ms version kind")
 
@@ -37,7 +37,7 @@ class Journal(object):
         """Print a node, which replaces an earlier version. Returns its JSON."""
         if node.zxid >= self.least_zxid and is_object(kind):
             self.written[kind.name, key] = Written(node.zxid, kind.pattern, key, node.mtime_ms, node.version, kind)
-        if len(self.written) > 2 * MOST_DATED:
+        if len(self.written) > 2 * MAX_DATED:
             self.written = {(write.kind.name, write.key): write for write in self.newest()}
             self.least_zxid = min(self.written.values()).zxid
         text = as_json(fields)
@@ -50,7 +50,7 @@ class Journal(object):
         self.append(kind.name, key, "")
 
     def newest(self):
-        return sorted(self.written.values(), reverse=True)[:MOST_DATED]
+        return sorted(self.written.values(), reverse=True)[:MAX_DATED]
 
     def add_changes(self, tree):
         """Print the newest objects with their age, and in 5.x with their writer."""

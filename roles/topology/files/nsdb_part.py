@@ -14,9 +14,9 @@ WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone", "TraceRequest")
 # By kind, the kinds that are read whole if the part has one of it.
 SERVICES = {"LoadBalancer": ("LoadBalancer", "Pool", "Vip", "PoolMember", "MemberStatus"), "ServiceContainer": ("ContainerStatus",)}
 # Of a bridge with more ports, only the next hops are read.
-MOST_OPENED_PORTS = 100
+MAX_OPENED_PORTS = 100
 # A name that fits more ports is ambiguous, and their paths are of no use.
-MOST_PORTS_PER_NAME = 4
+MAX_PORTS_PER_NAME = 4
 FILTERS = ("inbound_filter_id", "outbound_filter_id", "local_redirect_chain_id", "forward_chain_id")
 METADATA_ADDRESS = "169.254.169.254"
 
@@ -69,7 +69,7 @@ class PartialSnapshot(object):
         search.run(self.names - named_hosts)
         ends = self.print_candidates(search.found)
         self.print_interfaces(ends)
-        if len(ends) <= MOST_PORTS_PER_NAME * len(self.names):
+        if len(ends) <= MAX_PORTS_PER_NAME * len(self.names):
             bound_ports = set(texts_in(list(objects.printed["Host"].values()), "port_ids"))
             uplinks = objects.get("Port", search.uplinks(bound_ports))
             self.follow_paths(ends, uplinks)
@@ -134,7 +134,7 @@ class PartialSnapshot(object):
         self.add_addresses_of(ends)
         for bridge in self.objects.get("Network", texts_in(ends, "network_id")):
             maybe_links = self.ports_without_lease(bridge)
-            if len(maybe_links) <= MOST_OPENED_PORTS:
+            if len(maybe_links) <= MAX_OPENED_PORTS:
                 self.pass_through(self.objects.get("Port", maybe_links))
         extent = None
         while extent != (len(self.addresses), len(self.bridges), len(self.routers)):
@@ -157,7 +157,7 @@ class PartialSnapshot(object):
         for bridge in self.objects.get("Network", set(texts_in(ports, "network_id")).difference(self.bridges)):
             self.bridges[bridge["at"][0]] = bridge
             self.print_filters([bridge])
-            if len(texts_in(bridge, "port_ids")) <= MOST_OPENED_PORTS:
+            if len(texts_in(bridge, "port_ids")) <= MAX_OPENED_PORTS:
                 self.open_device(bridge)
         for router in self.objects.get("Router", set(texts_in(ports, "router_id")).difference(self.routers)):
             self.routers[router["at"][0]] = router

@@ -17,8 +17,8 @@ from nsdb_tree import key_of
 from zookeeper_client import CLOSE_SESSION
 from zookeeper_files import Unusable, loaded, operations, snapshot_nodes
 
-MOST_NODES_IN_LOG = 280000
-MOST_WRITERS = 600000
+MAX_NODES_IN_LOG = 280000
+MAX_WRITERS = 600000
 BYTES_PER_OPERATION = 1200
 # Agents rewrite these all the time, and no packet depends on them.
 STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus")
@@ -40,7 +40,7 @@ class Provenance(object):
         self.distinct = {}
 
     def add(self, path, data, is_newer):
-        has_place = is_newer if hash(path) in self.by_hash else len(self.by_hash) < MOST_WRITERS
+        has_place = is_newer if hash(path) in self.by_hash else len(self.by_hash) < MAX_WRITERS
         if has_place:
             self.by_hash[hash(path)] = self.distinct.setdefault(data, data)
 
@@ -86,7 +86,7 @@ class Replay(object):
                 room += oldest.weight
                 self.apply(oldest)
                 self.begin_history_after(oldest)
-            if len(self.nodes) + len(self.ended) // 8 > MOST_NODES_IN_LOG:
+            if len(self.nodes) + len(self.ended) // 8 > MAX_NODES_IN_LOG:
                 raise Unusable("the log writes more nodes than fit into the reader's memory")
 
     def is_before_history(self, step):

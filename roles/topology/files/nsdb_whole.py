@@ -12,8 +12,8 @@ import time
 
 from nsdb_kinds import UUID, describe, is_object, table_entry
 
-MOST_PASSES = 4
-MOST_QUICK_PASSES = 8
+MAX_PASSES = 4
+MAX_QUICK_PASSES = 8
 BUCKETS = 4096
 # Objects a second. A reading that would have to be quicker is not begun; the controller then allows more time.
 SLOWEST_RATE = 500
@@ -112,8 +112,8 @@ class FullSnapshot(object):
         """Read again until a pass meets no write. In a busy cloud each listing meets one, so the later passes do without."""
         last_listing, last_pass = time.time() + left_s / 2, time.time() + left_s * 3 / 4
         start_zxid = self.first_zxid
-        for number in range(MOST_PASSES + MOST_QUICK_PASSES):
-            lists_all = number == 0 or (number < MOST_PASSES and time.time() < last_listing)
+        for number in range(MAX_PASSES + MAX_QUICK_PASSES):
+            lists_all = number == 0 or (number < MAX_PASSES and time.time() < last_listing)
             if lists_all:
                 # All kinds are listed before any is read. Otherwise a rule could vanish unnoticed after its chain was read.
                 self.list_nodes(tree)
@@ -129,7 +129,7 @@ class FullSnapshot(object):
                 return
             self.overlaps_writes = self.overlaps_writes or bool(self.changing)
             self.mark_related()
-            if time.time() > last_pass or number == MOST_PASSES + MOST_QUICK_PASSES - 1:
+            if time.time() > last_pass or number == MAX_PASSES + MAX_QUICK_PASSES - 1:
                 return
             start_zxid = tree.zookeeper.zxid
             self.changing, self.named_by_changing = set(), set()

@@ -19,7 +19,7 @@ CREATES_WITHOUT_OWNER = (19, 21)  # of a container, and of a node with a TTL
 DELETES = (DELETE, 20)
 WITHOUT_WRITES = (CLOSE_SESSION, -10, 7, 13, 16)  # and: a new session, an ACL, a check, the ensemble's members
 END_MARK = b"\0\0\0\1/"
-LONGEST_RECORD = 1 << 25
+MAX_RECORD_LENGTH = 1 << 25
 # The gzip of Python 2 raises TypeError for a truncated header.
 DECOMPRESSION_ERRORS = (EnvironmentError, EOFError, IndexError, TypeError, ValueError, struct.error, zlib.error)
 
@@ -69,7 +69,7 @@ def transactions(log):
             return
         while True:
             checksum, size = RECORD_HEAD.unpack(stream.read(RECORD_HEAD.size).ljust(RECORD_HEAD.size, b"\0"))
-            if not TRANSACTION_HEAD.size <= size <= LONGEST_RECORD:
+            if not TRANSACTION_HEAD.size <= size <= MAX_RECORD_LENGTH:
                 return
             offset = stream.tell()
             body = stream.read(size)
@@ -143,7 +143,7 @@ class SnapshotStream(object):
 
     def take(self, size):
         try:
-            data = self.read(size) if 0 <= size <= LONGEST_RECORD else b""
+            data = self.read(size) if 0 <= size <= MAX_RECORD_LENGTH else b""
         except DECOMPRESSION_ERRORS:
             data = b""
         if len(data) != size:

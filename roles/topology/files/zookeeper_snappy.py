@@ -9,9 +9,9 @@ import io
 import struct
 
 SNAPPY_HEADER_BYTES = 16
-LONGEST_SNAPPY_BLOCK = 1 << 20  # ZooKeeper's hold 32 KiB
+MAX_SNAPPY_BLOCK = 1 << 20  # ZooKeeper's hold 32 KiB
 LITERAL, NEAR_COPY = 0, 1  # the other two kinds of element are copies with a distance of 2 and 4 bytes
-LONGEST_SHORT_LITERAL = 60
+MAX_SHORT_LITERAL = 60
 
 
 class SnappyReader(io.RawIOBase):
@@ -31,7 +31,7 @@ class SnappyReader(io.RawIOBase):
         if size:
             return size
         size = struct.unpack(">I", self.stream.read(4) or b"\0\0\0\0")[0]
-        if size > LONGEST_SNAPPY_BLOCK:
+        if size > MAX_SNAPPY_BLOCK:
             raise ValueError("a block is too long")
         self.block = io.BytesIO(uncompress(bytearray(self.stream.read(size))) if size else b"")
         return self.block.readinto(target)
@@ -48,8 +48,8 @@ def uncompress(block):
         position += 1
         kind, length = tag & 3, (tag >> 2) + 1
         if kind == LITERAL:
-            if length > LONGEST_SHORT_LITERAL:
-                width = length - LONGEST_SHORT_LITERAL
+            if length > MAX_SHORT_LITERAL:
+                width = length - MAX_SHORT_LITERAL
                 length = little_endian(block[position : position + width]) + 1
                 position += width
             output += block[position : position + length]

@@ -19,7 +19,7 @@ import time
 
 ATTEMPTS = 6
 INTERVAL_S = 0.5
-MOST_FRAMES = 1000  # that are read in one interval
+MAX_FRAMES = 1000  # that are read in one interval
 ETH_P_ALL, IPV4, ARP = 3, 0x0800, 0x0806
 ICMP, TCP = 1, 6
 ARP_REQUEST, ARP_REPLY = 1, 2
@@ -116,7 +116,7 @@ class Tap:
                     raise
 
     def receive(self):
-        for _number in range(MOST_FRAMES):
+        for _number in range(MAX_FRAMES):
             try:
                 frame, (_name, _protocol, direction, _hardware, _source) = self.socket.recvfrom(SNAP_BYTES)
             except EnvironmentError:

@@ -31,12 +31,12 @@ SLOW_S = 0.1
 TIMEOUT_S = 2
 # A reply may take this share of the time left, because Java pauses for seconds to collect garbage. The rest is for another server.
 PATIENCE = 0.25
-LONGEST_WAIT_S = 15
+MAX_WAIT_S = 15
 # After each burst the server is left alone for longer than the burst took, so most requests of other clients find it idle.
 BURST = 200
 REST_PER_BURST = 1.25
 # A burst that would need more has mostly waited for the network.
-LONGEST_REST_S = 0.1
+MAX_REST_S = 0.1
 # This many take a fraction of a second.
 UNPACED_REQUESTS = 5000
 
@@ -91,7 +91,7 @@ class ZooKeeper(object):
         """The replies to one burst, which waits until the server has had its rest."""
         self.requests += len(paths)
         if self.requests > UNPACED_REQUESTS:
-            time.sleep(max(0, min(LONGEST_REST_S, self.rest_until - time.time())))
+            time.sleep(max(0, min(MAX_REST_S, self.rest_until - time.time())))
         began = time.time()
         replies = list(self.pipelined(operation, paths))
         ended = time.time()
@@ -108,7 +108,7 @@ class ZooKeeper(object):
                 raise ValueError("the time was up")
             if waiting and len(sent) <= WINDOW // 2:
                 batch = [waiting.popleft() for _index in range(min(len(waiting), WINDOW - len(sent)))]
-                self.connection.settimeout(max(TIMEOUT_S, min(LONGEST_WAIT_S, PATIENCE * (self.deadline - sent_at))))
+                self.connection.settimeout(max(TIMEOUT_S, min(MAX_WAIT_S, PATIENCE * (self.deadline - sent_at))))
                 self.connection.sendall(b"".join(request(operation, path) for path in batch))
                 sent.extend(batch)
             reply = self.receive()

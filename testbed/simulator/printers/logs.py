@@ -13,7 +13,7 @@ from simulator.printers.system import date_line, local_time
 
 # seconds ago, level, who says it, what it says
 Record = tuple[int, str, str, str]
-_MOST = 200
+_MAX_RECORDS = 200
 
 
 def _head(clock: Clock) -> str:
@@ -21,7 +21,7 @@ def _head(clock: Clock) -> str:
 
 
 def _file(path: str, clock: Clock, records: Iterable[Record], layout: Callable[[datetime, int, str, str, str], str]) -> str:
-    told = sorted(records, key=lambda one: -one[0])[-_MOST:]
+    told = sorted(records, key=lambda one: -one[0])[-_MAX_RECORDS:]
     now = local_time(clock)
     return f"### {path}\n" + "".join(layout(now - timedelta(seconds=ago), ago % 1000, level, who, what) for ago, level, who, what in told)
 

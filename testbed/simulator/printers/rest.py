@@ -14,7 +14,7 @@ from simulator.model import Generation
 
 Said = tuple[str, str, int]
 _LOGIN = "### login\nHTTP/1.1 200 OK\n"
-_AT_MOST = 100  # of each kind in the detailed answers
+_MAX_OBJECTS = 100  # of each kind in the detailed answers
 _ZONES = _EDGES = 64
 _HOSTS = 1000
 _REQUESTS_IN_TIME = 1000  # what a command gets through before its deadline
@@ -176,16 +176,16 @@ def details(api: rest.Api) -> str:
     """topology.rest_details: the children of each listed object, for up to a hundred objects of each kind."""
     client, unseen = Client(api), Client(api)
     client.get("/", "Application-v5")
-    hosts = _ids(client.get("/hosts", "collection.Host-v3", "collection.Host-v2"))[:_AT_MOST]
+    hosts = _ids(client.get("/hosts", "collection.Host-v3", "collection.Host-v2"))[:_MAX_OBJECTS]
     client.each("/hosts/ID/interfaces", hosts, "collection.Interface-v1")
     client.each("/hosts/ID/ports", hosts, "collection.HostInterfacePort-v1")
-    zones = _ids(client.get("/tunnel_zones", "collection.TunnelZone-v1"))[:_AT_MOST]
+    zones = _ids(client.get("/tunnel_zones", "collection.TunnelZone-v1"))[:_MAX_OBJECTS]
     client.each("/tunnel_zones/ID/hosts", zones, "collection.TunnelZoneHost-v1")
-    routers = _ids(unseen.get("/routers", "collection.Router-v3", "collection.Router-v2"))[:_AT_MOST]
+    routers = _ids(unseen.get("/routers", "collection.Router-v3", "collection.Router-v2"))[:_MAX_OBJECTS]
     client.each("/routers/ID/routes", routers, "collection.Route-v1")
-    bridges = _ids(unseen.get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))[:_AT_MOST]
+    bridges = _ids(unseen.get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))[:_MAX_OBJECTS]
     client.each("/bridges/ID/arp_table", bridges, "collection.IP4Mac-v1")
-    chains = _ids(unseen.get("/chains", "collection.Chain-v1"))[:_AT_MOST]
+    chains = _ids(unseen.get("/chains", "collection.Chain-v1"))[:_MAX_OBJECTS]
     client.each("/chains/ID/rules", chains, "collection.Rule-v2")
     return client.text
 

@@ -126,7 +126,7 @@ def test_the_symptoms_of_a_certain_failure_need_no_confirmation(tmp_path):
 
 
 def test_what_exceeds_the_bound_is_unknown(tmp_path, monkeypatch):
-    monkeypatch.setattr(rounds, "MOST_HOSTS", 1)
+    monkeypatch.setattr(rounds, "MAX_HOSTS", 1)
     record = record_with(tmp_path, [ON_GW1])
     assert next_round_of(record).hosts == []
     Record.create(record.path / "looks/1", {})

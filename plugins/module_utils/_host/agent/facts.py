@@ -50,11 +50,11 @@ _HOST_ID = "agent.host_id"
 _LOG = "agent.log"
 
 
-_LONGEST_START_S = 300
+_MAX_START_S = 300
 # ZooKeeper's client logs this every few seconds until it has had its first session.
 _NEVER_CONNECTED = "Session 0x0 for server"
 _SHUTS_DOWN = re.compile(r"Shutting down the agent|KeeperState is Expired|have been disconnected for .* so exiting")
-_LONGEST_RETRY_S = 30
+_MAX_RETRY_S = 30
 _COLLECTION_LAG_S = 5  # between reading the list of processes and the log
 # 143 is the SIGTERM of an orderly stop.
 _MINIONS_EXIT = re.compile(r"minions-start`* exited with error code (?!143$|0$)")
@@ -155,7 +155,7 @@ def _is_starting(evidence: Evidence, processes: AgentProcess, log: logs.Log | No
     """Whether the agent is still starting. Up to 2015.06, the event log shows when it is done; 5.x only shows a wait for ZooKeeper."""
     if processes["running"] is None:
         return None
-    if not processes["running"] or (processes["uptime_s"] or 0) > _LONGEST_START_S:
+    if not processes["running"] or (processes["uptime_s"] or 0) > _MAX_START_S:
         return False
     if log is None or log["now_s"] is None or processes["uptime_s"] is None or log_summary.lacks_end(evidence, _LOG):
         return None
@@ -166,7 +166,7 @@ def _is_starting(evidence: Evidence, processes: AgentProcess, log: logs.Log | No
 
     if evidence.generation == "legacy" and log_summary.has_event_log(log):
         return not any(map(_is_start, logged_within(processes["uptime_s"] + _COLLECTION_LAG_S)))
-    return any(_NEVER_CONNECTED in record["message"] for record in logged_within(min(processes["uptime_s"], _LONGEST_RETRY_S)))
+    return any(_NEVER_CONNECTED in record["message"] for record in logged_within(min(processes["uptime_s"], _MAX_RETRY_S)))
 
 
 def _stopping_s(processes: AgentProcess, log: logs.Log | None) -> float | None:
@@ -177,7 +177,7 @@ def _stopping_s(processes: AgentProcess, log: logs.Log | None) -> float | None:
     for record in reversed(log["records"]):
         time_s = record["time_s"] or 0
         # A shutdown that is logged this soon after the start belongs to the previous agent.
-        is_of_this_agent = time_s > started_s + _LONGEST_RETRY_S and "minions" not in (record["file"] or "")
+        is_of_this_agent = time_s > started_s + _MAX_RETRY_S and "minions" not in (record["file"] or "")
         if is_of_this_agent and _SHUTS_DOWN.search(record["message"]):
             return age_s(time_s, log["now_s"])
     return None

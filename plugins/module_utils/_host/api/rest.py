@@ -49,8 +49,8 @@ NOT_FOUND = 404
 # Statuses for a list that this release does not have. A rejected media type (406) is a gap.
 NO_SUCH_LIST = (NOT_FOUND, 405)
 # Details are requested for at most this many objects of each kind.
-_MOST_DETAILS = 100
-_LONGEST_HEAD = 65536
+_MAX_DETAILS = 100
+_MAX_HEAD_LENGTH = 65536
 
 
 class Response(NamedTuple):
@@ -90,8 +90,8 @@ class Responses:
         pattern = re.compile(template.format("([^/]+)"))
         matches = filter(None, map(pattern.fullmatch, self._by_path))
         responses = {match[1]: self._by_path[match[0]] for match in matches}
-        if sum(response.command_id == DETAILS for response in responses.values()) >= _MOST_DETAILS:
-            self._evidence.note_gap(f"{DETAILS} is limited to {_MOST_DETAILS} {template.split('/')[1]}")
+        if sum(response.command_id == DETAILS for response in responses.values()) >= _MAX_DETAILS:
+            self._evidence.note_gap(f"{DETAILS} is limited to {_MAX_DETAILS} {template.split('/')[1]}")
         return {uuid: response.path for uuid, response in responses.items() if status in (None, response.status)}
 
     def read_object(self, path: str, parse: Parser[T]) -> T | None:
@@ -118,7 +118,7 @@ class Responses:
         for path, first_line, start, end in spans(text, is_name=_is_request):
             if not path or path in self._by_path or has_test_id(path):
                 continue
-            head = text[start : min(end, start + _LONGEST_HEAD)]
+            head = text[start : min(end, start + _MAX_HEAD_LENGTH)]
             status, body_in_head, body_line = http_response.split(head)
             body_start = start + len(head) - len(body_in_head)
             self._by_path[path] = Response(command_id, path, status, text, slice(body_start, end), first_line + body_line - 1)

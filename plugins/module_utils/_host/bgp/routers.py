@@ -65,7 +65,7 @@ _LISTED_NAMESPACE = re.compile(r"[^\s:/]{1,255}(?: \(id: [0-9]{1,10}\))?")
 _NO_ROUTER = re.compile(r"(?:% |Default )?(?:BGP instance not found|No BGP process is configured)")
 _BGPD_PROCESS = re.compile(r"([0-9]{1,10}) (?:\S*/)?bgpd(?: .*)?")
 # The command truncates zebra's routes at this many lines.
-_MOST_ZEBRA_LINES = 1000
+_MAX_ZEBRA_LINES = 1000
 
 # A command's sections by namespace; None if the command was not obtained.
 _Sections = Optional[Dict[str, Section]]
@@ -348,7 +348,7 @@ def _zebra(evidence: Evidence, section: Section | None) -> Zebra | None:
         return None
     complete = None
     if route_table is not None and routes is not None:
-        complete = route_table.text.count("\n") < _MOST_ZEBRA_LINES and _ZEBRA not in evidence.truncated
+        complete = route_table.text.count("\n") < _MAX_ZEBRA_LINES and _ZEBRA not in evidence.truncated
     return Zebra(**(version or blank(Version)), complete=complete, routes=routes)
 
 

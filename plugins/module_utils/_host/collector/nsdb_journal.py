@@ -24,7 +24,7 @@ from typing import Any
 
 from .command import Output
 
-MOST_BYTES = 1_000_000_000  # unpacked; a host must not be able to fill the controller's memory
+MAX_BYTES = 1_000_000_000  # unpacked; a host must not be able to fill the controller's memory
 _PER_LINE = 100
 _HEADER = re.compile(r"### reading\n(.*)")
 
@@ -59,8 +59,8 @@ def count_listed(unpacked: Output) -> int:
 
 
 def _entries(journal: str) -> Iterator[list[str]]:
-    """Yield [section, key, JSON] per entry. Raises ValueError or zlib.error at a block that is cut, malformed or beyond MOST_BYTES."""
-    room = MOST_BYTES
+    """Yield [section, key, JSON] per entry. Raises ValueError or zlib.error at a block that is cut, malformed or beyond MAX_BYTES."""
+    room = MAX_BYTES
     for line in journal.splitlines():
         inflater = zlib.decompressobj()
         block = inflater.decompress(base64.b64decode(line), room + 1)

@@ -15,7 +15,7 @@ LONG = "long"  # the beginning of a line that is longer than any region
 REST = "rest"  # the end of the dump, from the last "Flow" line on; maybe without a line end
 
 # The maximum size of a region without a "Flow" line. A flow takes one or two kilobytes.
-LONGEST = 1 << 20
+MAX_LINE_LENGTH = 1 << 20
 # Stop expecting flows if there are none before this offset.
 _UNDECIDED = 1 << 16
 
@@ -27,7 +27,7 @@ class Regions:
     reading them.
     """
 
-    def __init__(self, stream, size, longest=LONGEST):
+    def __init__(self, stream, size, longest=MAX_LINE_LENGTH):
         self.stream = stream
         self.size = size
         self.longest = longest

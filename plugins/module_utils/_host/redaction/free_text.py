@@ -39,7 +39,7 @@ class Context(NamedTuple):
 _TokenTest = Callable[["re.Match[str]"], bool]
 
 _NO_CONTEXT = Context()
-_LONGEST_WORD = 200
+_MAX_WORD_LENGTH = 200
 _BASIC = frozenset(map(stem, BASIC.split()))
 _STEMS = _BASIC.union(WORDS.split())
 _KERNEL_STEMS = _STEMS.union(KERNEL.split())
@@ -131,7 +131,7 @@ _SLOTS = (
     _Slot(r"Keyspace '?|for keyspace |unconfigured (?:table|columnfamily) ", _LABEL),
 )
 _SLOT_PATTERNS = [(re.compile(f"(?:{slot.before})$"), re.compile(slot.form)) for slot in _SLOTS]
-_LONGEST_LEAD = 300
+_MAX_LEAD_LENGTH = 300
 # A driver's name and its device's PCI address, at the start of a kernel message.
 _DRIVER = re.compile(r" [a-z][a-z0-9_]{1,15} [0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.\d\b")
 
@@ -304,7 +304,7 @@ def _may_stay(token: re.Match[str], is_known: Callable[[str], bool], context: Co
     """Whether a word is safe where it stands."""
     word = token["word"]
     text = token.string
-    if len(word) > _LONGEST_WORD:
+    if len(word) > _MAX_WORD_LENGTH:
         return False
     is_sensitive_line = is_known is not _is_compound
     if is_sensitive_line and context.is_secret(word):
@@ -322,7 +322,7 @@ def _may_stay(token: re.Match[str], is_known: Callable[[str], bool], context: Co
 def _may_be_secret(token: re.Match[str], context: Context) -> bool:
     """Whether a word stands in the place of a value, or is a secret in the host's other output."""
     word = token["word"]
-    if len(word) > _LONGEST_WORD:
+    if len(word) > _MAX_WORD_LENGTH:
         return True
     is_value = _BEFORE_VALUE.search(_lead(token)) or _SHELL_ERROR.match(token.string, token.end())
     return bool(is_value) or context.is_secret(word)
@@ -374,7 +374,7 @@ def _is_function(word: str) -> bool:
 
 def _lead(token: re.Match[str]) -> str:
     """The text just before a word."""
-    return token.string[max(0, token.start() - _LONGEST_LEAD) : token.start()]
+    return token.string[max(0, token.start() - _MAX_LEAD_LENGTH) : token.start()]
 
 
 def _fills_slot(token: re.Match[str]) -> bool:
@@ -392,7 +392,7 @@ def _is_key(token: re.Match[str]) -> bool:
 
 def _mask_path(path: str, context: Context) -> str:
     def is_ordinary(name: str) -> bool:
-        if len(name) > _LONGEST_WORD:
+        if len(name) > _MAX_WORD_LENGTH:
             return False
         return _is_compound(name) or not _ODD_FILE.search(name) or context.is_name(name)
 

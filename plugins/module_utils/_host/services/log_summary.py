@@ -74,7 +74,7 @@ ERROR_LEVELS = ("error", "fatal")
 _PROBLEM_LEVELS = (*ERROR_LEVELS, "warn")
 _NEWEST_MESSAGES = 5
 _BUSIEST_LOGGERS = 20
-_LONGEST_STACK_LINE = 300
+_MAX_STACK_LINE_LENGTH = 300
 
 
 def build(evidence: Evidence, command_id: str) -> Log | None:
@@ -293,6 +293,6 @@ def _message(record: logs.Record, now: int | None) -> Message:
         logger=record["logger"],
         message=first_line(record["message"]),
         signature=record["signature"],
-        exception=first_line(innermost_exception(record["stack"]), _LONGEST_STACK_LINE),
-        stack=[first_line(line, _LONGEST_STACK_LINE) for line in record["stack"]],
+        exception=first_line(innermost_exception(record["stack"]), _MAX_STACK_LINE_LENGTH),
+        stack=[first_line(line, _MAX_STACK_LINE_LENGTH) for line in record["stack"]],
     )

@@ -41,16 +41,16 @@ class Occurrence(NamedTuple):
 
 _OLDEST_S = 3600
 _WINDOW_S = 660  # room for three runs of a five-minute timer
-_MOST_GROUPS = 20
-_LONGEST_MESSAGE = 300
+_MAX_GROUPS = 20
+_MAX_MESSAGE_LENGTH = 300
 _NAME_WORDS = 10
 _REPEATS = 3
 # One event, such as a start, logs several lines within seconds. A flood pushes all but its last seconds out of what is collected.
 _BURST_S = 4
 _FLOOD = 30
-SHORTEST_SILENCE_S = 45
+MIN_SILENCE_S = 45
 _DEVIATIONS = 4  # as in TCP's retransmission timer (RFC 6298)
-_LONGEST_SILENCE_S = 300
+_MAX_SILENCE_S = 300
 # The packet, port or session that the agent puts before a message.
 _CONTEXT = re.compile(r"^(?:\[[^\]]*\] *)+")
 _VARIABLE = re.compile(r"[0-9/*]")
@@ -62,7 +62,7 @@ def group(occurrences: Iterable[Occurrence]) -> list[MessageGroup]:
     for occurrence in filter(_is_recent, occurrences):
         by_name.setdefault(occurrence.signature or _name(occurrence), []).append(occurrence)
     groups = [_summarise(name, alike) for name, alike in by_name.items()]
-    return sorted(groups, key=lambda entry: (not entry["ongoing"], entry["age_s"] or 0, entry["name"]))[:_MOST_GROUPS]
+    return sorted(groups, key=lambda entry: (not entry["ongoing"], entry["age_s"] or 0, entry["name"]))[:_MAX_GROUPS]
 
 
 def _is_recent(occurrence: Occurrence) -> bool:
@@ -94,8 +94,8 @@ def _summarise(name: str, alike: list[Occurrence]) -> MessageGroup:
         level=last.level,
         thread=last.thread,
         of_minions=all(occurrence.of_minions for occurrence in alike),
-        message=first_line(last.message, _LONGEST_MESSAGE),
-        exception=first_line(innermost_exception(last.stack), _LONGEST_MESSAGE) or None,
+        message=first_line(last.message, _MAX_MESSAGE_LENGTH),
+        exception=first_line(innermost_exception(last.stack), _MAX_MESSAGE_LENGTH) or None,
         count=len(ages) or len(alike),
         span_s=round(max(ages, default=newest_s) - newest_s, 3),
         ongoing=_is_ongoing(ages),
@@ -105,7 +105,7 @@ def _summarise(name: str, alike: list[Occurrence]) -> MessageGroup:
 
 def _is_ongoing(ages_s: Sequence[float]) -> bool:
     has_repeated = _count_occasions(ages_s) >= _REPEATS or len(ages_s) >= _FLOOD
-    return has_repeated and min(ages_s) <= _LONGEST_SILENCE_S and not is_overdue(ages_s)
+    return has_repeated and min(ages_s) <= _MAX_SILENCE_S and not is_overdue(ages_s)
 
 
 def _count_occasions(ages_s: Iterable[float]) -> int:
@@ -129,7 +129,7 @@ def is_overdue(ages_s: Iterable[float]) -> bool:
     mean_s = sum(intervals) / len(intervals)
     deviation_s = sqrt(sum((interval - mean_s) ** 2 for interval in intervals) / len(intervals))
     margin_s = max(_DEVIATIONS * deviation_s, mean_s / 2)
-    return seconds[0] > max(mean_s + margin_s, SHORTEST_SILENCE_S)
+    return seconds[0] > max(mean_s + margin_s, MIN_SILENCE_S)
 
 
 # --- Java exceptions

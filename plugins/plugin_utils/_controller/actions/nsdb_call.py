@@ -29,12 +29,12 @@ _READERS = (NSDB_COMMAND, FILES_COMMAND)
 _NEEDS_MORE_TIME = 76  # the reader's exit code
 # The reader expects 500 objects a second at worst, and gets three quarters of the command's time.
 _OBJECTS_PER_S = 375
-_MOST_OBJECTS = 5_000_000  # more would not fit into a record
+_MAX_OBJECTS = 5_000_000  # more would not fit into a record
 _USUAL_BYTES_PER_OBJECT = 105  # as they are sent
-_MOST_BYTES_PER_OBJECT = 300
+_MAX_BYTES_PER_OBJECT = 300
 _REDACTED_BYTES_PER_S = 1_000_000  # on a slow controller
 _PROGRESS_S = 10
-_LONGEST_FOR_FILES_S = 3600
+_MAX_FOR_FILES_S = 3600
 
 
 def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callable[[str], None]) -> CollectorOutput:
@@ -44,10 +44,10 @@ def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callabl
     count = next((output for output in collected.outputs if output.item in _READERS and output.exit_code == _NEEDS_MORE_TIME), None)
     if count is None:
         return collected
-    objects = max(0, min(nsdb_journal.count_listed(count), _MOST_OBJECTS))
-    for_files_s = max(0, min(get_int(nsdb_journal.header_of(count), "seconds") or 0, _LONGEST_FOR_FILES_S))
+    objects = max(0, min(nsdb_journal.count_listed(count), _MAX_OBJECTS))
+    for_files_s = max(0, min(get_int(nsdb_journal.header_of(count), "seconds") or 0, _MAX_FOR_FILES_S))
     more_s = for_files_s or objects / _OBJECTS_PER_S
-    more_bytes = round(more_s * _OBJECTS_PER_S) * _MOST_BYTES_PER_OBJECT
+    more_bytes = round(more_s * _OBJECTS_PER_S) * _MAX_BYTES_PER_OBJECT
     reader = next(command for command in commands if command.id == count.item)
     patient = replace(reader, timeout_s=reader.timeout_s + more_s, cap_bytes=reader.cap_bytes + more_bytes)
     with _showing_progress(objects, say):

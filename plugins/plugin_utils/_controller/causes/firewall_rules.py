@@ -20,10 +20,10 @@ from ..texts import t
 
 SUBSYSTEMS = ("firewall", "addresses")
 
-_MOST_REMARKS = 3
-_MOST_SUSPECTS = 2
-_MOST_PEERS = 50
-_FEWEST_PEERS = 2  # if two hosts differ, either may be the odd one
+_MAX_REMARKS = 3
+_MAX_SUSPECTS = 2
+_MAX_PEERS = 50
+_MIN_PEERS = 2  # if two hosts differ, either may be the odd one
 # As iptables-save, iptables -L -v and nft print them.
 _COUNTERS = re.compile(r"^\[\d+:\d+\] |^ *(?:\d+[KMGT]? +){2,3}| packets \d+ bytes \d+| # handle \d+")
 _IPV4_ADDRESS = re.compile(r"(?:\d{1,3}\.){3}\d{1,3}")
@@ -58,19 +58,19 @@ def remarks(suspects: Sequence[str], groups: Mapping[str, Collection[str]], fact
     facts_of  a host's facts, with at least SUBSYSTEMS
     """
     rules_of = cache(lambda host: _rules_by_tool(facts_of(host)))
-    return tuple(islice(_unique_rules(suspects, groups, rules_of), _MOST_REMARKS))
+    return tuple(islice(_unique_rules(suspects, groups, rules_of), _MAX_REMARKS))
 
 
 def _unique_rules(
     suspects: Sequence[str], groups: Mapping[str, Collection[str]], rules_of: Callable[[str], Mapping[str, _Rules]]
 ) -> Iterator[Difference]:
-    for suspect in suspects[:_MOST_SUSPECTS]:
+    for suspect in suspects[:_MAX_SUSPECTS]:
         peers = _peers(suspect, suspects, groups)
         for tool, rules in rules_of(suspect).items():
             for general_form, text in rules.items():
                 rules_of_peers = [rules_of(peer)[tool] for peer in peers if tool in rules_of(peer)]
                 is_unique = not any(general_form in of_peer for of_peer in rules_of_peers)
-                if is_unique and len(rules_of_peers) >= _FEWEST_PEERS:
+                if is_unique and len(rules_of_peers) >= _MIN_PEERS:
                     yield Difference(suspect, t("cause.unique_rule", tool=tool, rule=text, n=len(rules_of_peers)))
 
 
@@ -80,7 +80,7 @@ def _peers(suspect: str, suspects: Collection[str], groups: Mapping[str, Collect
     same_groups = [host for host in others if set(groups[host]) == set(groups[suspect])]
     if not same_groups:
         return []
-    return list(dict.fromkeys(same_groups + others))[:_MOST_PEERS]
+    return list(dict.fromkeys(same_groups + others))[:_MAX_PEERS]
 
 
 def _rules_by_tool(facts: HostFacts) -> dict[str, _Rules]:

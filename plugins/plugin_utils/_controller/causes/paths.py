@@ -16,7 +16,7 @@ from .groups import SEVERAL, FindingGroup, Grouped, Pair, ends_of, group_by, hos
 from .labels import LOCATION_LABELS, Labels, distinguishing_label, hosts_by_label, label_order, other_side
 
 # The share of a matrix's failures, or of a host's own measurements, that makes the host the suspect.
-MOST = 0.8
+MAJORITY_SHARE = 0.8
 
 
 def group_connections(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
@@ -111,8 +111,8 @@ def _group_by_common_end(roots: list[Finding], has_failed: Mapping[Pair, bool]) 
         counts = Counter(chain.from_iterable(pairs))
         host = max(sorted(counts), key=counts.__getitem__)
         results = results_by_host[host]
-        is_in_most_failures = counts[host] >= max(2, MOST * len(pairs))
-        mostly_fails = counts[host] >= SEVERAL and sum(results) / len(results) >= MOST
+        is_in_most_failures = counts[host] >= max(2, MAJORITY_SHARE * len(pairs))
+        mostly_fails = counts[host] >= SEVERAL and sum(results) / len(results) >= MAJORITY_SHARE
         if not (is_in_most_failures or mostly_fails):
             break
         failures = [root for root in rest if host in ends_of(root)]

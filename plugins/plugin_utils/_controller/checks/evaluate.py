@@ -20,7 +20,7 @@ from .check import Check
 from .expression import Frame, field_of
 
 NOTHING_TO_CHECK = "there is nothing to check"
-_LONGEST_LIST = 20  # entries of a list that are kept among a finding's values
+_MAX_LIST_LENGTH = 20  # entries of a list that are kept among a finding's values
 _SCALARS = (str, int, float, type(None))
 
 Facts = Mapping[str, Any]
@@ -96,7 +96,7 @@ class Verdict(Struct):
             if isinstance(value, _SCALARS):
                 values[path] = value
             elif isinstance(value, (list, tuple)) and all(isinstance(element, _SCALARS) for element in value):
-                values[path] = list(value if path == AFFECTED_PORTS else value[:_LONGEST_LIST])
+                values[path] = list(value if path == AFFECTED_PORTS else value[:_MAX_LIST_LENGTH])
         return values
 
     def finding(self) -> Finding:

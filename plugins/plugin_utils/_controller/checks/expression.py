@@ -75,7 +75,7 @@ class Expression:
     literals: tuple[Any, ...] | None = None
 
 
-_LONGEST = 2000  # characters
+_MAX_LENGTH = 2000  # characters
 _NUMBER = frozenset({"number"})
 _STRING = frozenset({"string"})
 _BOOLEAN = frozenset({"boolean"})
@@ -111,8 +111,8 @@ def compile_condition(text: str, scope: Scope) -> Expression:
 def compile_value(text: str, scope: Scope) -> Expression:
     """An expression of any type. Raises ExpressionError with the column of the offending word."""
     source = " ".join(text.split())
-    if len(source) > _LONGEST:
-        raise ExpressionError(f"cannot be read: longer than {_LONGEST} characters", 1)
+    if len(source) > _MAX_LENGTH:
+        raise ExpressionError(f"cannot be read: longer than {_MAX_LENGTH} characters", 1)
     try:
         tree = ast.parse(source, mode="eval")
         return _compile(tree.body, scope)

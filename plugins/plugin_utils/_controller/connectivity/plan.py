@@ -22,7 +22,7 @@ from ..texts import t
 from ..topology.model import Port, group_by
 
 # So that the only host of a small rack need not serve every host of a large one.
-_MOST_PEERS_PER_RACK = 4
+_MAX_PEERS_PER_RACK = 4
 
 # As in roles/connectivity/files/objects.py.
 _GATEWAYS = {"a": ip.parse_address("198.18.0.1"), "b": ip.parse_address("198.19.0.1")}
@@ -222,6 +222,6 @@ def _pairs(members: Sequence[Member]) -> Iterator[tuple[str, str]]:
 
 
 def _across(one: Sequence[str], other: Sequence[str]) -> Iterator[tuple[str, str]]:
-    """Pair the hosts of two racks. A host of the smaller one gets at most _MOST_PEERS_PER_RACK peers; any surplus stays unpaired."""
+    """Pair the hosts of two racks. A host of the smaller one gets at most _MAX_PEERS_PER_RACK peers; any surplus stays unpaired."""
     smaller, larger = sorted((one, other), key=len)
-    return zip(list(smaller) * _MOST_PEERS_PER_RACK, larger, strict=False)
+    return zip(list(smaller) * _MAX_PEERS_PER_RACK, larger, strict=False)

@@ -54,7 +54,7 @@ Dating = Callable[[NumberedCause], NumberedCause]
 
 _LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
 
-_MOST_EVIDENCE = 20  # places named per finding
+_MAX_EVIDENCE = 20  # places named per finding
 _WITH_EVIDENCE = 300  # symptoms per check. When a fault affects the whole fleet, evidence would be half of the diagnosis.
 _NOTES_PER_CHECK = 3
 _QUOTED_START = 80  # characters; findings shorten the messages that they quote
@@ -117,7 +117,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
 def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     """Convert a finding to its entry in diagnosis.json."""
     subject = finding.subject
-    evidence = finding.evidence[:_MOST_EVIDENCE] if with_evidence else ()
+    evidence = finding.evidence[:_MAX_EVIDENCE] if with_evidence else ()
     return {
         "check": finding.check,
         "subject": cast(SubjectEntry, {**subject._asdict(), "text": str(subject)}),

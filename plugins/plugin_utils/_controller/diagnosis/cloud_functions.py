@@ -23,7 +23,7 @@ from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
 _SERVER_GROUPS: Mapping[Function, Sequence[str]] = {"changes": ("api", "zookeeper")}
 # The connectivity test only adds evidence, so a run without its role leaves nothing out.
 _OPTIONAL_ROLE = "connectivity"
-_MOST_CAUSES = 4
+_MAX_CAUSES = 4
 
 
 class _Assessment(NamedTuple):
@@ -83,7 +83,7 @@ class Functions:
         if not causes:
             return None
         numbers = [cause["number"] for cause in causes]
-        named = t("title.more", title=listed(list(map(str, numbers[:_MOST_CAUSES]))), n=len(numbers[_MOST_CAUSES:]))
+        named = t("title.more", title=listed(list(map(str, numbers[:_MAX_CAUSES]))), n=len(numbers[_MAX_CAUSES:]))
         failing = {host for cause in causes for host in cause["impact"]["functions"][function]}
         vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
         where = t("function_detail.vms", n=count_vms(vms)) or self._share(function, failing & self._hosts[function])

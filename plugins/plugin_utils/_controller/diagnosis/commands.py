@@ -25,7 +25,7 @@ from .entries import proof_values
 from .inputs import HostSummary
 from .types import CauseEntry, FindingEntry
 
-_MOST = 3  # commands per cause, and hosts per command
+_MAX_COMMANDS = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.
 _WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
@@ -141,7 +141,7 @@ def prove(
     """
     by_check = group_by(cause["findings"], lambda finding: finding["check"])
     commands = dict.fromkeys(_proof(details[check].proof, findings, login, members, summaries) for check, findings in by_check.items())
-    return list(filter(None, commands))[:_MOST]
+    return list(filter(None, commands))[:_MAX_COMMANDS]
 
 
 def _proof(
@@ -169,7 +169,7 @@ def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], members: Mappi
     if proof.both_ends:
         return list(filter(None, (subject["host"], subject["peer"])))
     command = _filled_in(proof.run, findings[0])
-    alike = [finding["subject"]["host"] for finding in findings[:_MOST] if _filled_in(proof.run, finding) == command]
+    alike = [finding["subject"]["host"] for finding in findings[:_MAX_COMMANDS] if _filled_in(proof.run, finding) == command]
     return list(dict.fromkeys(filter(_HOST.fullmatch, alike))) or [subject["host"]]
 
 

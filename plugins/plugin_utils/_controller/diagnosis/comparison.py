@@ -29,7 +29,7 @@ FORMAT = 2
 # The statuses that count as a problem at each threshold. With "never", they are still reported.
 _COUNTING: dict[str, tuple[str, ...]] = {"fail": ("fail",), "warn": ("fail", "warn"), "never": ()}
 _PROBLEMS = ("fail", "warn")
-_MOST_HOSTS = 20  # named for a value that changed
+_MAX_HOSTS = 20  # named for a value that changed
 _SECRET = re.compile(r"\*\*\*REDACTED[^*]*\*\*\*")
 
 
@@ -365,7 +365,7 @@ def _values(pairs: Iterable[_Pair], details: CheckDetails) -> list[dict[str, Any
             "value": path,
             "before": json.loads(old),
             "after": json.loads(new),
-            "hosts": sorted(hosts, key=natural)[:_MOST_HOSTS],
+            "hosts": sorted(hosts, key=natural)[:_MAX_HOSTS],
             "count": len(hosts),
         }
         for (check, path, old, new), hosts in sorted(hosts_by_change.items())

@@ -25,7 +25,7 @@ from .types import (
     RecentChange,
 )
 
-_MOST_PROJECTS = 3
+_MAX_PROJECTS = 3
 
 FindingKey = tuple[str, Subject]
 
@@ -148,6 +148,6 @@ def _whose(impact: ImpactEntry) -> str:
         return owner or str(vm["name"])
     listed = [
         t("cause.impact_project", n=project["vm_count"], project=names.owner(Owner(project=project["id"], project_name=project["name"])))
-        for project in projects[:_MOST_PROJECTS]
+        for project in projects[:_MAX_PROJECTS]
     ]
     return t("cause.impact_projects", listed=", ".join(listed), more=len(projects) - len(listed))

@@ -21,7 +21,7 @@ from .check_details import CheckDetails
 from .entries import subject_of
 from .types import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
 
-_MOST_LISTED = 1000
+_MAX_LISTED = 1000
 _BETWEEN_HOSTS = ("pair", "neighbour")  # kinds of subject
 # Causes that are grouped by these rules lie in a switch or router.
 _FAULTS_BETWEEN_HOSTS = ("partition", "path")
@@ -264,8 +264,8 @@ class Impact:
             "floating_ip_count": sum(len(vm.floating_ips) for vm in vms),
             "hosts": sorted({vm.host for vm in vms} - {""}, key=natural),
             "projects": _projects(vms),
-            "vms": list(map(_listed, vms[:_MOST_LISTED])),
-            "more_ports": [vm.port for vm in vms[_MOST_LISTED:]],
+            "vms": list(map(_listed, vms[:_MAX_LISTED])),
+            "more_ports": [vm.port for vm in vms[_MAX_LISTED:]],
             "only_capacity": not losses and self._only_costs_capacity(cause),
             "left": self.what_is_left(blamed_hosts(root.subject for root in cause.findings)),
         }

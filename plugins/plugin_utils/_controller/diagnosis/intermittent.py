@@ -10,10 +10,10 @@ from collections.abc import Iterable
 from .check_details import CheckDetails
 from .types import CauseEntry, TimelineRow
 
-LONGEST_WATCH_MINUTES = 120
+MAX_WATCH_MINUTES = 120
 
 _UNKNOWN_RHYTHM_S = 120  # for a rate or loss of which a single sample is known
-_SHORTEST_WATCH_S = 60
+_MIN_WATCH_S = 60
 _INTERVALS_TO_WATCH = 3
 
 
@@ -34,9 +34,9 @@ def seconds_to_watch(cause: CauseEntry, timeline: Iterable[TimelineRow], details
     # A stray lost ping says nothing about the rhythm of a cause that is not a path.
     rows = [row for row in rows if row["kind"] != "path"] or rows
     needed = [min(row["watched_s"], _INTERVALS_TO_WATCH * (row["period_s"] or row["watched_s"] // len(row["bad"]))) for row in rows]
-    return int(max(_SHORTEST_WATCH_S, *needed)) if needed else _UNKNOWN_RHYTHM_S
+    return int(max(_MIN_WATCH_S, *needed)) if needed else _UNKNOWN_RHYTHM_S
 
 
 def minutes_to_watch(seconds: int, turns: int) -> int:
     """Return the value of midonet_minutes that gives each host these seconds, if the hosts take turns."""
-    return min(LONGEST_WATCH_MINUTES, math.ceil(seconds * max(1, turns) / 60))
+    return min(MAX_WATCH_MINUTES, math.ceil(seconds * max(1, turns) / 60))

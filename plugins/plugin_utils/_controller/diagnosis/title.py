@@ -12,7 +12,7 @@ from ..model import LAST_ERROR, UUID, Cause, Vm
 from ..texts.clauses import main_clauses, split_details, without_parentheses
 from ..texts.plain import with_short_ids
 
-LONGEST_TITLE = 120  # characters
+MAX_TITLE_LENGTH = 120  # characters
 
 _PORT = re.compile(rf"(?<![\w/=@])(?:the VM of port )?({UUID.pattern})")
 # A port as findings describe it before Nova has named its server.
@@ -25,12 +25,12 @@ def title_and_details(cause: Cause, vms: Mapping[str, Vm]) -> list[str]:
     in_names = partial(_in_names, vms)
     quotations = [str(root.values.get(name) or "") for root in cause.findings[:1] for name in _QUOTING_VALUES]
     statement, *details = map(in_names, split_details(cause.description, quotations))
-    if len(statement) <= LONGEST_TITLE:
+    if len(statement) <= MAX_TITLE_LENGTH:
         return [statement, *details]
     messages = tuple(in_names(split_details(root.message)[0]) for root in cause.findings[:1])
     splits = [(title, rest) for title, rest in main_clauses(statement) if not rest.startswith(messages)]  # or only the hosts are left
     bare = [(without_parentheses(title), statement) for title, _rest in [(statement, ""), *splits]]
-    fitting = ([title, rest] for title, rest in splits + bare if len(title) <= LONGEST_TITLE)
+    fitting = ([title, rest] for title, rest in splits + bare if len(title) <= MAX_TITLE_LENGTH)
     return [*next(fitting, [statement]), *details]
 
 

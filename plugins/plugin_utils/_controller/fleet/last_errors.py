@@ -48,7 +48,7 @@ _SHUTDOWN_NOISE = re.compile(
     r"|Exception sending context destroyed event"
 )
 _SHUTDOWN_S = 60
-_LONGEST_MESSAGE = 400
+_MAX_MESSAGE_LENGTH = 400
 
 
 @fleet_fact("last_words")
@@ -90,7 +90,7 @@ def _summarise(fleet: Fleet, host: Host, service: Service, command_id: str, erro
     first = burst[0]
     last_exception = next((error.exception for error in reversed(burst) if error.exception), "")
     parts = [part.rstrip(".") for part in (first.exception, first.message, last_exception, last.message) if part]
-    message = "; ".join(dict.fromkeys(parts))[:_LONGEST_MESSAGE]
+    message = "; ".join(dict.fromkeys(parts))[:_MAX_MESSAGE_LENGTH]
     remedy = _remedy(fleet, host, service, "; ".join(f"{error.exception}; {error.message}" for error in burst))
     return LastError(host=host.name, service=service, item=command_id, age_s=last.age_s, message=message, remedy=remedy)
 

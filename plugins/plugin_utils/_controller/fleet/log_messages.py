@@ -14,7 +14,7 @@ from typing import Annotated, Literal, NamedTuple, cast
 from msgspec.structs import replace
 
 from ....module_utils._host.services.log_summary import Log
-from ....module_utils._host.services.messages import SHORTEST_SILENCE_S, MessageGroup
+from ....module_utils._host.services.messages import MIN_SILENCE_S, MessageGroup
 from ..model import duration
 from ..texts import t
 from .agent import metadata
@@ -199,7 +199,7 @@ def _weight(group: MessageGroup, meaning: Meaning) -> Weight:
     if group["ongoing"]:
         return "lost" if meaning.lost else "unexplained"
     is_harmful = bool(meaning.lost or meaning.risk)
-    may_have_just_begun = is_harmful and (group["age_s"] or 0) <= SHORTEST_SILENCE_S
+    may_have_just_begun = is_harmful and (group["age_s"] or 0) <= MIN_SILENCE_S
     if meaning.lasting or may_have_just_begun:
         return "unexplained"
     is_remark = group["level"] in ("info", "warn") and not (group["exception"] or is_harmful)

@@ -71,7 +71,7 @@ _PINGS_IN_A_ROW = 2
 # Samples are a second apart, and the hosts' clocks are compared over SSH.
 _SLACK_S = 1.5
 _PERIOD_TOLERANCE = 0.15
-_MOST_NAMED = 3
+_MAX_NAMED = 3
 _LAST_SECOND = 253_402_300_799  # that datetime can show
 
 # What is watched on the hosts of a group, besides their paths and links.
@@ -254,7 +254,7 @@ def _entry(track: _Track, events: Sequence[_Track]) -> Watched:
         period_s=_period_s(telling, series),
         pattern=_pattern(telling, series, watched_s),
         alongside=sorted({event.kind for event in coinciding}),
-        meanwhile=t("watch.meanwhile", things=", ".join(labels[:_MOST_NAMED]), more=len(labels[_MOST_NAMED:])),
+        meanwhile=t("watch.meanwhile", things=", ".join(labels[:_MAX_NAMED]), more=len(labels[_MAX_NAMED:])),
     )
 
 

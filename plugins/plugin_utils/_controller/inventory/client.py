@@ -25,7 +25,7 @@ _HINTS: dict[int, str] = {
     HTTPStatus.NOT_FOUND: ": api_url usually ends in /midonet-api",
     HTTPStatus.SERVICE_UNAVAILABLE: ": it cannot reach ZooKeeper or Keystone",
 }
-_LONGEST_REFUSAL = 4096  # bytes
+_MAX_REFUSAL_LENGTH = 4096  # bytes
 
 
 class ApiError(Exception):
@@ -131,7 +131,7 @@ class Client:
 def _blames_keystone(refusal: HTTPError) -> bool:
     """Whether the response body says that Keystone is unreachable. The status is 401, the same as for a wrong password."""
     try:
-        body = refusal.read(_LONGEST_REFUSAL).decode(errors="replace")
+        body = refusal.read(_MAX_REFUSAL_LENGTH).decode(errors="replace")
     except (OSError, HTTPException):
         return False
     return any(words in body for words in KEYSTONE_UNREACHABLE)

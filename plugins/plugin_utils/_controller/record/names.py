@@ -12,7 +12,7 @@ import re
 from pathlib import Path
 
 # Below the 255 bytes that file systems allow, with room for what people put around it.
-LONGEST = 120
+MAX_LENGTH = 120
 _KEPT = frozenset(b"abcdefghijklmnopqrstuvwxyz0123456789_-.")
 _OUTER_DOT = re.compile(r"\A\.|\.\Z")
 _ESCAPED_BYTE = re.compile(rb"%([0-9a-f]{2})")
@@ -30,14 +30,14 @@ def safe_name(name: str) -> str:
     raw = name.encode("utf-8", "surrogatepass")
     encoded = "".join(chr(byte) if byte in _KEPT else f"%{byte:02x}" for byte in raw)
     encoded = _OUTER_DOT.sub("%2e", encoded)
-    if len(encoded) > LONGEST:
-        encoded = f"{encoded[: LONGEST - 17]}~{hashlib.sha256(raw).hexdigest()[:16]}"
+    if len(encoded) > MAX_LENGTH:
+        encoded = f"{encoded[: MAX_LENGTH - 17]}~{hashlib.sha256(raw).hexdigest()[:16]}"
     return encoded or "%"
 
 
 def is_safe(directory: str) -> bool:
     """Whether safe_name() could have returned `directory`: a single component that cannot escape its parent."""
-    return bool(_SAFE.match(directory)) and len(directory) <= LONGEST
+    return bool(_SAFE.match(directory)) and len(directory) <= MAX_LENGTH
 
 
 def name_of(directory: str) -> str:

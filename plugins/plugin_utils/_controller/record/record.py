@@ -38,7 +38,7 @@ from .untrusted import as_dict, salvage
 # The maximum number of bytes to read from one file.
 EVIDENCE_CAP = 1024 * 1024 * 1024  # NSDB takes about 5 kB for each port
 JSON_CAP = 512 * 1024 * 1024
-MOST_PROBLEMS = 200
+MAX_PROBLEMS = 200
 
 CollectionState = Literal["complete", "partial", "not_reached", "failed"]
 COLLECTION_STATES: tuple[CollectionState, ...] = get_args(CollectionState)
@@ -462,7 +462,7 @@ class Record:
         return [file for file in self.files.names("hosts", directory) if file.endswith(EVIDENCE_SUFFIX)]
 
     def _add_problem(self, problem: str) -> None:
-        if len(self._problems) < MOST_PROBLEMS:
+        if len(self._problems) < MAX_PROBLEMS:
             self._problems[problem] = None
         else:
             self._problems["… and more that could not be read"] = None

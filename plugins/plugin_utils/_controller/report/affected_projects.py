@@ -17,8 +17,8 @@ from ..topology.model import Topology
 from .project_drawing import Broken, Drawing, Drawings
 
 # These limits keep the report small. affected.csv has everybody.
-_MOST_PROJECTS = 20
-_MOST_PORTS = 4000  # of all drawn projects together
+_MAX_PROJECTS = 20
+_MAX_PORTS = 4000  # of all drawn projects together
 
 
 class AffectedProjects(NamedTuple):
@@ -37,15 +37,15 @@ def affected_projects(topology: Topology, causes: Sequence[NumberedCause]) -> Af
 
 
 def _fitting(topology: Topology, projects: Sequence[str]) -> list[str]:
-    """The projects to draw, in the given order. One that would take the total above _MOST_PORTS is skipped."""
+    """The projects to draw, in the given order. One that would take the total above _MAX_PORTS is skipped."""
     sizes = Counter(port.project or "" for port in topology.ports.values())
-    room = _MOST_PORTS
+    room = _MAX_PORTS
     fitting = []
     for project in projects:
         if sizes[project] <= room:
             room -= sizes[project]
             fitting.append(project)
-    return fitting[:_MOST_PROJECTS]
+    return fitting[:_MAX_PROJECTS]
 
 
 def _marks(topology: Topology, causes: Sequence[NumberedCause]) -> Broken:

@@ -31,7 +31,7 @@ _NAME_AND_ID = re.compile(r'\{"name":"([^"]+)"[^{}]*"at":\["([^"]+)"\]')
 _PLACES = 3  # outputs searched per finding
 _MARKED = 6
 _KEY_LINES = 3
-_LONGEST_LINE = 240
+_MAX_LINE_LENGTH = 240
 _SEARCHED = 1000  # characters of each line
 
 
@@ -87,7 +87,7 @@ def _objects(output: str, wanted: re.Pattern[str] | None, host_names: Mapping[st
             with contextlib.suppress(ValueError, msgspec.DecodeError, RecursionError):
                 for entry in filter(is_wanted, msgspec.json.decode(line, type=list[dict[str, Any]])):
                     text = UUID.sub(lambda uuid: host_names.get(uuid[0], uuid[0]), " · ".join(fields_of(entry)))
-                    yield shorten(with_short_ids(plain(f"{section}: {text}")), _LONGEST_LINE)
+                    yield shorten(with_short_ids(plain(f"{section}: {text}")), _MAX_LINE_LENGTH)
 
 
 def _where_to_look(finding: FindingEntry, details: CheckDetails) -> tuple[Proof, list[tuple[str, str]]]:
@@ -149,7 +149,7 @@ def _excerpt(output: str, wanted: re.Pattern[str] | None) -> list[dict[str, Any]
     shown = neighbours or set(range(2 * _MARKED))
     quoted = []
     for number in sorted(shown.intersection(range(len(lines)))):
-        quoted.append({"text": shorten(_verbatim(lines[number][:_SEARCHED]), _LONGEST_LINE), "marked": number in marked})
+        quoted.append({"text": shorten(_verbatim(lines[number][:_SEARCHED]), _MAX_LINE_LENGTH), "marked": number in marked})
         if number + 1 not in shown and number + 1 < len(lines):
             quoted.append({"text": "…", "marked": False})
     return quoted

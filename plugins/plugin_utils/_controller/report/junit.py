@@ -38,7 +38,7 @@ _ELEMENTS: dict[str, type[Failure | Error | Skipped | SystemOut] | None] = {
     "not applicable": Skipped,
 }
 _KINDS = {"unknown": "not checked", "warn": "warned"}  # outcomes that the status alone decides
-_MOST_LINES = 50  # per case
+_MAX_LINES = 50  # per case
 
 
 @dataclass
@@ -52,11 +52,11 @@ class _Case:
     def add(self, kind: str, line: str, number: int = 1) -> None:
         self.counts[kind] += number
         lines = self.lines.setdefault(kind, [])
-        if len(lines) < _MOST_LINES and line not in lines:
+        if len(lines) < _MAX_LINES and line not in lines:
             lines.append(line)
 
     def is_full(self, kind: str) -> bool:
-        return len(self.lines.get(kind, ())) == _MOST_LINES
+        return len(self.lines.get(kind, ())) == _MAX_LINES
 
     @property
     def kind(self) -> str:

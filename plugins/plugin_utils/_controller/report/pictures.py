@@ -31,7 +31,7 @@ _VALUES_DRAWN = {
     "voters": ("mode",),
     "clocks": ("apart_s",),
 }
-_MOST_ENDS = 30  # rows of the tunnel matrix
+_MAX_ENDS = 30  # rows of the tunnel matrix
 _ROW = 80  # hosts per row
 _CLOCK_LIMITS_S = (0.01, 0.1, 1, 10)
 _CLOCK_BINS = ("< 10 ms", "< 100 ms", "< 1 s", "< 10 s", "≥ 10 s")
@@ -189,7 +189,7 @@ def matrix(states: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | No
         return None
     hosts = sorted(set(chain.from_iterable(states)))
     racks = {host: labels.get(host, {}).get("rack", "") for host in hosts}
-    by_rack = len(hosts) > _MOST_ENDS and len(set(racks.values()) - {""}) > 1
+    by_rack = len(hosts) > _MAX_ENDS and len(set(racks.values()) - {""}) > 1
     end_of = {host: host for host in hosts}
     if by_rack:
         end_of = {host: rack or host for host, rack in racks.items()}
@@ -211,7 +211,7 @@ def _worst_ends(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]
             faults[end_of[host]] += 1
             faults[end_of[peer]] += 1
     worst_first = sorted(faults, key=lambda end: (-faults[end], natural(end)))
-    return sorted(worst_first[:_MOST_ENDS], key=natural)
+    return sorted(worst_first[:_MAX_ENDS], key=natural)
 
 
 def _cells(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> dict[tuple[str, str], Cell]:

@@ -41,7 +41,7 @@ from .terminal_text import Page
 _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all
 _FACTS = {1: 6, 2: 4}  # direct facts per cause, by the number of causes
-_FEWEST_FACTS = 2
+_MIN_FACTS = 2
 _TITLE_LINES = 4  # on a narrow screen
 _DETAIL_LINES = 4  # a quoted message ends with its exception, which says the most
 # Addresses are masked so that hosts with the same error are grouped.
@@ -112,7 +112,7 @@ class _Screen(Page):
             elif number in folded:
                 self._old_cause(cause)
             elif number <= _FULL_CAUSES:
-                self._full_cause(cause, _FACTS.get(len(causes) - len(folded), _FEWEST_FACTS))
+                self._full_cause(cause, _FACTS.get(len(causes) - len(folded), _MIN_FACTS))
             else:
                 self._short_cause(cause)
         if rest:
@@ -142,7 +142,7 @@ class _Screen(Page):
         self.more("      ", facts[most_facts:], text_key="screen.more_facts")
         for suspect in cause["may_follow_from"][:_SUSPECTS]:
             self.put("    ?   ", perhaps_from(suspect, self._details), "yellow", most=2)
-        has_room = most_facts > _FEWEST_FACTS
+        has_room = most_facts > _MIN_FACTS
         self._quotes(cause["quotes"][: _QUOTES if has_room else 1])
         self._impact(cause)
         if cause["explains"]["findings"] and has_room:

@@ -11,7 +11,7 @@ from typing import Any
 from ..diagnosis.types import TimelineRow
 from ..texts.plain import natural
 
-_MOST_ROWS = 40
+_MAX_ROWS = 40
 _LAST_SECOND = 253_402_300_799  # that datetime can show
 _NARROWEST_PERCENT = 0.4
 
@@ -37,7 +37,7 @@ def rows(watched: Iterable[Mapping[str, Any]]) -> list[TimelineRow]:
 
 def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """The first rows with their bars as (x, width, time), in percent of the time axis, and the times at its ends and middle."""
-    shown = timeline[:_MOST_ROWS]
+    shown = timeline[:_MAX_ROWS]
     if not shown:
         return {}
     start_s = min(row["start_s"] for row in shown)

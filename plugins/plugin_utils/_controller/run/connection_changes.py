@@ -33,8 +33,8 @@ from .check_config import Rules, roles_of
 
 # What a waiver names in place of a check. opened: newly open to the outside.
 WAIVABLE = {"lost": "compare.connection.lost", "opened": "compare.connection.opened", "unknown": "compare.connection.unknown"}
-_MOST_NAMED = 4
-_MOST_BLOCKS = 2
+_MAX_NAMED = 4
+_MAX_BLOCKS = 2
 
 
 class _Context(NamedTuple):
@@ -153,10 +153,10 @@ def _describe_change(change: diff.Change, context: _Context, topology: Topology)
 
 def _statements(change: diff.Change) -> Iterator[str]:
     """Each holds for all that it names, unless it says "some"."""
-    for block in change.blocks[:_MOST_BLOCKS] or [Block(change.sources, change.destinations, change.services)]:
+    for block in change.blocks[:_MAX_BLOCKS] or [Block(change.sources, change.destinations, change.services)]:
         sources, destinations = (_listed(end.label for end in _sorted(ends)) for ends in (block.sources, block.destinations))
         yield t(f"connections.{_text_key(change)}", sources=sources, destinations=destinations, services=_listed(block.services))
-    if len(change.blocks) > _MOST_BLOCKS:
+    if len(change.blocks) > _MAX_BLOCKS:
         yield t("connections.others")
 
 
@@ -181,8 +181,8 @@ def _end(end: NamedEndpoint) -> ConnectionEnd:
 
 def _listed(things: Iterable[object]) -> str:
     texts = list(dict.fromkeys(map(str, things)))
-    more = len(texts) - _MOST_NAMED
-    return t("connections.and_more", some=", ".join(texts[:_MOST_NAMED]), n=max(more, 0))
+    more = len(texts) - _MAX_NAMED
+    return t("connections.and_more", some=", ".join(texts[:_MAX_NAMED]), n=max(more, 0))
 
 
 def _waiver(check: str, change: diff.Change, rules: Rules, topology: Topology) -> Waiver | None:

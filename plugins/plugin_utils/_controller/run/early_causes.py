@@ -25,7 +25,7 @@ from .check_results import findings_of
 from .check_config import Rules, checks_of_trace, roles_of
 from .cache_keys import findings_key
 
-_MOST_AT_ONCE = 5
+_MAX_AT_ONCE = 5
 
 
 class _Shown(msgspec.Struct):
@@ -90,12 +90,12 @@ class EarlyCauses:
         known = {root for early in shown for root in early.roots}
         failing = (_Shown(title_and_details(cause, vms)[0], list(map(finding_key, cause.findings))) for cause in found if cause.fails)
         new = [early for early in failing if not known.issuperset(early.roots)]
-        if not new or not self._shown.write(shown + new[:_MOST_AT_ONCE]):  # what cannot be accounted for later is not shown
+        if not new or not self._shown.write(shown + new[:_MAX_AT_ONCE]):  # what cannot be accounted for later is not shown
             return
-        for early in new[:_MOST_AT_ONCE]:
+        for early in new[:_MAX_AT_ONCE]:
             self._line("found", early.title)
-        if len(new) > _MOST_AT_ONCE:
-            self._line("found", t("early.more", n=len(new) - _MOST_AT_ONCE))
+        if len(new) > _MAX_AT_ONCE:
+            self._line("found", t("early.more", n=len(new) - _MAX_AT_ONCE))
 
     def _line(self, label: str, text: str) -> None:
         self._say(f"{t(f'early.{label}'):<10} {plain(' '.join(text.split()))}")

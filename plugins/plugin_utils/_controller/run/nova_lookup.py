@@ -30,14 +30,14 @@ Note = Callable[[str], None]
 
 _SEARCH_S = 15
 _LISTING_S = 60  # for all servers of the cloud
-_MOST_STATES = 100
-_MOST_NAMES = 20
+_MAX_STATES = 100
+_MAX_NAMES = 20
 _SECONDS_PER_STATE = 0.5
 
 
 def fetch_vm_states(record: Record, servers: Iterable[str | None], cloud: str, note: Note) -> None:
-    """Save Nova's state of these servers (UUIDs, at most _MOST_STATES), if there are credentials. Raises RecordError."""
-    uuids = list(dict.fromkeys(filter(None, servers)))[:_MOST_STATES]
+    """Save Nova's state of these servers (UUIDs, at most _MAX_STATES), if there are credentials. Raises RecordError."""
+    uuids = list(dict.fromkeys(filter(None, servers)))[:_MAX_STATES]
     if not uuids or not has_openstack_settings(cloud):
         return
     try:
@@ -55,7 +55,7 @@ def fetch_vm_states(record: Record, servers: Iterable[str | None], cloud: str, n
 def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note) -> bool:
     """Save the names of the first affected servers that no host has named, if there are credentials. Returns whether there are any."""
     affected = (vm for cause in diagnosis["causes"] for vm in cause["impact"]["vms"])
-    uuids = list(dict.fromkeys(vm["server"] for vm in affected if vm["server"] and not vm["server_name"]))[:_MOST_NAMES]
+    uuids = list(dict.fromkeys(vm["server"] for vm in affected if vm["server"] and not vm["server_name"]))[:_MAX_NAMES]
     if not uuids or not has_openstack_settings(cloud):
         return False
     try:

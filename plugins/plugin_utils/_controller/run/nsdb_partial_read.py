@@ -13,7 +13,7 @@ from .nsdb_files import preceded_by
 from .topology_readers import NSDB_COMMAND
 
 # The names must fit into a command line. The part for more would be much of the cloud anyway.
-_LONGEST_QUESTION = 4000
+_MAX_QUESTION_LENGTH = 4000
 
 
 def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool = False) -> Command:
@@ -32,7 +32,7 @@ def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool =
 
 def can_search(names: Iterable[str]) -> bool:
     """Tell whether there are any names, and few enough for a part."""
-    return 0 < len(_encoded(names)) <= _LONGEST_QUESTION
+    return 0 < len(_encoded(names)) <= _MAX_QUESTION_LENGTH
 
 
 def _encoded(names: Iterable[str]) -> str:

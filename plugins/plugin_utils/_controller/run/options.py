@@ -23,7 +23,7 @@ from typing import Annotated, Any, Literal, TypeVar, get_args, get_type_hints
 import msgspec
 from msgspec import Meta, Struct
 
-from ..diagnosis.intermittent import LONGEST_WATCH_MINUTES
+from ..diagnosis.intermittent import MAX_WATCH_MINUTES
 from ..inventory.host_cache import state_directory
 from ..model import UUID, Function, Threshold
 from ..network.ip import is_ipv4_address
@@ -198,7 +198,7 @@ class Options(CommandOptions, frozen=True):
     dry_run: _Switch = False  # only write the scripts that the hosts would run
     color: Annotated[Literal["auto", "always", "never"], _word, Meta(description="one of")] = "auto"
 
-    minutes: Annotated[float, _number, _between(0.05, LONGEST_WATCH_MINUTES, "minutes")] | None = None  # to watch
+    minutes: Annotated[float, _number, _between(0.05, MAX_WATCH_MINUTES, "minutes")] | None = None  # to watch
     wait: Annotated[int, _number, _between(0, 7200, "seconds")] | None = None  # for the cloud to be healthy
     connectivity: _Switch = False  # add the connectivity test
 

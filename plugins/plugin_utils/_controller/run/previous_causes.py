@@ -29,8 +29,8 @@ from .check_config import Rules
 # Otherwise a host that was removed for good would be mentioned for ever.
 _KEPT_OPEN_S = 3 * 86400
 # A watch takes no samples between two calls.
-_LEAST_SAMPLED_SHARE = 2 / 3
-_MOST_LINES = 5
+_MIN_SAMPLED_SHARE = 2 / 3
+_MAX_LINES = 5
 # Their key and peer describe the fault, such as a duplicate ID, and change with its fix.
 _IDENTIFIED_BY_NAME = ("host", "service", "address")
 # A check covers all subjects of these kinds, so one that is no longer listed has no problem.
@@ -141,7 +141,7 @@ class FollowUp:
             yield t("unchecked.short_watch", minutes=minutes_to_watch(cause["watch_s"], run.turns))
         hosts = _ends_of(cause).intersection(cause["hosts"]) or self._record.hosts()
         sampled_s = min(map(self._seconds_sampled, hosts), default=0)
-        if sampled_s < cause["watch_s"] * _LEAST_SAMPLED_SHARE:
+        if sampled_s < cause["watch_s"] * _MIN_SAMPLED_SHARE:
             yield t("unchecked.broken_watch", seconds=sampled_s)
 
     def _missing_result(self, root: FindingEntry) -> Iterator[str]:
@@ -220,7 +220,7 @@ def _seconds_sampled(record: Record, host: str) -> int:
 
 
 def _lines(causes: Sequence[EarlierCause], watched_s: int) -> Iterator[str]:
-    for cause in causes[:_MOST_LINES]:
+    for cause in causes[:_MAX_LINES]:
         yield t(f"earlier.{cause['outcome']}", title=cause["title"], reason=cause["reason"], seconds=watched_s)
-    if others := causes[_MOST_LINES:]:
+    if others := causes[_MAX_LINES:]:
         yield t("earlier.more", n=len(others), gone=sum(cause["outcome"] in _GONE for cause in others))

@@ -34,7 +34,7 @@ from .check_config import Rules, roles_of
 
 # A description goes on with special values after its first clause.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
-_LONGEST_DESCRIPTION = 90
+_MAX_DESCRIPTION_LENGTH = 90
 
 
 def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]:
@@ -117,7 +117,7 @@ def _describe_paths(check: Check) -> dict[str, str]:
     clauses = {path: _first_clause(_description([*check.subjects, *path.split(".")])) for path in check.paths}
     # Two sources of one type, such as two pings, have the same descriptions.
     uses = Counter(clauses.values())
-    return {path: clause for path, clause in clauses.items() if uses[clause] == 1 and " " in clause and len(clause) <= _LONGEST_DESCRIPTION}
+    return {path: clause for path, clause in clauses.items() if uses[clause] == 1 and " " in clause and len(clause) <= _MAX_DESCRIPTION_LENGTH}
 
 
 def _description(path: list[str]) -> str:

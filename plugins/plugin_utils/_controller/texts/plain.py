@@ -21,8 +21,8 @@ from . import t, term
 
 # Everything but letters, marks, numbers, punctuation, symbols and the space: controls, formats, surrogates, private use.
 _HARMFUL = frozenset(("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"))
-_LONGEST_NAME = 60  # columns of one name in a list
-_MOST_MARKS = 3  # combining marks that may follow each other
+_MAX_NAME_LENGTH = 60  # columns of one name in a list
+_MAX_MARKS = 3  # combining marks that may follow each other
 _WORD = re.compile(r"\(?`[^`\n]+`\S*|\S+")
 # A `command`, or a UUID or a project's ID that is no part of an option or a path.
 _COMMAND_OR_ID = re.compile(r"`[^`]*`|(?<![0-9a-z/=@])([0-9a-f]{8})(?:(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24})(?![0-9a-z])")
@@ -49,7 +49,7 @@ def _cleaned(text: str) -> str:
         marks = marks + 1 if category in ("Mn", "Me") else 0
         if char in "\t\n\r\v\f" or (category == "Zs"):
             out.append(" ")
-        elif category in _HARMFUL or marks > _MOST_MARKS:
+        elif category in _HARMFUL or marks > _MAX_MARKS:
             out.append(_escape(ord(char)))
         else:
             out.append(char)
@@ -140,7 +140,7 @@ def _range(run: Sequence[str]) -> str:
 
 
 def _name(name: str) -> str:
-    return shorten(plain(name), _LONGEST_NAME)
+    return shorten(plain(name), _MAX_NAME_LENGTH)
 
 
 _NUMBERED = re.compile(r"(.*?)([0-9]{1,9})([^0-9]*)\Z", re.DOTALL)

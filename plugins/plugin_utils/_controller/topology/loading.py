@@ -16,8 +16,8 @@ from .model import Topology
 from .sources.nsdb import COMMAND as NSDB_COMMAND
 from .sources.nsdb import FILES_COMMAND, last_known
 
-_LONGEST_REASON = 240  # characters for each host: the reason is repeated in findings about every host
-_MOST_REASONS = 3
+_MAX_REASON_LENGTH = 240  # characters for each host: the reason is repeated in findings about every host
+_MAX_REASONS = 3
 
 
 class _Attempt(NamedTuple):
@@ -122,6 +122,6 @@ def _why_incomplete(topology: Topology) -> str:
         summary = "neither NSDB nor the API could be read"
     else:
         summary = "the API returned nothing"
-    hosts = list(origin.readers)[:_MOST_REASONS]
-    reasons = (f"{host}: {textwrap.shorten(origin.reason_of(host), _LONGEST_REASON, placeholder=' …')}" for host in hosts)
+    hosts = list(origin.readers)[:_MAX_REASONS]
+    reasons = (f"{host}: {textwrap.shorten(origin.reason_of(host), _MAX_REASON_LENGTH, placeholder=' …')}" for host in hosts)
     return f"{summary} ({'; '.join(reasons)})"

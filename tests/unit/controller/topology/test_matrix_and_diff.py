@@ -256,10 +256,10 @@ def public_cloud(ports: int) -> Topology:
 
 def test_twice_as_many_like_tenants_make_the_matrix_twice_as_large(monkeypatch):
     # Each tenant gets the same four ports: a VM, its floating IP, and two of a router. The operator has three.
-    monkeypatch.setattr(tenants, "_MOST_VMS", 1)
+    monkeypatch.setattr(tenants, "_MAX_VMS", 1)
     monkeypatch.setattr(tenants._Cloud, "_happens", lambda _cloud, share: share >= tenants._WITH_FLOATING_IP)
     monkeypatch.setattr(tenants._Cloud, "_draw", lambda _cloud, weights: max(weights, key=weights.get))
-    monkeypatch.setattr(builder, "_MOST_PAIRS_PER_ENDPOINT", 2)
+    monkeypatch.setattr(builder, "_MAX_PAIRS_PER_ENDPOINT", 2)
     small, large = (len(json.dumps(build_matrix(public_cloud(3 + 4 * count)))) for count in (8, 16))
     assert large < 2.1 * small
 

@@ -73,7 +73,7 @@ def test_the_last_version_of_a_node_counts():
 
 @pytest.mark.parametrize("rest", [block("Port\tb\t2")[:-9], block("Port"), "<html>\udcff", block("Port\tb\t" + "2" * 1000)])
 def test_a_damaged_or_oversized_block_cuts_the_snapshot(rest, monkeypatch):
-    monkeypatch.setattr(nsdb_journal, "MOST_BYTES", 1000)
+    monkeypatch.setattr(nsdb_journal, "MAX_BYTES", 1000)
     output = nsdb_journal.unpack(Output("topology.nsdb", stdout=block(HEADER, "Port\ta\t1") + rest))
     assert "### Port\n[1]\n" in output.stdout and output.truncated
 

@@ -132,7 +132,7 @@ def test_a_cut_text_gives_a_valid_result(name: tuple[str, str]) -> None:
                 assert parsed.data[:-1] == whole[: max(len(parsed.data) - 1, 0)]
 
 
-MOST_PLACES = 40
+MAX_PLACES = 40
 # Lists that are no records of lines.
 NOT_RECORDS = {
     ("rest_application", "v5.2"): "one object",
@@ -163,8 +163,8 @@ def test_a_cut_text_gives_every_complete_record_before_the_cut(path: Path) -> No
     if not any(whole.values()):
         pytest.skip("no records")
     ends = [at + 1 for at, sign in enumerate(text) if sign == "\n"]
-    ends = ends[:: max(1, len(ends) // MOST_PLACES)]
-    spread = [len(text) * number // MOST_PLACES for number in range(MOST_PLACES + 1)]
+    ends = ends[:: max(1, len(ends) // MAX_PLACES)]
+    spread = [len(text) * number // MAX_PLACES for number in range(MAX_PLACES + 1)]
     before: dict[str, int] = {}
     for at in sorted({*ends, *(end - 1 for end in ends), *spread}):
         found = _lists(parse(text[:at]).data)
@@ -196,7 +196,7 @@ ANYTHING_GOES = {
     "web_xml": "the inside of an element",
     "zoo_cfg": "Java's properties: two words are a name and its value",
 }
-LONGEST_WITH_STRANGERS = 20000
+MAX_WITH_STRANGERS = 20000
 
 
 @pytest.mark.parametrize("path", sorted(TEXTS), ids=lambda path: f"{path.parent.name}/{path.stem}")
@@ -206,7 +206,7 @@ def test_a_line_that_nobody_knows_is_reported_wherever_it_stands(path: Path) -> 
         pytest.skip(ANYTHING_GOES.get(tool) or ANYTHING_GOES.get(f"{tool}/{path.stem}") or "not of a parser")
     parse = _main(tool)
     before = parse(text)
-    if before.state not in (OK, PARTIAL) or len(text) > LONGEST_WITH_STRANGERS or text.lstrip()[:1] in "{[":
+    if before.state not in (OK, PARTIAL) or len(text) > MAX_WITH_STRANGERS or text.lstrip()[:1] in "{[":
         pytest.skip("no lines of which some are understood, or too many of them")
     lines = text.split("\n")[:-1]
     for number, line in enumerate(lines, 1):

@@ -22,7 +22,7 @@ RECORDS = {
     "neutron_list": TOP,
     "rest_hosts": TOP,
 }
-MOST_CUTS = 400
+MAX_CUTS = 400
 LINKS3 = '[{"name":"a","status":[],"mtu":1},{"name":"b","status":[],"mtu":2},{"name":"c","status":[],"mtu":3}]'
 
 
@@ -132,7 +132,7 @@ def test_what_stands_before_a_cut(name: str, path: Path) -> None:
     shorter = -1
     pending = iter([*ends, (len(text) + 1, "")])
     end, closers = next(pending)
-    for at in range(0, len(text), 1 + len(text) // MOST_CUTS):
+    for at in range(0, len(text), 1 + len(text) // MAX_CUTS):
         while at >= end:
             before = _lists(parse(text[:end].rstrip(" \t\r\n,") + closers).data)
             end, closers = next(pending)

@@ -14,7 +14,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet
-from .flows import MOST_FLOWS, Replay, from_samples, sample_size
+from .flows import MAX_FLOWS, Replay, from_samples, sample_size
 
 _NAT_BLOCK_PORTS = 64  # SNAT leases its ports to the agents in blocks of this size
 _FLOWS_READ = 20_000  # by roles/overlay/files/sample_flows.py
@@ -65,7 +65,7 @@ def has_whole_sample(fleet: Fleet, host: Host) -> bool:
     sample = host.facts["flow_sample"]
     if not sample or not host.is_complete("flow_sample"):
         return False
-    is_full = len(sample["flows"]) in (sample_size(len(fleet.hosts)), MOST_FLOWS)
+    is_full = len(sample["flows"]) in (sample_size(len(fleet.hosts)), MAX_FLOWS)
     return not is_full and sample["installed"] <= _FLOWS_READ
 
 

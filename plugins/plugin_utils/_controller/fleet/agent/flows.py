@@ -36,9 +36,9 @@ _PROTOCOLS = {"tcp": TCP, "udp": UDP, "icmp": ICMP, "arp": ARP_REQUEST}
 _AGENTS_TO_OUTVOTE_US = 3
 _RECENT_S = 300
 _FLOWS_PER_RUN = 6000
-_LEAST_FLOWS = 10
-MOST_FLOWS = 200  # in the sample of one host
-_MOST_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
+_MIN_FLOWS = 10
+MAX_FLOWS = 200  # in the sample of one host
+_MAX_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
 
 
 class RevalidatedFlows(HostEntry, kw_only=True):
@@ -101,7 +101,7 @@ class Replay(NamedTuple):
 def sample_size(host_count: int | None) -> int:
     """Return how many flows each host samples if so many hosts share the run's budget. A slice does not know that number."""
     share = _FLOWS_PER_RUN // host_count if host_count else 0
-    return max(_LEAST_FLOWS, min(MOST_FLOWS, share))
+    return max(_MIN_FLOWS, min(MAX_FLOWS, share))
 
 
 @intermediate("replays")
@@ -209,7 +209,7 @@ def _disagreements(
     examples = [min(group, key=lambda replay: (not replay.flow.is_opening, replay.decision)) for _ends, group in sorted(by_ends.items())]
     entries = list(map(_entry, examples))
     ages_s = []
-    for entry, replay in zip(entries, examples[:_MOST_EXPLAINED], strict=False):
+    for entry, replay in zip(entries, examples[:_MAX_EXPLAINED], strict=False):
         # Most first disagreements are gone at the second look, and not worth an earlier topology.
         is_worth_it = replay.host.is_collected_again or replay.decision in outvoted
         if past and is_worth_it and (event := _missed_change(past, replay, entry.path.split())):

@@ -39,11 +39,11 @@ class _Observation(NamedTuple):
 
 
 _NOT_SHOWN = _Observation("not_shown", 0, 0)
-_LEAST_PACKETS = 10  # fewer may be keepalives, or may all have come just before a count
-_LEAST_DEMAND = 2  # packets without a result that are worth a watch
+_MIN_PACKETS = 10  # fewer may be keepalives, or may all have come just before a count
+_MIN_DEMAND = 2  # packets without a result that are worth a watch
 FLOW_LIFETIME_S = 60  # for packets from local ports, whether the flow is in use or not (FlowExpirationIndexer)
 WATCH_LIMIT_S = 130  # an agent reports its metrics once a minute, so this holds one whole interval
-_LEAST_EXPIRIES = 5
+_MIN_EXPIRIES = 5
 _SAMPLING_ERROR = 0.1  # of the misses: a datapath and its ports are not read at the same instant
 
 
@@ -112,7 +112,7 @@ def _has_result(host: Host, growth: Growth, metrics: Throughput | None) -> bool:
     pipeline = host.agent["pipeline"]
     if metrics is None or pipeline is None or 2 * metrics["seconds"] > WATCH_LIMIT_S:
         # No report will tell in time, but a guest's ARP requests are answered about twice a minute.
-        return (growth["sent_packets"] or 0) - (growth["hits"] or 0) >= _LEAST_DEMAND
+        return (growth["sent_packets"] or 0) - (growth["hits"] or 0) >= _MIN_DEMAND
     reported_s = growth["seconds"] - (pipeline["age_s"] or 0)  # how much of the watch the last report covers
     has_kept_up = reported_s > 0 and not _unfinished(metrics)
     return metrics["processed"] > 0 and (has_kept_up or reported_s >= metrics["seconds"])
@@ -121,12 +121,12 @@ def _has_result(host: Host, growth: Growth, metrics: Throughput | None) -> bool:
 def _unanswered_demand(host: Host, growth: Growth | None, metrics: Throughput | None) -> _Observation:
     """Classify an agent that shows no result, by how many packets it was given."""
     upcalls = _upcalls(growth) if growth and _shows_no_result(growth) else 0
-    if growth and upcalls >= _LEAST_PACKETS:
+    if growth and upcalls >= _MIN_PACKETS:
         return _Observation(_without_result(host, growth, metrics), upcalls, growth["seconds"])
     activity: Activity = "just_frozen" if host.is_collected_again else "no_result"
     if metrics and _unfinished(metrics):
         return _Observation(activity, _unfinished(metrics), metrics["seconds"])
-    if growth and upcalls >= _LEAST_DEMAND:
+    if growth and upcalls >= _MIN_DEMAND:
         return _Observation(activity, upcalls, growth["seconds"])
     if growth and upcalls and host.is_collected_again:  # the watch goes on, in case more follow
         return _Observation("no_result", upcalls, growth["seconds"])
@@ -137,12 +137,12 @@ def _unfinished(metrics: Throughput) -> int:
     """The packets that the agent received and neither finished nor gave up; 0 for as few as are on their way during any report."""
     received = metrics["received"] or 0
     unfinished = received - metrics["processed"] - (metrics["abandoned"] or 0)
-    return unfinished if unfinished > max(_LEAST_DEMAND, _SAMPLING_ERROR * received) else 0
+    return unfinished if unfinished > max(_MIN_DEMAND, _SAMPLING_ERROR * received) else 0
 
 
 def _counted(activity: Activity, packets: int, seconds: float) -> _Observation | None:
     """The observation, or None if it rests on too few packets."""
-    return _Observation(activity, packets, seconds) if packets >= _LEAST_PACKETS else None
+    return _Observation(activity, packets, seconds) if packets >= _MIN_PACKETS else None
 
 
 def current_metrics(host: Host) -> Throughput | None:
@@ -200,6 +200,6 @@ def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> A
     peers = host.tunnel_flows("to")
     kept_all_flows = all(peer["delta"] and peer["delta"]["intact"] for peer in peers)
     due_to_expire = sum(peer["flows"] for peer in peers) * min(1, growth["seconds"] / FLOW_LIFETIME_S)
-    if not kept_all_flows or due_to_expire < _LEAST_EXPIRIES:
+    if not kept_all_flows or due_to_expire < _MIN_EXPIRIES:
         return "just_frozen" if host.is_collected_again else "no_result"
     return "just_frozen" if metrics else "frozen"

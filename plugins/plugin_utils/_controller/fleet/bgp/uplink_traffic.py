@@ -49,9 +49,9 @@ class _Results(NamedTuple):
     failures: int
 
 
-_LEAST_LOST = 3  # connections
+_MIN_LOST = 3  # connections
 _LOSSY_RATIO = 0.25
-_LEAST_CONTROLS = 10  # a path that loses every second connection passes so many once in a thousand times
+_MIN_CONTROLS = 10  # a path that loses every second connection passes so many once in a thousand times
 # Healthy uplinks have some failures in every run, so chance must be far less likely than for a total loss.
 _PARTIAL_LOSS_SIGNIFICANCE = 0.001
 
@@ -157,7 +157,7 @@ def _loses_some(own: Sequence[Conversation], others: Sequence[Conversation]) -> 
     viable = [conversation for conversation in own if _service(conversation) in alive]
     results = _count_connections(viable)
     losers = {conversation.port_id for conversation in viable if conversation.failed}
-    is_lossy = len(losers) > 1 and results.failures >= max(_LEAST_LOST, _LOSSY_RATIO * sum(results))
+    is_lossy = len(losers) > 1 and results.failures >= max(_MIN_LOST, _LOSSY_RATIO * sum(results))
     return is_lossy and not _is_one_servers_fault(viable)
 
 
@@ -165,7 +165,7 @@ def _is_one_servers_fault(conversations: Sequence[Conversation]) -> bool:
     """Tell whether all failures are with one address, while enough connections with others succeed."""
     failing = {conversation.sent.destination for conversation in conversations if conversation.failed}
     controls = sum(conversation.completed for conversation in conversations if conversation.sent.destination not in failing)
-    return len(failing) == 1 and controls >= _LEAST_CONTROLS
+    return len(failing) == 1 and controls >= _MIN_CONTROLS
 
 
 def _lossy_servers(requests: Sequence[Conversation], others: Sequence[Conversation]) -> int:

@@ -79,7 +79,7 @@ _EVIDENCE = ("overlay.datapath",)
 # Entries to keep per host in addition to its sampled peers (pings.plan_probes), so that findings don't grow quadratically.
 _MAX_EXTRA_PEERS = 32
 _BUSY_PACKETS = 100  # with fewer, a few packets at the edges of the periods distort the share that arrived
-_LEAST_TUNNELS = 3  # of one host, which rarely all have a burst at the same moment
+_MIN_TUNNELS = 3  # of one host, which rarely all have a burst at the same moment
 _LOSSLESS_RATIO = 0.9
 _NO_GROWTH = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False, idle_before_s=None)
 
@@ -161,11 +161,11 @@ class _Ratios:
                 self._tunnels[end] += 1
 
     def has_lossy_host(self) -> bool:
-        return any(ratio < _LOSSLESS_RATIO and self._tunnels[end] >= _LEAST_TUNNELS for end, ratio in self._best.items())
+        return any(ratio < _LOSSLESS_RATIO and self._tunnels[end] >= _MIN_TUNNELS for end, ratio in self._best.items())
 
     def best(self, entry: TunnelTraffic) -> float | None:
         ends = (("from", entry.host), ("to", entry.peer))
-        return min((self._best[end] for end in ends if self._tunnels[end] >= _LEAST_TUNNELS), default=None)
+        return min((self._best[end] for end in ends if self._tunnels[end] >= _MIN_TUNNELS), default=None)
 
 
 class TunnelCounts(NamedTuple):

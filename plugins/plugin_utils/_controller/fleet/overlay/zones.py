@@ -56,7 +56,7 @@ _OVERLAY_TYPES = ("gre", "vxlan")  # the zone types that carry tunnels between a
 _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _SHOWN_HOSTS = 3
 _NEW_ZONE = "overlay"
-_MOST_NEW_MEMBERS = 30  # more do not make a line that can be pasted
+_MAX_NEW_MEMBERS = 30  # more do not make a line that can be pasted
 
 
 @fleet_fact("overlay")
@@ -75,7 +75,7 @@ def _create_command(fleet: Fleet) -> str | None:
     """Write the command that creates a zone with every live agent in NSDB, whether or not it is in the run."""
     addresses = {agent.id: _underlay_address(fleet, agent) for agent in fleet.topology.hosts.values() if agent.alive}
     is_name_taken = any(zone.name == _NEW_ZONE for zone in fleet.topology.zones.values())
-    if is_name_taken or not 0 < len(addresses) <= _MOST_NEW_MEMBERS or None in addresses.values():
+    if is_name_taken or not 0 < len(addresses) <= _MAX_NEW_MEMBERS or None in addresses.values():
         return None
     zone = ("tunnel-zone", "name", _NEW_ZONE)
     additions = [(*zone, "add", "member", "host", host_id, "address", address) for host_id, address in sorted(addresses.items())]

@@ -52,7 +52,7 @@ _MANY = 4  # the rules of one default security group
 _ROUTER_PORTS = (kinds.GATEWAY, kinds.INTERFACE)
 # A VM that runs on the port is hurt by any other difference, whatever the rules say.
 _FILTER_FIELDS = ("security_groups", "port_security", "address_pairs")
-_MOST_NAMED_VMS = 5
+_MAX_NAMED_VMS = 5
 
 
 @fleet_fact("neutron_differences")
@@ -172,7 +172,7 @@ class _Comparison:
             entry.objects = [drift.either.id for drift in together]
             entry.vm_ports = vms or assumed
             entry.in_use = bool(entry.vm_ports)
-            entry.vms = names.listing((names.port(self._topology, vm).name for vm in vms), _MOST_NAMED_VMS)
+            entry.vms = names.listing((names.port(self._topology, vm).name for vm in vms), _MAX_NAMED_VMS)
             yield entry
 
     def _affects_any_vm(self, drift: Drift) -> bool:

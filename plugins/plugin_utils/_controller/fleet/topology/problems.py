@@ -60,7 +60,7 @@ class BrokenNode(Struct, kw_only=True):
 Verifier = Callable[[Topology], list[TopologyProblem]]
 
 _RULES = "topology.rules"
-_MOST_NAMED_VMS = 5
+_MAX_NAMED_VMS = 5
 _RECENT_S = 3600
 
 
@@ -154,7 +154,7 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
         function="" if problem.kind is audit.Kind.TOO_OPEN else problem.function,
         fix=f"{problem.fix} To trace an example, run `{problem.example}`.".lstrip() if problem.example else problem.fix,
         vm_ports=vms,
-        vms=names.listing((names.port(topology, vm).name for vm in vms), _MOST_NAMED_VMS),
+        vms=names.listing((names.port(topology, vm).name for vm in vms), _MAX_NAMED_VMS),
         nodes=" ".join(filter(None, problem.nodes)),
         changed=changes.last_change(topology, problem.nodes, f"{problem.text} {problem.fix}"),
     )

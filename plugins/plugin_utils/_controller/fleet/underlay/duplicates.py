@@ -46,7 +46,7 @@ class _Claim(NamedTuple):
 
 # Uptime and clock are not sampled at the same instant, so allow this much drift.
 _SAME_BOOT_S = 30
-_MOST_NAMESAKES = 20
+_MAX_NAMESAKES = 20
 # RFC 5798: the routers of a group have one hardware address.
 _VIRTUAL_ROUTER = "00:00:5e:00:01:"
 
@@ -222,7 +222,7 @@ def _shared_identities(claims: list[_Claim], machines: Mapping[str, str]) -> Ite
     for name, what, value in claims:
         holders.setdefault((what, value), []).append(name)
     for name, what, value in claims:
-        others = _on_other_machines(name, holders[what, value][:_MOST_NAMESAKES], machines)
+        others = _on_other_machines(name, holders[what, value][:_MAX_NAMESAKES], machines)
         if others:
             yield Identity(host=name, what=what, value=value, others=others)
 

@@ -19,8 +19,8 @@ from .required_traffic import RequiredTraffic, networks_of
 from .routing import egress
 
 _PLACEHOLDER = "ADDRESSES"
-_MOST_ADDRESSES = 12  # more are merged into networks
-_MOST_NETWORKS = 100  # more do not make a line that can be pasted
+_MAX_ADDRESSES = 12  # more are merged into networks
+_MAX_NETWORKS = 100  # more do not make a line that can be pasted
 # "CHAIN" or "TABLE CHAIN" of iptables, "FAMILY TABLE CHAIN" of nftables. The names come from a host and go into a shell.
 _CHAIN = re.compile(r"\w[\w.-]*(?: \w[\w.-]*){0,2}", re.ASCII)
 _FIREWALLD_TABLE = "inet firewalld "
@@ -116,7 +116,7 @@ def _write_fix(service: RequiredTraffic, by_place: dict[_Place, list[str]]) -> F
     packet = service.packet
     gap = service.peers.gap
     sources = {place: _shortened(addresses) for place, addresses in by_place.items()}
-    is_too_long = sum(map(len, sources.values())) > _MOST_NETWORKS
+    is_too_long = sum(map(len, sources.values())) > _MAX_NETWORKS
     if is_too_long:
         gap = f"its {len(service.peers.addresses)} peers are too many to list"
     needs_sources = not packet.outgoing and packet.link != metadata.INTERFACE
@@ -127,7 +127,7 @@ def _write_fix(service: RequiredTraffic, by_place: dict[_Place, list[str]]) -> F
 
 
 def _shortened(addresses: Sequence[str]) -> Sequence[str]:
-    return addresses if len(addresses) <= _MOST_ADDRESSES else ip.merged(tuple(addresses))
+    return addresses if len(addresses) <= _MAX_ADDRESSES else ip.merged(tuple(addresses))
 
 
 def _iptables_command(place: _Place, packet: FirstPacket, sources: Sequence[str]) -> str:

@@ -35,8 +35,8 @@ _PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPRO
 _INCOMING_HOOKS = ("ingress", "prerouting", "input", "forward")
 _OUTGOING_HOOKS = ("output", "postrouting")
 _HOOKS_OF_A_FIREWALL = ("ingress", "prerouting", "input", "forward", "output")  # a host without a chain on any of them has none
-_MOST_JUMPS = 32  # the kernel refuses loops, evidence may not
-_MOST_MARKS = 16
+_MAX_JUMPS = 32  # the kernel refuses loops, evidence may not
+_MAX_MARKS = 16
 
 
 class FilterResult(NamedTuple):
@@ -275,7 +275,7 @@ class _Traversal:
             if not _applies_to(chain, packet):
                 decisions.append(_ChainResult("accept", "", None, packet))
                 continue
-            branches = self._run_chain(chain["name"], packet, _MOST_JUMPS)
+            branches = self._run_chain(chain["name"], packet, _MAX_JUMPS)
             decisions += branches.decisions
             decisions += [_ChainResult(policy_outcome, policy_text, chain["packets"], rest, chain["name"]) for rest in branches.returned]
         return decisions
@@ -304,7 +304,7 @@ class _Traversal:
             if matches is not False:
                 self._apply_target(rule, packet, branches, jumps_left)
         # Each undecidable MARK rule can double the number of branches.
-        if len(branches.continuing) > _MOST_MARKS:
+        if len(branches.continuing) > _MAX_MARKS:
             branches.continuing = {packet._replace(mark=None) for packet in branches.continuing}
 
     def _apply_target(self, rule: Rule, packet: FirstPacket, branches: _Branches, jumps_left: int) -> None:

@@ -179,7 +179,7 @@ def _share_traffic(route: Route, other: Route) -> bool:
     return route["multipath"] and other["multipath"] and route["metric"] == other["metric"]
 
 
-_MOST_ROUTES = 200  # a host that speaks BGP may have a full table
+_MAX_ROUTES = 200  # a host that speaks BGP may have a full table
 
 
 class UsualRoutes:
@@ -191,7 +191,7 @@ class UsualRoutes:
     @cached_property
     def _most_common_first(self) -> list[tuple[str, str]]:
         counts = Counter((route["destination"], route["gateway"]) for host in self._hosts for route in host.routes if route["gateway"])
-        return [route for route, _count in counts.most_common(_MOST_ROUTES)]
+        return [route for route, _count in counts.most_common(_MAX_ROUTES)]
 
     def towards(self, host: Host, address: str = "") -> tuple[str | None, str | None]:
         """The fleet's most common (destination, gateway) that would take the host to an address; (None, None) if it is on link.

@@ -32,7 +32,7 @@ class ServerPath(PairEntry, kw_only=True):
 
 CLIENTS_PER_SERVER = 8
 _SERVERS_PER_CLIENT = 12
-_SMALLEST_MTU = 576
+_MIN_MTU = 576
 _USUAL_MTU = 1500
 _COMMAND_ID = "underlay.ping_servers"
 
@@ -91,7 +91,7 @@ def _payload_bytes(fleet: Fleet, client: str, addresses: list[str]) -> int:
     for name in (client, *map(fleet.named, addresses)):
         if name in fleet.by_name:
             mtus += _mtus(fleet.by_name[name])
-    return max(_SMALLEST_MTU, min(mtus)) - PING_HEADERS
+    return max(_MIN_MTU, min(mtus)) - PING_HEADERS
 
 
 def _mtus(host: Host) -> Iterator[int]:

@@ -3,7 +3,7 @@
 
 const FIRST_ROWS = 12;
 const FURTHER_ROWS = 200;
-const MOST_UNFOLDED = 3;
+const MAX_UNFOLDED = 3;
 const view = document.getElementById("view");
 const finder = document.getElementById("find");
 const texts = JSON.parse(document.getElementById("texts").textContent);
@@ -111,7 +111,7 @@ function connectionList(connections, far, home) {
     groups.get(key).push(connection);
   }
   const rowOf = (connection) => connectionRow(connection, home);
-  const groupRow = (group) => element("li", {}, list(group, rowOf, group.length > MOST_UNFOLDED ? 1 : MOST_UNFOLDED, "alike"));
+  const groupRow = (group) => element("li", {}, list(group, rowOf, group.length > MAX_UNFOLDED ? 1 : MAX_UNFOLDED, "alike"));
   return list([...groups.values()], groupRow, FIRST_ROWS, "unlike");
 }
 

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from ...diagnosis.entries import FindingKey
 from ...model import SAMPLE_ADDRESSES, SAMPLE_HOSTS, Finding
 
-_MOST_PASSES = 2
-_MOST_HOSTS = 50
+_MAX_PASSES = 2
+_MAX_HOSTS = 50
 
 
 @dataclass
@@ -25,7 +25,7 @@ class Resampling:
         """Return the hosts that the next pass must ask, each with the addresses of the flows to sample first."""
         addresses: dict[str, list[str]] = {}
         for finding in self.open.values():
-            if self.passes < _MOST_PASSES and len(addresses) < _MOST_HOSTS:
+            if self.passes < _MAX_PASSES and len(addresses) < _MAX_HOSTS:
                 for host in set(finding.values[SAMPLE_HOSTS]).intersection(available):
                     addresses.setdefault(host, []).extend(finding.values[SAMPLE_ADDRESSES])
         return addresses

@@ -51,7 +51,7 @@ from .unconfirmed import (
     worst,
 )
 
-MOST_HOSTS = 100  # in one look
+MAX_HOSTS = 100  # in one look
 
 
 class RoundPlan(NamedTuple):
@@ -299,7 +299,7 @@ class Confirmation:
         return sorted({*ports, *(self.host_ids[host] for host in hosts)})
 
     def _choose_for_next_round(self, available: set[str]) -> tuple[list[UnconfirmedProblem], set[str]]:
-        """The suspicions that the next look will check, worst first, and the hosts to ask for them (at most MOST_HOSTS).
+        """The suspicions that the next look will check, worst first, and the hosts to ask for them (at most MAX_HOSTS).
 
         A suspicion is skipped if one of its hosts is not available, or if an earlier look could not read its evidence ("unread").
         """
@@ -307,7 +307,7 @@ class Confirmation:
         hosts: set[str] = set()
         for problem in sorted(self.open.values(), key=lambda problem: worst(problem.findings)):
             can_be_read = problem.obstacle != "unread" and problem.hosts <= available
-            if can_be_read and len(hosts | problem.hosts) <= MOST_HOSTS:
+            if can_be_read and len(hosts | problem.hosts) <= MAX_HOSTS:
                 chosen.append(problem)
                 hosts |= problem.hosts
         return chosen, hosts

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any
 
-from ...fleet.agent.flows import MOST_FLOWS, sample_size
+from ...fleet.agent.flows import MAX_FLOWS, sample_size
 from ...model import SERVERS
 from ...network.ip import is_ipv4_address
 from ...record.record import RecordError
@@ -97,7 +97,7 @@ def first_round(run: RunState, hosts: Sequence[str], addresses: Mapping[str, lis
     def params(host: str) -> dict[str, Any]:
         if host not in addresses:
             return {"sample_size": share}
-        return {"sample_size": MOST_FLOWS, "sample_addresses": sorted(filter(is_ipv4_address, set(addresses[host])))}
+        return {"sample_size": MAX_FLOWS, "sample_addresses": sorted(filter(is_ipv4_address, set(addresses[host])))}
 
     return {host: Round(1, params(host), replaces_earlier=replaces_earlier) for host in hosts}
 

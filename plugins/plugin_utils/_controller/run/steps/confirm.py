@@ -24,7 +24,7 @@ from ..state import RunState
 from .collect import first_round, known_params, snapshot_jobs
 
 # A real agent took up to 2.2 s to activate a port. Two looks within that time would confirm that it is inactive.
-_LEAST_APART_S = 3
+_MIN_APART_S = 3
 
 
 def start_verifying_intents(run: RunState) -> None:
@@ -92,8 +92,8 @@ def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
         return
     if plan.waits_for_flow_expiry:
         began_s = (run.record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime
-        seconds = round(began_s + FLOW_LIFETIME_S + _LEAST_APART_S - time.time())
+        seconds = round(began_s + FLOW_LIFETIME_S + _MIN_APART_S - time.time())
         if seconds > 0:
             run.note(t("progress.waiting_for_flow_expiry", seconds=seconds))
             time.sleep(seconds)
-    time.sleep(max(0, collected_at + _LEAST_APART_S - time.monotonic()))
+    time.sleep(max(0, collected_at + _MIN_APART_S - time.monotonic()))

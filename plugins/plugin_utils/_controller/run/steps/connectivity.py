@@ -36,11 +36,11 @@ _TRY_THE_CONTROLLER = (os.EX_UNAVAILABLE, os.EX_NOPERM)
 _EXPIRY_MARGIN_S = 15
 # A command on an agent's host takes at most this many times its patience, which is how long it waits for one thing.
 _WAITS_PER_COMMAND = 7
-_SHORTEST_PATIENCE_S = 10
+_MIN_PATIENCE_S = 10
 _SECONDS_PER_PEER = 1
 _API_SECONDS_PER_HOST = 2
 # A host can send to no more peers in a second. The others watch it from their end.
-_MOST_WATCHED = 100
+_MAX_WATCHED = 100
 
 
 def begin_test(run: RunState) -> Iterator[Step]:
@@ -144,7 +144,7 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
     peers = choose_peers(working, run.record.hosts_in("gateway"))
     for host, others in peers.items():
         test.params[host]["test_peers"] = [plan.agents[name].addresses for name in (host, *others)]
-        test.params[host]["test_watched"] = [plan.agents[name].address("a") for name in others[:_MOST_WATCHED]]
+        test.params[host]["test_watched"] = [plan.agents[name].address("a") for name in others[:_MAX_WATCHED]]
     _tell(run, t("connectivity.sending", n=sum(map(len, peers.values())) // 2))
     yield Step("Send the probes", _agent_jobs(run, test, PROBE, peers))
 
@@ -165,7 +165,7 @@ def _run_on_api_host(run: RunState, plan: Plan, title: str, command_id: str, par
 
 
 def _patience_s(run: RunState) -> int:
-    return max(_SHORTEST_PATIENCE_S, math.ceil(run.options.host_deadline / 3))
+    return max(_MIN_PATIENCE_S, math.ceil(run.options.host_deadline / 3))
 
 
 def _api_timeout_s(run: RunState, plan: Plan) -> int:

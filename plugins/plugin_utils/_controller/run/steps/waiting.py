@@ -27,7 +27,7 @@ from .records import now
 
 # Each attempt nests Ansible's includes one level deeper.
 ATTEMPTS = 60
-_SHORTEST_PAUSE_S = 2
+_MIN_PAUSE_S = 2
 # ZooKeeper or the API should spend at most a tenth of the time on our readings.
 _PAUSE_TO_SNAPSHOT_RATIO = 9
 
@@ -158,7 +158,7 @@ def pause_s(left_s: float, attempt: int, snapshot_s: float) -> float:
     reading_s  how long it will take to read the topology; 0 if the attempt does not
     """
     attempts_left = max(1, ATTEMPTS - attempt)
-    return min(left_s, max(_SHORTEST_PAUSE_S, left_s / attempts_left, snapshot_s * _PAUSE_TO_SNAPSHOT_RATIO))
+    return min(left_s, max(_MIN_PAUSE_S, left_s / attempts_left, snapshot_s * _PAUSE_TO_SNAPSHOT_RATIO))
 
 
 def reason(diagnosis: Diagnosis) -> str:

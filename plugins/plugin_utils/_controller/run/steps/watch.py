@@ -13,7 +13,7 @@ from ..state import Invocation, RunState
 from .collect import responsive_hosts
 
 _DEFAULT_S = 600
-_SHORTEST_TURN_S = 30
+_MIN_TURN_S = 30
 
 
 def watch(run: RunState) -> Iterator[Step]:
@@ -37,7 +37,7 @@ def seconds_per_host(invocation: Invocation) -> int:
         return 0
     hosts = len(invocation.hosts)
     turns = invocation.turns(hosts)
-    if turns > 1 and total_s < turns * _SHORTEST_TURN_S:
+    if turns > 1 and total_s < turns * _MIN_TURN_S:
         advice = "raise --forks or midonet_minutes, or use --limit"
         raise UserError(f"{total_s} s is too short to watch {hosts} hosts in {turns} turns: {advice}")
     return total_s // turns

@@ -22,7 +22,7 @@ from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import Cause
 
 Kind = Literal["lost", "opened", "gained", "unknown"]
-_MOST_CLASSES = 20  # of senders, that are searched for blocks
+_MAX_CLASSES = 20  # of senders, that are searched for blocks
 
 
 class NamedEndpoint(NamedTuple):
@@ -163,7 +163,7 @@ class Describer:
 
     def _blocks(self, classes: dict[Connections, list[NamedEndpoint]]) -> list[Block]:
         sources_of: dict[NamedEndpoint, list[NamedEndpoint]] = defaultdict(list)
-        for connections in sorted(classes, key=lambda connections: -len(classes[connections]))[:_MOST_CLASSES]:
+        for connections in sorted(classes, key=lambda connections: -len(classes[connections]))[:_MAX_CLASSES]:
             for destination in self._destinations(connections):
                 sources_of[destination] += classes[connections]
         grouped = group_by(sources_of, lambda destination: (tuple(sources_of[destination]), destination.services))

@@ -18,9 +18,9 @@ from ..traceroute import Question, Reachability, Undecided, round_trips
 from .edits import Edit
 
 # Each version is built anew, in about a second for 100,000 nodes.
-_MOST_NODES_BUILT = 6_000_000
-_MOST_TRIED = 24  # transactions, for one connection
-_MOST_NAMED = 3
+_MAX_NODES_BUILT = 6_000_000
+_MAX_TRIED = 24  # transactions, for one connection
+_MAX_NAMED = 3
 
 
 class OutOfReach(ValueError):
@@ -84,12 +84,12 @@ class Past:
         if question and len(candidates) != 1:
             turning = self._last_turning(candidates, question) if candidates else self._any_turning(question)
             candidates = turning or candidates
-        events = list(map(self._narrator.event, candidates[-_MOST_NAMED:]))
+        events = list(map(self._narrator.event, candidates[-_MAX_NAMED:]))
         return [event._replace(text=t("past.perhaps", change=event.text, n=len(candidates))) for event in events] if events[1:] else events
 
     def last_ending(self, holds: Callable[[Topology], bool], uuids: Sequence[str]) -> Event | None:
         """The last change to these objects before which something held, and after which it did not."""
-        for transaction in reversed(self._writing(*uuids)[-_MOST_TRIED:]):
+        for transaction in reversed(self._writing(*uuids)[-_MAX_TRIED:]):
             if self._may_build() and holds(self._before(transaction.zxid)):
                 return None if holds(self._before(transaction.zxid + 1)) else self._narrator.event(transaction)
         return None
@@ -114,7 +114,7 @@ class Past:
     def _last_turning(self, candidates: Sequence[Transaction], question: Question) -> list[Transaction]:
         """The last candidate that changed the answer. Failing that, because of another obstacle, the last that changed the path."""
         detours = []
-        for transaction in reversed(candidates[-_MOST_TRIED:]):
+        for transaction in reversed(candidates[-_MAX_TRIED:]):
             if not self._may_build():
                 return []
             before, after = self._before(transaction.zxid), self._before(transaction.zxid + 1)
@@ -134,7 +134,7 @@ class Past:
 
     def _may_build(self) -> bool:
         snapshot_info = self.now.origin.reading
-        return snapshot_info is not None and self._before.cache_info().misses * snapshot_info.nodes < _MOST_NODES_BUILT
+        return snapshot_info is not None and self._before.cache_info().misses * snapshot_info.nodes < _MAX_NODES_BUILT
 
 
 def _answer(topology: Topology, question: Question) -> set[object]:

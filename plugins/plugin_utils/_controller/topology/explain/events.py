@@ -40,7 +40,7 @@ _LABELS = ("name", "floating_ip_address", "subnet", "dst_subnet", "cidr", "addre
 _BACK_REFERENCE = re.compile(r"\w+_ids|subnets|ruleList")
 _MARK = re.compile(rf"{UUID.pattern}|\b\d[\d.]*\d\b")
 _UNSHOWN = ("at", "id", "tenant_id", "tunnel_key", "version", "security_group_id")
-_LONGEST_VALUE = 240
+_MAX_VALUE_LENGTH = 240
 _TOGETHER_MS = 30_000  # agents that are cut off at once expire within their session timeout
 
 
@@ -233,7 +233,7 @@ class Narrator(NamedTuple):
         fields = [name for name in fields if not _BACK_REFERENCE.fullmatch(name)] or fields
         sides = ((write.old or {}, write.new or {}), (write.new or {}, write.old or {}))
         values = ({name: _without(own.get(name), other.get(name)) for name in fields} for own, other in sides)
-        return [textwrap.shorten(self._words(value), _LONGEST_VALUE, placeholder=" …") for value in values]
+        return [textwrap.shorten(self._words(value), _MAX_VALUE_LENGTH, placeholder=" …") for value in values]
 
     def _rule(self, node: Node | None) -> str:
         rule = self.history.rule_of(node) if node else None

@@ -41,7 +41,7 @@ _CHAINS = {
     "OS_POST_ROUTING": "the outbound chain",
 }
 _SHORT_ID = 8
-_LONGEST_NAME = 64
+_MAX_NAME_LENGTH = 64
 # Backticks mark the commands in our texts.
 _ESCAPES = {'"': '\\"', "\\": "\\\\", "`": "\\x60"}
 
@@ -106,7 +106,7 @@ def spellings(topology: Topology, port_id: str) -> list[str]:
 
 def quoted(*parts: str) -> str:
     """A tenant's free text as one short line in quotes, which it cannot close. Several parts are joined by slashes."""
-    shown = "/".join(part if len(part) <= _LONGEST_NAME else part[: _LONGEST_NAME - 1] + "…" for part in parts)
+    shown = "/".join(part if len(part) <= _MAX_NAME_LENGTH else part[: _MAX_NAME_LENGTH - 1] + "…" for part in parts)
     escaped = (_ESCAPES.get(char, char) if char.isprintable() else ascii(char)[1:-1] for char in shown)
     return '"' + "".join(escaped) + '"'
 

@@ -31,7 +31,7 @@ from .allowed_traffic import Direction, Grants
 from .neutron_intents import within_any
 from .violations import Disagreement, Violation, not_simulated
 
-_MOST_SERVICES = 4
+_MAX_SERVICES = 4
 
 
 class _Part(NamedTuple):
@@ -124,7 +124,7 @@ class Filters:
         if deciding_rule(self._topology, part.port, packet, is_inbound=part.direction == "egress") is not part.rule:
             raise Disagreement(question)
         services = self._wording.services(space.server.given(space.client.given(part.connections, client), server))
-        return _Witness(packet, remote, f"{names.listing(services, _MOST_SERVICES)} {way} {remote}", trace_command(question))
+        return _Witness(packet, remote, f"{names.listing(services, _MAX_SERVICES)} {way} {remote}", trace_command(question))
 
     def _sender(self, receiver: Port, client: str) -> Endpoint:
         guest = self._by_project_and_address.get((receiver.project, client))

@@ -26,7 +26,7 @@ from .outages import as_if_up, outages
 from .receivers import THE_OUTSIDE, each_address, receiver_kind, receiver_name
 from .symbolic_cloud import SymbolicCloud
 
-_MOST_PAIRS_PER_ENDPOINT = 16  # a fan-out with more is crowded
+_MAX_PAIRS_PER_ENDPOINT = 16  # a fan-out with more is crowded
 
 
 class _VmBranch(NamedTuple):
@@ -269,7 +269,7 @@ def _crowded_fan_outs(branches: Mapping[str, list[Branch]]) -> dict[FanOut, list
 
 
 def _is_crowded(senders: int, receivers: int) -> bool:
-    return senders * receivers > _MOST_PAIRS_PER_ENDPOINT * (senders + receivers)
+    return senders * receivers > _MAX_PAIRS_PER_ENDPOINT * (senders + receivers)
 
 
 def _without_outside(sets: Mapping[str, Connections]) -> dict[str, Connections]:

@@ -15,7 +15,7 @@ from ..symbolic.set_formatter import Addresses, Wording
 
 ReceiverKind = Literal["vm", "router", "service", "outside"]
 THE_OUTSIDE = "the outside"
-_LONGEST_RUN = 8  # more consecutive addresses on one port are a network behind it
+_MAX_RUN_LENGTH = 8  # more consecutive addresses on one port are a network behind it
 
 
 def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
@@ -43,7 +43,7 @@ def each_address(wording: Wording, variable: AddressVariable, ranges: Sequence[r
     """The addresses of one receiver one by one, and then the networks that it routes."""
     networks = []
     for values in ranges:
-        if values.stop - values.start > _LONGEST_RUN:
+        if values.stop - values.start > _MAX_RUN_LENGTH:
             networks.append(values)
         else:
             yield from (Addresses((variable.text(number),)) for number in values)

@@ -9,12 +9,12 @@ from typing import Annotated
 
 from .fields import ADMIN_STATE, Keys, lower, named
 
-_LONGEST_MESSAGE = 500  # characters; a VPN's is the whole output of `ipsec whack --status`
+_MAX_MESSAGE_LENGTH = 500  # characters; a VPN's is the whole output of `ipsec whack --status`
 _NO_LIMIT = 2**63 - 1
 
 
 def _shortened(message: str) -> str | None:
-    return message[:_LONGEST_MESSAGE] or None
+    return message[:_MAX_MESSAGE_LENGTH] or None
 
 
 def _limit(packets: int) -> int | None:

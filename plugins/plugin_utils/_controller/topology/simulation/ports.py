@@ -15,7 +15,7 @@ from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, StepKind
 from .packet_context import Stop, Walk
 
-MOST_DEVICES = 12  # Simulator.MaxDevicesTraversed. A packet can enter the twelfth device, but not leave it (Port).
+MAX_DEVICES = 12  # Simulator.MaxDevicesTraversed. A packet can enter the twelfth device, but not leave it (Port).
 
 
 def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
@@ -81,7 +81,7 @@ def _arrive(walk: Walk, port: Port, kind: StepKind) -> None:
     walk.passing = port.id
     walk.passed.add(port.id)
     walk.note(kind)
-    if walk.devices_entered >= MOST_DEVICES:
+    if walk.devices_entered >= MAX_DEVICES:
         walk.drop(DropReason.TOO_MANY_DEVICES)
     require_modelled(port)
 

@@ -13,7 +13,7 @@ from .chains import run_filters
 from .outcome import Disposition, DropReason, Ending, Outcome, State
 from .packet_context import Choices, GeneratedPacket, Walk, World
 
-MOST_OUTCOMES = 64
+MAX_OUTCOMES = 64
 # After these drops the agent discards the NAT bindings that the packet made, so an ICMP error cannot return through them
 # (ErrorDrop in PacketWorkflow; case healthy/50).
 _FORGETTING = (
@@ -31,17 +31,17 @@ def simulate(topology: Topology, port_id: str, packet: Packet, state: State | No
     state  from the outcome of an earlier packet, such as the request that this one replies to
     world  what is known beyond the API
 
-    If there are more than MOST_OUTCOMES, the rest stand as one that is not simulated.
+    If there are more than MAX_OUTCOMES, the rest stand as one that is not simulated.
     """
     state = state or State()
     outcomes: list[Outcome] = []
     pending: deque[list[int]] = deque([[]])
-    while pending and len(outcomes) < MOST_OUTCOMES:
+    while pending and len(outcomes) < MAX_OUTCOMES:
         walk = Walk(topology, world or World(), Choices(pending.popleft()), state, packet)
         outcomes.append(_simulate_from_host(walk, port_id))
         pending += walk.choices.alternatives()
     if pending:
-        rest = Ending(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MOST_OUTCOMES} possible outcomes")
+        rest = Ending(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
         outcomes.append(Outcome((), (rest,), None, (), state))
     return outcomes
 

@@ -28,7 +28,7 @@ T = TypeVar("T")
 COMMAND = "topology.neutron"
 COPY_COMMAND = "topology.neutron_copy"
 
-_LONGEST_ERROR = 400  # characters, for the reasons of the controller and of a host
+_MAX_ERROR_LENGTH = 400  # characters, for the reasons of the controller and of a host
 _COPY_PATH = "/neutron/"
 # What neutron_lists.py and its callers report when the login has worked and Neutron has not.
 _OUTAGE = re.compile(r"Neutron (does not answer|did not answer|answered HTTP 5)|Neutron's objects got no answer")
@@ -105,7 +105,7 @@ def error_of(output: Output) -> str:
         return "Neutron did not answer in time"
     # Warnings of openstacksdk come before the program's own line.
     lines = (output.reason if output.state == "not_run" else output.stderr or "").strip().splitlines()
-    return lines[-1][:_LONGEST_ERROR] if lines else ""
+    return lines[-1][:_MAX_ERROR_LENGTH] if lines else ""
 
 
 def _changing(texts: Mapping[str, str], topology: Topology) -> list[str]:

@@ -13,7 +13,7 @@ from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import IPV6, REMOTE_MAC
 from ..running_vms import Guest
 from ..model import Bridge, Port, Router, Topology
-from ..simulation.ports import MOST_DEVICES
+from ..simulation.ports import MAX_DEVICES
 from ..simulation.router import is_plugged
 from . import hosts
 from .chains import Filter
@@ -27,7 +27,7 @@ from .sets import AddressVariable, Connections
 from .space import Space
 from .summaries import Summary, as_reply_to, summarise
 
-_SHORTEST_PUBLIC_PREFIX = 16  # a wider route into the cloud takes a part of the internet with it
+_MIN_PUBLIC_PREFIX = 16  # a wider route into the cloud takes a part of the internet with it
 _NEVER_OUTSIDE = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3")
 
 
@@ -121,7 +121,7 @@ def _addresses_behind(edge: Router, translated: set[str]) -> Iterator[str | None
     yield from links.values()
     for route in edge.routes.known:
         prefix = route.destination
-        may_be_public = route.port_id in links and is_ipv4(prefix) and parse_network(prefix).prefixlen >= _SHORTEST_PUBLIC_PREFIX
+        may_be_public = route.port_id in links and is_ipv4(prefix) and parse_network(prefix).prefixlen >= _MIN_PUBLIC_PREFIX
         if prefix.removesuffix("/32") in translated or (may_be_public and any(contains(prefix, address) for address in translated)):
             yield prefix
 
@@ -177,7 +177,7 @@ class _Requests(RequestLeg):
             # A bridge sends nothing back through the port that it came by, which a summary does not know.
             flow = flow.without(state.destination_mac.forwarded_to(self.topology.port(state.in_port)))
         summary = self._summary(device, self._state_of_any_client(device, flow))
-        if state.devices_entered + summary.depth >= MOST_DEVICES:
+        if state.devices_entered + summary.depth >= MAX_DEVICES:
             return flow
         seen_as = state.source if isinstance(state.source, str) else None
         unsettled = flow.only(_after_snat(state, summary.unsettled).united.of(seen_as))

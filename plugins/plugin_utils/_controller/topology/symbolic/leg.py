@@ -11,7 +11,7 @@ from typing import TypeVar
 from ...network.ip import MalformedAddress
 from ..model import Bridge, NotSimulated, Port, Router
 from ..simulation.bridge import accepted_destinations
-from ..simulation.ports import MOST_DEVICES, listed_device, require_modelled, why_not_simulated
+from ..simulation.ports import MAX_DEVICES, listed_device, require_modelled, why_not_simulated
 from .chains import Filter
 from .context import Context
 from .expressions import Address
@@ -128,7 +128,7 @@ class Leg(ABC):
 
 
 def _can_pass(port: Port, flow: Flow) -> bool:
-    if flow.state.devices_entered >= MOST_DEVICES:
+    if flow.state.devices_entered >= MAX_DEVICES:
         return False
     require_modelled(port)
     return port.admin_up is not False

@@ -21,14 +21,14 @@ from ..simulation.value_sets import Prefix
 from .sets import AddressVariable, Connections, NameVariable, Variable, unite
 
 FRAGMENTS: Sequence[Literal["first", "later"] | None] = (None, "first", "later")  # by the value of Space.fragment
-_MOST_CHOICES = 8  # on one round trip
+_MAX_CHOICES = 8  # on one round trip
 _CHOICE_BITS = 10
 # The capacity is only reserved. A node takes about 25 bytes once it is used.
 _NODES_FOR_ANY_CLOUD = 1 << 24
 _NODES_PER_PORT = 2000
 _CACHE_ENTRIES_PER_PORT = 64
-_LEAST_CACHE_ENTRIES = 1 << 16
-_LEAST_GARBAGE = 1_500_000  # nodes
+_MIN_CACHE_ENTRIES = 1 << 16
+_MIN_GARBAGE = 1_500_000  # nodes
 _FAMILIAR_PORTS = (443, 80, 22, 53)
 _EPHEMERAL_PORTS = (range(49152, 65536), range(32768, 49152), range(1024, 32768))
 
@@ -58,7 +58,7 @@ def header_space(*topologies: Topology) -> Iterator[Space]:
     ports = sum(len(topology.ports) for topology in topologies)
     routers = sum(len(topology.routers) for topology in topologies)
     capacity = _NODES_FOR_ANY_CLOUD + _NODES_PER_PORT * ports
-    cache_entries = max(_LEAST_CACHE_ENTRIES, _CACHE_ENTRIES_PER_PORT * ports)
+    cache_entries = max(_MIN_CACHE_ENTRIES, _CACHE_ENTRIES_PER_PORT * ports)
     try:
         yield Space(BCDDManager(capacity, cache_entries, 1), receivers=ports + routers + 1)
     except DDMemoryError:
@@ -102,7 +102,7 @@ class Space:
         self.snat_port = Variable(manager, manager.add_vars(16))
         self.uplink = Variable(manager, manager.add_vars(_CHOICE_BITS))
         self.return_path = Variable(manager, manager.add_vars(_CHOICE_BITS))
-        self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _choice in range(_MOST_CHOICES)]
+        self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _choice in range(_MAX_CHOICES)]
         self.agent_restarted = Variable(manager, manager.add_vars(1)).equal_to(1)
         self._chance = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
         self.client_block = Variable(manager, self.client.levels[:8])
@@ -167,7 +167,7 @@ class Space:
 
     def collect_garbage(self) -> None:
         """Free unused nodes, once there are enough to pay for it. oxidd itself waits until its capacity is nearly used up."""
-        garbage_limit = max(_LEAST_GARBAGE, self._live_nodes // 2)
+        garbage_limit = max(_MIN_GARBAGE, self._live_nodes // 2)
         if self._manager.approx_num_inner_nodes() > self._live_nodes + garbage_limit:
             self._manager.gc()
             self._live_nodes = self._manager.approx_num_inner_nodes()

@@ -15,8 +15,8 @@ from .measurements import Measurements
 
 # An ICMP error quotes the start of the packet (RFC 792), or as much of it as fits (RFC 1812).
 _ERROR_OVERHEAD = 28
-_SHORTEST_ERROR = 70
-_LONGEST_ERROR = 590
+_MIN_ERROR_LENGTH = 70
+_MAX_ERROR_LENGTH = 590
 
 _SYN = 74
 _SYN_WITHOUT_TIMESTAMPS = 66
@@ -91,7 +91,7 @@ def _possible_error_sizes(request_sizes: set[int], ping_sizes: set[int]) -> set[
     """The mean sizes that a flow of ICMP errors about these requests can have, and a flow of replies to these pings cannot."""
     if not request_sizes:
         return set()
-    error_sizes = {_SHORTEST_ERROR, *(min(size + _ERROR_OVERHEAD, _LONGEST_ERROR) for size in request_sizes)}
+    error_sizes = {_MIN_ERROR_LENGTH, *(min(size + _ERROR_OVERHEAD, _MAX_ERROR_LENGTH) for size in request_sizes)}
     # Errors about packets of several sizes share one flow, whose mean lies between them.
     lowest_mean = max(ping_sizes, default=min(request_sizes)) + _ERROR_OVERHEAD
     mixed_sizes = set(range(lowest_mean, max(error_sizes)))

@@ -34,7 +34,7 @@ class _LogStep(NamedTuple):
     fix: str = ""
 
 
-_MOST_PACKETS = 50
+_MAX_PACKETS = 50
 _UUID = r"([0-9a-f-]{36})"
 # The messages are those in the sources of MidoNet 2015.06 and 5.6: Coordinator,
 # Port, Filters, Bridge, RouterBase, FlowTranslator, PacketWorkflow.
@@ -77,7 +77,7 @@ def parse_agent_trace(log: str, addresses: Sequence[Sequence[str]], names: Mappi
     if not packets:
         return AgentTrace([t("tool.none_traced")])
 
-    steps_by_packet = [list(_parse_steps(messages, names)) for messages in packets[:_MOST_PACKETS]]
+    steps_by_packet = [list(_parse_steps(messages, names)) for messages in packets[:_MAX_PACKETS]]
     longest = dict.fromkeys(f"{t(f'stage.{step.stage}')}: {step.text}" for step in max(steps_by_packet, key=len))
     lines = [t("tool.traced", n=len(packets)), *longest]
     first_drop, *other_drops = {_dropping_step(steps) for steps in steps_by_packet}

@@ -16,7 +16,7 @@ from .attachment import HostedPort
 from .stage import Stage, Status
 
 # One or two frames may be broadcasts that need no answer.
-_FEWEST_FRAMES = 3
+_MIN_FRAMES = 3
 # A real Nova mostly bound a new port within 55 s, and small guests give up DHCP after a minute.
 _LATE_BINDING_S = 120
 
@@ -79,7 +79,7 @@ def _by_traffic(hosted: HostedPort, tap: Link) -> Stage:
     if not samples:
         return Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"), fix=fix)
     to_guest, from_guest, seconds = max(samples, key=lambda sample: sample.seconds)
-    if to_guest >= _FEWEST_FRAMES and not from_guest:
+    if to_guest >= _MIN_FRAMES and not from_guest:
         return Stage("address", Status.SUSPECT, t("stage_text.silent", n=to_guest, seconds=round(seconds)), "guest", fix)
     if tap["rx_packets"] == 0 and not from_guest:
         return Stage("address", Status.SUSPECT, t("stage_text.never_sent"), "guest", fix)

@@ -15,7 +15,7 @@ from .stage import Stage, Status
 _SERVED = ("accepted", "forwarded")
 _ANSWERS = (*_SERVED, "refused", "rejected", None)
 # The answer to a single ARP request may have been on its way.
-_FEWEST_REQUESTS = 2
+_MIN_REQUESTS = 2
 
 
 def reply_stage(network: Network, probes: Sequence[GuestProbe]) -> Stage | None:
@@ -41,7 +41,7 @@ def reply_stage(network: Network, probes: Sequence[GuestProbe]) -> Stage | None:
 def _unanswered_neighbours(network: Network, probes: Sequence[GuestProbe]) -> list[str]:
     """The addresses that the guest itself asked for by ARP, repeatedly and without an answer."""
     own = (probe for probe in probes if probe.service == "arp" and probe.source in network.vm["addresses"])
-    return [probe.destination for probe in own if probe.sent >= _FEWEST_REQUESTS]
+    return [probe.destination for probe in own if probe.sent >= _MIN_REQUESTS]
 
 
 def _services(network: Network, probes: Sequence[GuestProbe]) -> Stage:

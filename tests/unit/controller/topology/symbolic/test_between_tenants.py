@@ -24,7 +24,7 @@ NO_OBJECT = "00000000-0000-0000-0000-00000000dead"
 
 @cache
 def snapshot() -> list[Output]:
-    with mock.patch.multiple(tenants, _MOST_VMS=4, _WITH_FLOATING_IP=0.6):
+    with mock.patch.multiple(tenants, _MAX_VMS=4, _WITH_FLOATING_IP=0.6):
         cloud = Cloud(generate.fleet(6, "v5", 1, laid=(), ports=45)[0])
     text = nsdb.snapshot(nsdb.tree(cloud.things_of(cloud.fleet)))[0]
     return [Output("topology.nsdb", state="ok", exit_code=0, stdout=text)]
