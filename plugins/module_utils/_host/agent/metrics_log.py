@@ -119,13 +119,13 @@ def _throughput(measures: list[Measure]) -> Throughput | None:
     for measure in measures:
         history.setdefault(measure["name"], []).append(measure)
 
-    def growth(*name_suffixes: str) -> int | None:
+    def delta(*name_suffixes: str) -> int | None:
         """The growth of these counters between the last two reports, summed over all workers; None if any is unknown."""
-        growths = [_last_growth(series) for name, series in history.items() if name.endswith(name_suffixes)]
-        return sum(filter(None, growths)) if growths and None not in growths else None
+        deltas = [_last_delta(series) for name, series in history.items() if name.endswith(name_suffixes)]
+        return sum(filter(None, deltas)) if deltas and None not in deltas else None
 
     reports = next((series for name, series in history.items() if name.endswith(".packetsProcessed")), None)
-    processed = growth(".packetsProcessed", ".statePacketsProcessed")
+    processed = delta(".packetsProcessed", ".statePacketsProcessed")
     if reports is None or processed is None:
         return None
     earlier_s, later_s = (report["time_s"] for report in reports[-2:])
@@ -133,14 +133,14 @@ def _throughput(measures: list[Measure]) -> Throughput | None:
         return None
     return Throughput(
         seconds=round(later_s - earlier_s),
-        received=growth("NetlinkMeter.notifications"),
+        received=delta("NetlinkMeter.notifications"),
         processed=processed,
-        flow_state=growth(".statePacketsProcessed") or 0,
-        abandoned=growth(".packetsDropped"),
+        flow_state=delta(".statePacketsProcessed") or 0,
+        abandoned=delta(".packetsDropped"),
     )
 
 
-def _last_growth(series: list[Measure]) -> int | None:
+def _last_delta(series: list[Measure]) -> int | None:
     """A counter's growth between its last two reports; None without two counts, or if a restart has reset it."""
     if len(series) < 2:
         return None

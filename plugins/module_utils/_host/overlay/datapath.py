@@ -17,7 +17,7 @@ from .mm_dpctl import PORT_COUNTERS, Header, Listing, Port, parse_show
 from .switches import OPEN_VSWITCH, OtherSwitches, read_other_switches
 
 
-class Growth(TypedDict):
+class Delta(TypedDict):
     """Datapath counter deltas between the two samples; null without a second sample or after a reset."""
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
@@ -39,7 +39,7 @@ class Datapath(Header, OtherSwitches):
 
     exists: Annotated[bool, "The datapath exists."]
     ports: Annotated[list[Port] | None, "Its ports; null when there is no datapath."]
-    delta: Growth | None
+    delta: Delta | None
     samples: Annotated[list[Sample], "When the counters and flows were read."]
 
 
@@ -117,18 +117,18 @@ def _datapath(evidence: Evidence, first: Listing, second: Listing | None) -> Dat
     seconds = evidence.seconds_between(_DATAPATH)
     later_ports = {_port_identity(port): port for port in _counted_ports(second)} if second else {}
     for port in _counted_ports(first):
-        port["delta"] = links.growth(port, later_ports.get(_port_identity(port)), seconds)
+        port["delta"] = links.counter_delta(port, later_ports.get(_port_identity(port)), seconds)
     return {
         **first,
         **read_other_switches(evidence),
         "exists": True,
         "ports": [port for port in first["ports"] if not is_test_interface(port["name"])],
-        "delta": _growth(first, second, seconds) if second and seconds is not None else None,
+        "delta": _delta(first, second, seconds) if second and seconds is not None else None,
         "samples": _samples(evidence),
     }
 
 
-def _growth(first: Listing, second: Listing, seconds: float) -> Growth | None:
+def _delta(first: Listing, second: Listing, seconds: float) -> Delta | None:
     deltas = counter_deltas(first, second, ("hits", "lost", "misses"))
     if deltas is None:
         return None
@@ -138,7 +138,7 @@ def _growth(first: Listing, second: Listing, seconds: float) -> Growth | None:
     lost_ratio = 0.0 if lost == misses == 0 else share(lost, misses)
     flows_before, flows_after = first["flows"], second["flows"]
     has_same_ports = list(map(_port_identity, first["ports"])) == list(map(_port_identity, second["ports"]))
-    return Growth(
+    return Delta(
         seconds=seconds,
         hits=deltas["hits"],
         lost=lost,
@@ -152,10 +152,10 @@ def _growth(first: Listing, second: Listing, seconds: float) -> Growth | None:
 def _sent_packets(first: Listing, second: Listing) -> int | None:
     """How many packets all ports sent between two samples; None after a reset."""
     before, after = ([port["tx_packets"] for port in sample["ports"] if port["tx_packets"] is not None] for sample in (first, second))
-    growths = [later - earlier for earlier, later in zip(before, after)]
-    if not growths or len(before) != len(after) or min(growths) < 0:
+    deltas = [later - earlier for earlier, later in zip(before, after)]
+    if not deltas or len(before) != len(after) or min(deltas) < 0:
         return None
-    return sum(growths)
+    return sum(deltas)
 
 
 def _counted_ports(sample: Listing) -> list[Port]:

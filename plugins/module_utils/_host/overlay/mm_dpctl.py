@@ -37,7 +37,7 @@ class Port(TypedDict):
     tx_errors: Annotated[int | None, "Transmit errors since the port was created (count)."]
     rx_dropped: Annotated[int | None, "Receive drops since the port was created (count)."]
     tx_dropped: Annotated[int | None, "Transmit drops since the port was created (count)."]
-    delta: Annotated[links.Growth | None, "Counter deltas between the two samples; null without a second sample or after a reset."]
+    delta: Annotated[links.Delta | None, "Counter deltas between the two samples; null without a second sample or after a reset."]
 
 
 class Header(TypedDict):

@@ -154,7 +154,7 @@ def _counters_only(samples: list[Section]) -> PathFlows:
     return PathFlows(
         seconds=round(window[1] - window[0], 3) if len(window) == 2 else 0.0,
         window=window,
-        counters=_counter_growth(*samples) if len(samples) == 2 else [],
+        counters=_counter_delta(*samples) if len(samples) == 2 else [],
         flows=None,
         unread="",
         ports=[],
@@ -162,7 +162,7 @@ def _counters_only(samples: list[Section]) -> PathFlows:
     )
 
 
-def _counter_growth(first: Section, second: Section) -> list[Counters]:
+def _counter_delta(first: Section, second: Section) -> list[Counters]:
     """The growth of each interface's counters. Leaves out interfaces that appeared, vanished or were reset between the readings."""
     before = _counters_by_link(first.text)
     after = _counters_by_link(second.text)

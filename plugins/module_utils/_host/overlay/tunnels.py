@@ -18,7 +18,7 @@ from . import mm_dpctl
 Direction = Literal["to", "from"]
 
 
-class Growth(TypedDict):
+class Delta(TypedDict):
     """Traffic between the two samples (a lower bound); null without a second sample."""
 
     active: Annotated[bool | None, "A packet used one of the flows in that time; null if only flows that ended could tell."]
@@ -26,7 +26,7 @@ class Growth(TypedDict):
     bytes: Annotated[int, "Bytes in that time."]
     large_packets: Annotated[int, "New packets in flows that average at least 1200 bytes per packet (count)."]
     dropped_packets: Annotated[int, "New packets in drop flows (count)."]
-    intact: Annotated[bool, "No total has fallen. A flow that ends takes its counters with it, which the growth of others can hide."]
+    intact: Annotated[bool, "No total has fallen. A flow that ends takes its counters with it, which an increase in others can hide."]
     idle_before_s: Annotated[float | None, "idle_s at the first sample, in seconds; null if no flow had been used."]
 
 
@@ -48,7 +48,7 @@ class Peer(Totals):
     """Flow totals to or from one tunnel address."""
 
     idle_s: Annotated[float | None, "Seconds since any of the flows was last used, negative if during the dump; null if never."]
-    delta: Growth | None
+    delta: Delta | None
 
 
 class Losses(TypedDict):
@@ -109,13 +109,13 @@ def build(evidence: Evidence) -> Tunnels:
     """The totals of the newest sample, with their growth if there are two."""
     first = _read_sample(evidence, round_number=1)
     if evidence.output(_COMMAND, round_number=2) is None:
-        return Tunnels(flows=first.flows, seconds=None, peers=_peers_without_growth(first), drops=None, dead_ends=None, key_drops=None)
+        return Tunnels(flows=first.flows, seconds=None, peers=_peers_without_delta(first), drops=None, dead_ends=None, key_drops=None)
     second = _read_sample(evidence, round_number=2)
     seconds = evidence.seconds_between(_COMMAND)
     return Tunnels(
         flows=second.flows,
         seconds=seconds,
-        peers=_peers_without_growth(first) if seconds is None else _peers_with_growth(first, second),
+        peers=_peers_without_delta(first) if seconds is None else _peers_with_delta(first, second),
         drops=_losses(evidence, first, second, "drops"),
         dead_ends=_losses(evidence, first, second, "gone"),
         key_drops=_key_drops(first, second),
@@ -160,21 +160,21 @@ def _dropped_by_key(totals: TunnelFlows) -> dict[tuple[str, int], int] | None:
     return by_key if has_all_keys else None
 
 
-def _peers_without_growth(sample: _Sample) -> list[Peer]:
+def _peers_without_delta(sample: _Sample) -> list[Peer]:
     return [_peer(sample.peers[key], sample.at_ms, delta=None) for key in sorted(sample.peers)]
 
 
-def _peers_with_growth(first: _Sample, second: _Sample) -> list[Peer]:
+def _peers_with_delta(first: _Sample, second: _Sample) -> list[Peer]:
     """The peers of either sample, each with its newest totals."""
     peers = []
     for key in sorted(first.peers.keys() | second.peers.keys()):
-        growth = _growth(first.peers.get(key, _NO_FLOWS), second.peers.get(key, _NO_FLOWS), first.at_ms)
+        delta = _totals_delta(first.peers.get(key, _NO_FLOWS), second.peers.get(key, _NO_FLOWS), first.at_ms)
         newest = second if key in second.peers else first
-        peers.append(_peer(newest.peers[key], newest.at_ms, growth))
+        peers.append(_peer(newest.peers[key], newest.at_ms, delta))
     return peers
 
 
-def _peer(totals: Totals, sampled_ms: int, delta: Growth | None) -> Peer:
+def _peer(totals: Totals, sampled_ms: int, delta: Delta | None) -> Peer:
     return Peer(**totals, idle_s=_idle_s(totals, sampled_ms), delta=delta)
 
 
@@ -184,16 +184,16 @@ def _idle_s(totals: Totals, sampled_ms: int) -> float | None:
     return (sampled_ms - totals["last_used_ms"]) / 1000
 
 
-def _growth(before: Totals, after: Totals, first_sample_ms: int) -> Growth:
+def _totals_delta(before: Totals, after: Totals, first_sample_ms: int) -> Delta:
     """A lower bound of the traffic between the samples. A fallen total counts as no growth, because what is left of it may be old."""
     intact = after["flows"] >= before["flows"] and after["packets"] >= before["packets"] and after["bytes"] >= before["bytes"]
     idle_before_s = _idle_s(before, first_sample_ms)
     if not _was_used(before, after):
         active = False if intact else None
-        return Growth(active=active, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=intact, idle_before_s=idle_before_s)
+        return Delta(active=active, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=intact, idle_before_s=idle_before_s)
     new_bytes = max(0, after["bytes"] - before["bytes"])
     more_large_packets = max(0, after["large_packets"] - before["large_packets"])
-    return Growth(
+    return Delta(
         active=True,
         packets=max(0, after["packets"] - before["packets"]),
         bytes=new_bytes,

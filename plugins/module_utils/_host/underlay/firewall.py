@@ -203,8 +203,8 @@ def _new_drops(evidence: Evidence, first_sample: Firewall) -> list[NewDrops] | N
         return None
     if [rule["matches"] for rule in before] != [rule["matches"] for rule in after]:
         return None
-    growths = [(old["text"], (new["packets"] or 0) - (old["packets"] or 0)) for old, new in zip(before, after)]
-    return [NewDrops(rule=text, packets=packets) for text, packets in growths if packets > 0]
+    deltas = [(old["text"], (new["packets"] or 0) - (old["packets"] or 0)) for old, new in zip(before, after)]
+    return [NewDrops(rule=text, packets=packets) for text, packets in deltas if packets > 0]
 
 
 def _stopping_rules(firewall: Firewall) -> list[Rule]:

@@ -15,7 +15,7 @@ from ..parsing.parsed import Parsed
 from . import ip_link
 
 
-class Growth(TypedDict):
+class Delta(TypedDict):
     """Counter deltas between the two samples; null without a second sample or after a reset."""
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
@@ -32,7 +32,7 @@ class Growth(TypedDict):
 
 
 class Link(ip_link.Link):
-    delta: Growth | None
+    delta: Delta | None
 
 
 _LINKS = "underlay.ip_link"
@@ -53,12 +53,12 @@ def build_links(evidence: Evidence) -> list[Link]:
     for link in first_sample:
         if is_test_interface(link["name"]):
             continue
-        delta = growth(link, later_links.get((link["name"], link["index"])), seconds)
+        delta = counter_delta(link, later_links.get((link["name"], link["index"])), seconds)
         links.append(Link(**link, delta=delta))
     return links
 
 
-def growth(before: Mapping[str, Any], after: Mapping[str, Any] | None, seconds: float | None) -> Growth | None:
+def counter_delta(before: Mapping[str, Any], after: Mapping[str, Any] | None, seconds: float | None) -> Delta | None:
     """The growth of an interface's or a datapath port's counters; None without a second sample or after a reset."""
     if after is None or seconds is None:
         return None
@@ -73,7 +73,7 @@ def growth(before: Mapping[str, Any], after: Mapping[str, Any] | None, seconds: 
     packets = _add(deltas["rx_packets"], deltas["tx_packets"])
     errors = _add(deltas["rx_errors"], deltas["tx_errors"])
     drops = _add(rx_dropped, deltas["tx_dropped"])
-    return Growth(
+    return Delta(
         seconds=seconds,
         rx_packets=deltas["rx_packets"],
         # Where counters have 32 bits, these wrap long before the others.

@@ -49,7 +49,7 @@ class Counters(TypedDict):
     listen_overflows: Annotated[int | None, "TCP connections dropped because a listen queue was full (count)."]
 
 
-class Growth(Counters):
+class Delta(Counters):
     """Counter deltas between the two samples; null without a second sample."""
 
     seconds: Annotated[float, "Time between the samples, in seconds."]
@@ -57,7 +57,7 @@ class Growth(Counters):
 
 class Discard(TypedDict):
     counter: Annotated[str, "The kernel's name of the counter, as nstat prints it."]
-    dropped: Annotated[int, "Its growth between the samples (count)."]
+    dropped: Annotated[int, "Its increase between the samples (count)."]
     passed: Annotated[int, "Packets of the same protocol and direction that were not discarded in that time (count)."]
 
 
@@ -80,7 +80,7 @@ class Stack(TypedDict):
     proxy_arp: ProxyArp | None
     sysctls: Annotated[list[Sysctl], "Other network sysctls."]
     counters: Counters | None
-    delta: Growth | None
+    delta: Delta | None
     discards: Annotated[list[Discard] | None, "Every counter of discarded packets that grew; null without a second sample."]
     carrier_changes: Annotated[list[CarrierChanges] | None, "Carrier changes per interface; null before Linux 3.15."]
     member_failures: Annotated[list[CarrierChanges] | None, "Link failures that bonds counted, per member; null without bonds."]
@@ -130,7 +130,7 @@ def build_stack(evidence: Evidence) -> Stack:
         proxy_arp=_proxy_arp(evidence, resources),
         sysctls=[_sysctl(path, text) for path, text in resources.items() if _is_other_sysctl(path)],
         counters=counters,
-        delta=_growth(counters, _counters(after), evidence.seconds_between(ACTIVITY)),
+        delta=_delta(counters, _counters(after), evidence.seconds_between(ACTIVITY)),
         discards=None if before is None or after is None else _discards(before, after),
         carrier_changes=_changes_by_link(first_sample, second_sample, _CARRIER_CHANGES_FILE),
         member_failures=_changes_by_link(first_sample, second_sample, _MEMBER_FAILURES_FILE),
@@ -204,35 +204,35 @@ def _counters(values: dict[str, int] | None) -> Counters | None:
     return cast(Counters, {field: values.get(kernel_name) for field, kernel_name in _KERNEL_COUNTERS.items()})
 
 
-def _growth(before: Counters | None, after: Counters | None, seconds: float | None) -> Growth | None:
+def _delta(before: Counters | None, after: Counters | None, seconds: float | None) -> Delta | None:
     if before is None or after is None or seconds is None:
         return None
     deltas = counter_deltas(before, after, _KERNEL_COUNTERS)
     if deltas is None:
         return None
-    return Growth(seconds=seconds, **cast(Counters, deltas))
+    return Delta(seconds=seconds, **cast(Counters, deltas))
 
 
 def _discards(before: dict[str, int], after: dict[str, int]) -> list[Discard]:
-    growth = {name: count - before[name] for name, count in after.items() if count > before.get(name, count)}
-    if "UdpInErrors" in growth:
-        growth["UdpInErrors"] -= sum(growth.get(name, 0) for name in _UDP_ERROR_KINDS)
+    delta = {name: count - before[name] for name, count in after.items() if count > before.get(name, count)}
+    if "UdpInErrors" in delta:
+        delta["UdpInErrors"] -= sum(delta.get(name, 0) for name in _UDP_ERROR_KINDS)
     return [
-        Discard(counter=name, dropped=dropped, passed=_passed(name, growth))
-        for name, dropped in sorted(growth.items())
+        Discard(counter=name, dropped=dropped, passed=_passed(name, delta))
+        for name, dropped in sorted(delta.items())
         if dropped > 0 and _DISCARD_COUNTER.fullmatch(name)
     ]
 
 
-def _passed(counter: str, growth: dict[str, int]) -> int:
+def _passed(counter: str, delta: dict[str, int]) -> int:
     """How many packets of a discard counter's protocol and direction got through. `growth` has the deltas of the kernel's counters."""
     is_outgoing = _OUTGOING.search(counter) is not None
     if counter.startswith("Udp"):
-        return growth.get("UdpOutDatagrams" if is_outgoing else "UdpInDatagrams", 0)
+        return delta.get("UdpOutDatagrams" if is_outgoing else "UdpInDatagrams", 0)
     if is_outgoing:
-        return growth.get("IpOutRequests", 0)
+        return delta.get("IpOutRequests", 0)
     # Unlike the others, this total includes what was discarded later.
-    return max(0, growth.get("IpInReceives", 0) - growth[counter])
+    return max(0, delta.get("IpInReceives", 0) - delta[counter])
 
 
 def _changes_by_link(

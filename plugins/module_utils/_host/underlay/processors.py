@@ -15,7 +15,7 @@ from ..parsing.parsed import Parsed, blank
 from .kernel_files import ACTIVITY, read_activity, read_second_activity
 
 
-class Growth(TypedDict):
+class Delta(TypedDict):
     """CPU usage between the two samples; null without a second sample."""
 
     seconds: Annotated[float, "Time between the samples, in seconds."]
@@ -35,7 +35,7 @@ class Processors(TypedDict):
     boot_epoch_s: Annotated[int | None, "Boot time, in seconds since 1970-01-01 UTC."]
     running: Annotated[int | None, "Runnable processes at the first sample (count)."]
     blocked: Annotated[int | None, "Processes blocked on I/O at the first sample (count)."]
-    delta: Growth | None
+    delta: Delta | None
 
 
 class Stat(TypedDict):
@@ -61,7 +61,7 @@ def build(evidence: Evidence) -> Processors:
     if first is None:
         raise Missing(f"{ACTIVITY} does not include /proc/stat")
     second = _read_stat(evidence, read_second_activity(evidence) or {})
-    return {**first["processors"], "delta": _growth(first, second, evidence.seconds_between(ACTIVITY))}
+    return {**first["processors"], "delta": _delta(first, second, evidence.seconds_between(ACTIVITY))}
 
 
 def _read_stat(evidence: Evidence, files: dict[str, str]) -> Stat | None:
@@ -71,7 +71,7 @@ def _read_stat(evidence: Evidence, files: dict[str, str]) -> Stat | None:
     return evidence.take(ACTIVITY, parse_proc_stat(text), empty_is_known=False)
 
 
-def _growth(first: Stat, second: Stat | None, seconds: float | None) -> Growth | None:
+def _delta(first: Stat, second: Stat | None, seconds: float | None) -> Delta | None:
     """CPU time shares. None without a second sample, or if the counters stood still or went backwards."""
     if second is None or seconds is None:
         return None
@@ -82,7 +82,7 @@ def _growth(first: Stat, second: Stat | None, seconds: float | None) -> Growth |
     went_backwards = after.get("user", 0) < before.get("user", 0)
     if not total or went_backwards:
         return None
-    return Growth(
+    return Delta(
         seconds=seconds,
         user_ratio=share(ticks.get("user"), total),
         system_ratio=share(ticks.get("system"), total),

@@ -84,7 +84,7 @@ def sampled(tmp_path: Path, dumps: list[str], dump: str = "yes") -> Any:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
-def test_the_growth_of_all_flows_is_summed_by_port(generation: str, tmp_path: Path) -> None:
+def test_the_deltas_of_all_flows_are_summed_by_port(generation: str, tmp_path: Path) -> None:
     dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
     grown = re.sub(r"packets=([0-9]+)", lambda found: f"packets={int(found[1]) + 2}", dump)
     rows = [path_flows.traffic_of(flow) for flow in flow_parser.flows(dump.partition("\n")[2])]
@@ -102,7 +102,7 @@ def test_counters_are_read_without_flows(dump: str, unread: str, tmp_path: Path)
 
 
 @pytest.mark.slow
-def test_the_growth_of_all_flows_is_summed_by_tunnel_key(tmp_path: Path) -> None:
+def test_the_deltas_of_all_flows_are_summed_by_tunnel_key(tmp_path: Path) -> None:
     dump = (ROOT / "tests/recorded/agent-5.6.0/dpctl/dump.pings.txt").read_text()
     grown = re.sub(r"packets=([0-9]+)", lambda found: f"packets={int(found[1]) + 2}", dump)
     assert sampled(tmp_path, [dump, grown])["tunnel_keys"] == [{"key": 1849502, "sent": 2}, {"key": 7, "sent": 2}]

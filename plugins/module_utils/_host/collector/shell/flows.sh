@@ -62,7 +62,7 @@ dump_flows() {
 # path_flows READER: twice, some seconds apart, the flows of the datapath that hold one of $path_from and one of $path_to (addresses, hardware
 # addresses), as dump_flows prints them, below "### flows NOW" with the time in hundredths of a second since boot. Also the flows from
 # the tunnels of $path_peers that match any address: one of them carries everything that a host sends to a port. Below "### ports", lines
-# "PORT received|sent PACKETS" and "KEY tunnel PACKETS" sum up the growth of all flows, if there are at most 20,000 and none was cut off.
+# "PORT received|sent PACKETS" and "KEY tunnel PACKETS" sum up the counter deltas of all flows, if there are at most 20,000 and none was cut off.
 # "### cut" says that some were. With $path_dump=no only counters are read.
 path_flows() {
   # "INTERFACE COUNTER PACKETS". The two samples enclose both dumps, so they include all that the flows count.

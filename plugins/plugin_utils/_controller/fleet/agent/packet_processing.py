@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from typing import Annotated, Literal, NamedTuple
 
 from .....module_utils._host.agent.metrics_log import Throughput
-from .....module_utils._host.overlay.datapath import Growth
+from .....module_utils._host.overlay.datapath import Delta
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -75,61 +75,61 @@ def _processing(host: Host) -> PacketProcessing:
 
 def _observe(host: Host) -> _Observation:
     """Classify the agent's activity from its own metrics and from `growth`, the datapath's counter deltas between two samples."""
-    growth = _growth_without_drops(host)
+    delta = _delta_without_drops(host)
     # The counters are newer than the metrics.
-    if growth and _is_forwarding(growth):
-        return _counted("forwarding", _upcalls(growth), growth["seconds"]) or _NOT_SHOWN
+    if delta and _is_forwarding(delta):
+        return _counted("forwarding", _upcalls(delta), delta["seconds"]) or _NOT_SHOWN
     metrics = current_metrics(host)
-    if metrics and (failure := _reported_failure(metrics, growth)):
+    if metrics and (failure := _reported_failure(metrics, delta)):
         return failure
-    if growth and _has_result(host, growth, metrics):
+    if delta and _has_result(host, delta, metrics):
         return _NOT_SHOWN
-    return _unanswered_demand(host, growth, metrics)
+    return _unanswered_demand(host, delta, metrics)
 
 
-def _growth_without_drops(host: Host) -> Growth | None:
+def _delta_without_drops(host: Host) -> Delta | None:
     """The datapath's growth, without the hits of the flows that are known to send nothing."""
-    growth, drops = host.datapath["delta"], host.tunnels["drops"]
-    if not growth or not drops or not growth["hits"]:
-        return growth
-    return {**growth, "hits": max(0, growth["hits"] - drops["packets"])}
+    delta, drops = host.datapath["delta"], host.tunnels["drops"]
+    if not delta or not drops or not delta["hits"]:
+        return delta
+    return {**delta, "hits": max(0, delta["hits"] - drops["packets"])}
 
 
-def _reported_failure(metrics: Throughput, growth: Growth | None) -> _Observation | None:
+def _reported_failure(metrics: Throughput, delta: Delta | None) -> _Observation | None:
     """The failure that the metrics show, if any. Flow state needs no simulation, so even an agent that gives up all else takes it."""
     if metrics["processed"] > metrics["flow_state"]:
         return None
-    stalled = None if metrics["processed"] else _counted("stalled", *_demand(metrics, growth))
+    stalled = None if metrics["processed"] else _counted("stalled", *_demand(metrics, delta))
     return _counted("abandoning", metrics["abandoned"] or 0, metrics["seconds"]) or stalled
 
 
-def _has_result(host: Host, growth: Growth, metrics: Throughput | None) -> bool:
+def _has_result(host: Host, delta: Delta, metrics: Throughput | None) -> bool:
     """Whether the agent has done anything between the samples. A denied ping leaves no flow, so a watch also accepts fainter signs."""
-    if growth["flows"] or _sends_packets(growth):
+    if delta["flows"] or _sends_packets(delta):
         return True
     if not host.is_collected_again:
         return False
     pipeline = host.agent["pipeline"]
     if metrics is None or pipeline is None or 2 * metrics["seconds"] > WATCH_LIMIT_S:
         # No report will tell in time, but a guest's ARP requests are answered about twice a minute.
-        return (growth["sent_packets"] or 0) - (growth["hits"] or 0) >= _MIN_DEMAND
-    reported_s = growth["seconds"] - (pipeline["age_s"] or 0)  # how much of the watch the last report covers
+        return (delta["sent_packets"] or 0) - (delta["hits"] or 0) >= _MIN_DEMAND
+    reported_s = delta["seconds"] - (pipeline["age_s"] or 0)  # how much of the watch the last report covers
     has_kept_up = reported_s > 0 and not _unfinished(metrics)
     return metrics["processed"] > 0 and (has_kept_up or reported_s >= metrics["seconds"])
 
 
-def _unanswered_demand(host: Host, growth: Growth | None, metrics: Throughput | None) -> _Observation:
+def _unanswered_demand(host: Host, delta: Delta | None, metrics: Throughput | None) -> _Observation:
     """Classify an agent that shows no result, by how many packets it was given."""
-    upcalls = _upcalls(growth) if growth and _shows_no_result(growth) else 0
-    if growth and upcalls >= _MIN_PACKETS:
-        return _Observation(_without_result(host, growth, metrics), upcalls, growth["seconds"])
+    upcalls = _upcalls(delta) if delta and _shows_no_result(delta) else 0
+    if delta and upcalls >= _MIN_PACKETS:
+        return _Observation(_without_result(host, delta, metrics), upcalls, delta["seconds"])
     activity: Activity = "just_frozen" if host.is_collected_again else "no_result"
     if metrics and _unfinished(metrics):
         return _Observation(activity, _unfinished(metrics), metrics["seconds"])
-    if growth and upcalls >= _MIN_DEMAND:
-        return _Observation(activity, upcalls, growth["seconds"])
-    if growth and upcalls and host.is_collected_again:  # the watch goes on, in case more follow
-        return _Observation("no_result", upcalls, growth["seconds"])
+    if delta and upcalls >= _MIN_DEMAND:
+        return _Observation(activity, upcalls, delta["seconds"])
+    if delta and upcalls and host.is_collected_again:  # the watch goes on, in case more follow
+        return _Observation("no_result", upcalls, delta["seconds"])
     return _NOT_SHOWN
 
 
@@ -156,41 +156,41 @@ def current_metrics(host: Host) -> Throughput | None:
     return None if is_overdue or began_before_process else pipeline["throughput"]
 
 
-def _demand(metrics: Throughput, growth: Growth | None) -> tuple[int, float]:
+def _demand(metrics: Throughput, delta: Delta | None) -> tuple[int, float]:
     """The packets that reached the agent, as (count, seconds). Prefers its own count, which covers the same period as its results."""
     if metrics["received"] is not None:
         return metrics["received"], metrics["seconds"]
-    if growth and _shows_no_result(growth):
-        return _upcalls(growth), growth["seconds"]
+    if delta and _shows_no_result(delta):
+        return _upcalls(delta), delta["seconds"]
     return 0, 0
 
 
-def _upcalls(growth: Growth) -> int:
-    return (growth["misses"] or 0) - (growth["lost"] or 0)
+def _upcalls(delta: Delta) -> int:
+    return (delta["misses"] or 0) - (delta["lost"] or 0)
 
 
-def _sends_packets(growth: Growth) -> bool | None:
+def _sends_packets(delta: Delta) -> bool | None:
     """Whether the ports sent more than the flows account for; None if they cannot be compared."""
-    if growth["sent_packets"] is None or growth["hits"] is None:
+    if delta["sent_packets"] is None or delta["hits"] is None:
         return None
-    surplus = growth["sent_packets"] - growth["hits"]
-    error = _SAMPLING_ERROR * _upcalls(growth)
+    surplus = delta["sent_packets"] - delta["hits"]
+    error = _SAMPLING_ERROR * _upcalls(delta)
     if surplus < -error:  # flows that drop packets would hide those that the agent sent
         return None
-    return _upcalls(growth) > 0 and surplus > error
+    return _upcalls(delta) > 0 and surplus > error
 
 
-def _shows_no_result(growth: Growth) -> bool:
+def _shows_no_result(delta: Delta) -> bool:
     """Whether the number of flows stayed the same and the agent itself sent no packets."""
-    return growth["flows"] == 0 and _sends_packets(growth) is False
+    return delta["flows"] == 0 and _sends_packets(delta) is False
 
 
-def _is_forwarding(growth: Growth) -> bool:
+def _is_forwarding(delta: Delta) -> bool:
     """Whether the agent sends packets. A flooding flow looks the same, so if flows were hit, their number must have changed too."""
-    return bool(_sends_packets(growth) and (growth["flows"] or not growth["hits"]))
+    return bool(_sends_packets(delta) and (delta["flows"] or not delta["hits"]))
 
 
-def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> Activity:
+def _without_result(host: Host, delta: Delta, metrics: Throughput | None) -> Activity:
     """Classify an agent that sent no packets and added no flows: frozen, just_frozen or no_result (see PacketProcessing).
 
     It may only be dropping pings by a rule. But the same thread expires flows, so a working agent would have removed some.
@@ -199,7 +199,7 @@ def _without_result(host: Host, growth: Growth, metrics: Throughput | None) -> A
         return "just_frozen"
     peers = host.tunnel_flows("to")
     kept_all_flows = all(peer["delta"] and peer["delta"]["intact"] for peer in peers)
-    due_to_expire = sum(peer["flows"] for peer in peers) * min(1, growth["seconds"] / FLOW_LIFETIME_S)
+    due_to_expire = sum(peer["flows"] for peer in peers) * min(1, delta["seconds"] / FLOW_LIFETIME_S)
     if not kept_all_flows or due_to_expire < _MIN_EXPIRIES:
         return "just_frozen" if host.is_collected_again else "no_result"
     return "just_frozen" if metrics else "frozen"

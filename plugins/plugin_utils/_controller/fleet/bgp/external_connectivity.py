@@ -8,7 +8,7 @@ from typing import Annotated
 
 from msgspec import Struct
 
-from .....module_utils._host.underlay.links import Growth
+from .....module_utils._host.underlay.links import Delta
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, about
@@ -57,7 +57,7 @@ def _has_static_default(fleet: Fleet, routers: set[str]) -> bool:
 
 
 def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None:
-    growths: list[Growth | None] = []
+    deltas: list[Delta | None] = []
     for uplink in uplinks:
         host = fleet.by_name[uplink.host]
         if uplink.link_exists is None:
@@ -65,9 +65,9 @@ def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None
             return
         counters = (host.links or {}).get(uplink.interface)
         if counters:
-            growths.append(counters["delta"])
-    measured = [growth for growth in growths if growth and growth["rx_packets"] is not None]
-    outside.sampled_twice = len(measured) == len(growths)
-    outside.sent = sum(growth["tx_packets"] or 0 for growth in measured)
-    outside.received = sum(growth["rx_packets"] or 0 for growth in measured)
-    outside.seconds = max((growth["seconds"] for growth in measured), default=0)
+            deltas.append(counters["delta"])
+    measured = [delta for delta in deltas if delta and delta["rx_packets"] is not None]
+    outside.sampled_twice = len(measured) == len(deltas)
+    outside.sent = sum(delta["tx_packets"] or 0 for delta in measured)
+    outside.received = sum(delta["rx_packets"] or 0 for delta in measured)
+    outside.seconds = max((delta["seconds"] for delta in measured), default=0)

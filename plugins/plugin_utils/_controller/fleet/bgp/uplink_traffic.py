@@ -122,12 +122,12 @@ def _uplink_traffic(
 
 def _add_one_way_traffic(entry: UplinkTraffic, host: Host) -> None:
     link = host.link(entry.interface)
-    if not link or not (growth := link["delta"]):
+    if not link or not (delta := link["delta"]):
         return
-    gets_only_keepalives = growth["rx_packets"] is not None and growth["rx_packets"] <= growth["seconds"]
-    if gets_only_keepalives and growth["tx_packets"]:
-        entry.sent_one_way = growth["tx_packets"]
-        entry.sent_mean_bytes = (growth["tx_bytes"] or 0) // growth["tx_packets"]
+    gets_only_keepalives = delta["rx_packets"] is not None and delta["rx_packets"] <= delta["seconds"]
+    if gets_only_keepalives and delta["tx_packets"]:
+        entry.sent_one_way = delta["tx_packets"]
+        entry.sent_mean_bytes = (delta["tx_bytes"] or 0) // delta["tx_packets"]
 
 
 def _service(conversation: Conversation) -> tuple[str, str, bool, int]:

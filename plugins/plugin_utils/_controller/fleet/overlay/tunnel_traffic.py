@@ -18,7 +18,7 @@ from typing import Annotated, NamedTuple
 
 from msgspec import Struct
 
-from .....module_utils._host.overlay.tunnels import Growth, Peer
+from .....module_utils._host.overlay.tunnels import Delta, Peer
 from ...three_valued import any_of
 from ...topology.model import group_by
 from ..agent.conversations import Conversation, addresses_of
@@ -81,7 +81,7 @@ _MAX_EXTRA_PEERS = 32
 _BUSY_PACKETS = 100  # with fewer, a few packets at the edges of the periods distort the share that arrived
 _MIN_TUNNELS = 3  # of one host, which rarely all have a burst at the same moment
 _LOSSLESS_RATIO = 0.9
-_NO_GROWTH = Growth(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False, idle_before_s=None)
+_NO_DELTA = Delta(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False, idle_before_s=None)
 
 
 class _Received(NamedTuple):
@@ -97,16 +97,16 @@ class _Received(NamedTuple):
     idle_before_s: float = math.inf
 
     def plus(self, flows: Peer) -> _Received:
-        growth = flows["delta"] or _NO_GROWTH
+        delta = flows["delta"] or _NO_DELTA
         return _Received(
-            active=any_of((self.active, growth["active"])),
-            packets=self.packets + growth["packets"],
+            active=any_of((self.active, delta["active"])),
+            packets=self.packets + delta["packets"],
             largest_bytes=max(self.largest_bytes, flows["largest_mean_bytes"]),
-            dropped=self.dropped + growth["dropped_packets"],
-            bytes=self.bytes + growth["bytes"],
+            dropped=self.dropped + delta["dropped_packets"],
+            bytes=self.bytes + delta["bytes"],
             lifetime_bytes=self.lifetime_bytes + flows["bytes"],
-            intact=self.intact and growth["intact"],
-            idle_before_s=min(self.idle_before_s, _idle_before_s(growth)),
+            intact=self.intact and delta["intact"],
+            idle_before_s=min(self.idle_before_s, _idle_before_s(delta)),
         )
 
 
@@ -137,7 +137,7 @@ class _TrafficIndex:
         return Timing(
             sender=sending,
             receiver=receiving,
-            sender_idle_at_start_s=_idle_before_s(sent["delta"] or _NO_GROWTH),
+            sender_idle_at_start_s=_idle_before_s(sent["delta"] or _NO_DELTA),
             # Flows without a time may have been used just now.
             sender_idle_at_end_s=sent["idle_s"] or 0.0,
             receiver_idle_at_start_s=received.idle_before_s,
@@ -278,8 +278,8 @@ def _unassigned_bytes(host: Host) -> int:
     return max(0, at_ports - in_flows)
 
 
-def _idle_before_s(growth: Growth) -> float:
-    return math.inf if growth["idle_before_s"] is None else growth["idle_before_s"]
+def _idle_before_s(delta: Delta) -> float:
+    return math.inf if delta["idle_before_s"] is None else delta["idle_before_s"]
 
 
 def _zone_addresses(fleet: Fleet) -> frozenset[str] | None:
@@ -306,28 +306,28 @@ def _traffic_from(fleet: Fleet, host: Host, index: _TrafficIndex) -> list[Tunnel
     """Return an entry for each peer to which the host sent something between the samples, or has lost requests just before."""
     entries = []
     for flows in host.tunnel_flows("to"):
-        growth = flows["delta"] or _NO_GROWTH
+        delta = flows["delta"] or _NO_DELTA
         address = flows["address"]
         peer = index.owner_by_address.get(address) or fleet.named(address)
         has_failures = any(attempt.failed for attempt in index.unanswered.get((host.name, peer), ()))
-        if (growth["active"] or has_failures) and (peer or index.is_outside_all_zones(address)):
-            entry = _traffic(fleet, host, peer, flows, growth, index)
-            if growth["active"] or entry.loses_requests:
+        if (delta["active"] or has_failures) and (peer or index.is_outside_all_zones(address)):
+            entry = _traffic(fleet, host, peer, flows, delta, index)
+            if delta["active"] or entry.loses_requests:
                 entries.append(entry)
     return entries
 
 
-def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, index: _TrafficIndex) -> TunnelTraffic:
+def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, delta: Delta, index: _TrafficIndex) -> TunnelTraffic:
     """What the host sent to one peer, and how much of it arrived."""
     entry = TunnelTraffic(
         host=host.name,
         peer=peer,
         from_address=index.address_by_host.get(host.name),
         to_address=flows["address"],
-        sent=growth["packets"],
-        sent_possibly=growth["packets"] if growth["intact"] else flows["packets"],
-        sent_large=growth["large_packets"],
-        sent_mean_bytes=_mean_size(growth["bytes"], growth["packets"]),
+        sent=delta["packets"],
+        sent_possibly=delta["packets"] if delta["intact"] else flows["packets"],
+        sent_large=delta["large_packets"],
+        sent_mean_bytes=_mean_size(delta["bytes"], delta["packets"]),
         seconds=host.tunnels["seconds"],
         arrived=False,
         for_stopped_guest=False,
@@ -336,7 +336,7 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
     receiver = fleet.by_name.get(peer)
     timing = index.timing(host.name, peer, flows, received) if receiver else None
     if receiver is not None:
-        entry.arrived = _has_arrived(receiver, growth, received, timing, index) if growth["active"] else None
+        entry.arrived = _has_arrived(receiver, delta, received, timing, index) if delta["active"] else None
         entry.to_gateway = "gateway" in (*host.groups, *receiver.groups)
         _add_lost_requests(entry, received, timing, index)
         if entry.arrived is None:
@@ -348,7 +348,7 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, growth: Growth, i
     entry.dropped = received.dropped
     if receiver and received.dropped:
         _discount_stopped_guests(entry, receiver, index)
-    if timing and entry.arrived and received.intact and growth["bytes"]:
+    if timing and entry.arrived and received.intact and delta["bytes"]:
         _add_ratios(entry, flows, received, timing, index.unassigned_bytes[peer])
     return entry
 
@@ -387,20 +387,20 @@ def _discount_stopped_guests(entry: TunnelTraffic, receiver: Host, index: _Traff
 
 def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: Timing, unassigned_bytes: int) -> None:
     """Set proven_ratio and delivered_ratio, each only if the two hosts' sampling periods match well enough for it."""
-    growth = sent["delta"] or _NO_GROWTH
+    delta = sent["delta"] or _NO_DELTA
     if timing.covers_all_packets:
-        entry.proven_ratio = (received.bytes + unassigned_bytes) / growth["bytes"]
-    if not growth["intact"]:
+        entry.proven_ratio = (received.bytes + unassigned_bytes) / delta["bytes"]
+    if not delta["intact"]:
         return
-    if timing.coincides and growth["packets"] >= _BUSY_PACKETS:
-        entry.delivered_ratio = (received.bytes / timing.receiver.seconds) / (growth["bytes"] / timing.sender.seconds)
-    earlier_bytes = sent["bytes"] - growth["bytes"]
+    if timing.coincides and delta["packets"] >= _BUSY_PACKETS:
+        entry.delivered_ratio = (received.bytes / timing.receiver.seconds) / (delta["bytes"] / timing.sender.seconds)
+    earlier_bytes = sent["bytes"] - delta["bytes"]
     if entry.proven_ratio is None and timing.covers_steady_stream and earlier_bytes > 0:
         # The clocks leave room for a burst at the edge, but that would not explain why older bytes are missing too.
-        entry.proven_ratio = max(received.bytes / growth["bytes"], received.lifetime_bytes / earlier_bytes)
+        entry.proven_ratio = max(received.bytes / delta["bytes"], received.lifetime_bytes / earlier_bytes)
 
 
-def _has_arrived(receiver: Host, sent: Growth, received: _Received, timing: Timing | None, index: _TrafficIndex) -> bool | None:
+def _has_arrived(receiver: Host, sent: Delta, received: _Received, timing: Timing | None, index: _TrafficIndex) -> bool | None:
     """True if the receiver got anything from the sender between its samples, False if it should have and did not, else None."""
     if received.active:
         return True
@@ -409,7 +409,7 @@ def _has_arrived(receiver: Host, sent: Growth, received: _Received, timing: Timi
     return False if _silence_proves_loss(receiver, sent, received, timing, index) else None
 
 
-def _silence_proves_loss(receiver: Host, sent: Growth, received: _Received, timing: Timing, index: _TrafficIndex) -> bool:
+def _silence_proves_loss(receiver: Host, sent: Delta, received: _Received, timing: Timing, index: _TrafficIndex) -> bool:
     """Whether a receiver that counted nothing from the sender would have counted the packets, had they arrived."""
     was_counting = timing.covers_last_packet or timing.covers_steady_stream
     if receiver.tunnels_are_idle("rx_packets"):

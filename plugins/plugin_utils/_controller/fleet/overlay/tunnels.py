@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.overlay.mm_dpctl import Port
 from .....module_utils._host.underlay.ip_addr import Address
-from .....module_utils._host.underlay.links import Growth
+from .....module_utils._host.underlay.links import Delta
 from ...network import ip
 from ...three_valued import certain
 from ...topology.model import Zone, ZoneMember
@@ -346,12 +346,12 @@ def build_tunnel_balances(fleet: Fleet) -> Built[list[TunnelBalance] | None]:
 
     Pings through security groups or NAT leave no flow, so tunnel_traffic does not show them. Ports count them, but not by peer.
     """
-    growths = {host.name: _growths(host) for host in fleet.agents}
+    deltas = {host.name: _deltas(host) for host in fleet.agents}
     has_all_agents = all(agent.id in fleet.by_id for agent in fleet.topology.hosts.values() if agent.alive)
-    if not has_all_agents or not all(growths.values()) or not _were_counted_together(fleet.agents):
+    if not has_all_agents or not all(deltas.values()) or not _were_counted_together(fleet.agents):
         return None, about("not_applicable", "needs two samples of the tunnel ports of all agents, taken at the same time")
-    sent = {name: sum(growth["tx_packets"] or 0 for growth in of_host) for name, of_host in growths.items()}
-    received = {name: sum(growth["rx_packets"] or 0 for growth in of_host) for name, of_host in growths.items()}
+    sent = {name: sum(delta["tx_packets"] or 0 for delta in of_host) for name, of_host in deltas.items()}
+    received = {name: sum(delta["rx_packets"] or 0 for delta in of_host) for name, of_host in deltas.items()}
     all_sent = sum(sent.values())
     all_received = sum(received.values())
     balances = [
@@ -367,7 +367,7 @@ def build_tunnel_balances(fleet: Fleet) -> Built[list[TunnelBalance] | None]:
     return balances, about(evidence=["overlay.datapath"])
 
 
-def _growths(host: Host) -> list[Growth]:
+def _deltas(host: Host) -> list[Delta]:
     """The counter deltas of the ports for tunnels between agents. The other tunnel ports lead to VTEPs, or back into the host."""
     return [port["delta"] for name, port in host.tunnel_ports.items() if name.endswith("-overlay") and port["delta"]]
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Annotated, Literal, NamedTuple
 
-from .....module_utils._host.underlay.links import Growth, Link
+from .....module_utils._host.underlay.links import Delta, Link
 from ..agent.vms import condition_behind
 from ..agent.packet_processing import has_stopped
 from ..agent.transitional_states import TransitionalStates
@@ -39,7 +39,7 @@ class DiscardCounter(HostEntry, kw_only=True):
     seconds: Annotated[float | None, "The time in which they were counted, in seconds."] = None
 
 
-class _Growth(NamedTuple):
+class _Delta(NamedTuple):
     counter: str
     place: Place
     victims: Victims
@@ -74,12 +74,12 @@ def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses], transitional
 
 
 def _counters_of(host: Host, link_uses: LinkUses, transitional_taps: Collection[str]) -> list[DiscardCounter]:
-    growths = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
+    deltas = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
     # The tap of a guest that does not run drops everything, and vm.guest.state says why.
-    growths = [growth for growth in growths if condition_behind(host, growth.link) in ("running", "unknown")]
-    growths = [growth for growth in growths if growth.link not in transitional_taps]
-    if growths:
-        return [_counter(host, growth) for growth in growths]
+    deltas = [delta for delta in deltas if condition_behind(host, delta.link) in ("running", "unknown")]
+    deltas = [delta for delta in deltas if delta.link not in transitional_taps]
+    if deltas:
+        return [_counter(host, delta) for delta in deltas]
     if host.stack["discards"] is not None:
         return [DiscardCounter(host=host.name, counter="", sampled_twice=True, dropped=0, ratio=0.0)]
     if host.state("stack") == "known":
@@ -87,27 +87,27 @@ def _counters_of(host: Host, link_uses: LinkUses, transitional_taps: Collection[
     return [DiscardCounter(host=host.name, counter="", reason=host.why("stack"))]
 
 
-def _counter(host: Host, growth: _Growth) -> DiscardCounter:
+def _counter(host: Host, delta: _Delta) -> DiscardCounter:
     return DiscardCounter(
         host=host.name,
-        counter=growth.counter,
-        place=growth.place,
-        victims=growth.victims,
-        link=growth.link,
+        counter=delta.counter,
+        place=delta.place,
+        victims=delta.victims,
+        link=delta.link,
         sampled_twice=True,
-        dropped=growth.dropped,
-        passed=growth.passed,
-        ratio=growth.dropped / (growth.dropped + (growth.passed or 0)),
-        seconds=growth.seconds or (host.stack["delta"]["seconds"] if host.stack["delta"] else None),
+        dropped=delta.dropped,
+        passed=delta.passed,
+        ratio=delta.dropped / (delta.dropped + (delta.passed or 0)),
+        seconds=delta.seconds or (host.stack["delta"]["seconds"] if host.stack["delta"] else None),
     )
 
 
-def _in_stack(host: Host) -> Iterator[_Growth]:
+def _in_stack(host: Host) -> Iterator[_Delta]:
     for discard in host.stack["discards"] or ():
         name = discard["counter"]
         if name not in _IGNORED:
             place = "ipsec" if name.startswith("Xfrm") else _PLACES.get(name, "stack")
-            yield _Growth(name, place, _victims(host, name), discard["dropped"], discard["passed"])
+            yield _Delta(name, place, _victims(host, name), discard["dropped"], discard["passed"])
 
 
 def _victims(host: Host, counter: str) -> Victims:
@@ -118,7 +118,7 @@ def _victims(host: Host, counter: str) -> Victims:
     return "vms"
 
 
-def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
+def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
     for queue in host.facts["queues"] or ():
         link = host.link(queue["link"])
         is_used = queue["link"] in link_uses or (link is not None and link["master"] in link_uses)
@@ -126,7 +126,7 @@ def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
         waits_for_vm = queue["link"] in host.taps and queue["kind"] in _PLAIN_QUEUES
         is_blocked = queue["passed"] == 0 and not waits_for_vm
         victims: Victims = "vms" if is_used or is_blocked else "maybe_vms"
-        yield _Growth(f"{queue['kind']} on {queue['link']}", "queue", victims, queue["dropped"], queue["passed"], queue["link"])
+        yield _Delta(f"{queue['kind']} on {queue['link']}", "queue", victims, queue["dropped"], queue["passed"], queue["link"])
 
 
 def _leads_to_guest(host: Host, link: Link, link_uses: LinkUses) -> bool:
@@ -137,32 +137,32 @@ def _leads_to_guest(host: Host, link: Link, link_uses: LinkUses) -> bool:
 
 def _starves_vms(host: Host) -> bool:
     """Tell whether so many of a host's VMs fall behind with their packets that the host must be at fault."""
-    growths = [tap["delta"] for tap in host.taps.values() if tap["delta"]]
-    slow = sum((growth["drop_ratio"] or 0) >= _SLOW_VM_RATIO for growth in growths if growth["tx_packets"])
-    return slow >= max(_SEVERAL_VMS, len(growths) / 2)
+    deltas = [tap["delta"] for tap in host.taps.values() if tap["delta"]]
+    slow = sum((delta["drop_ratio"] or 0) >= _SLOW_VM_RATIO for delta in deltas if delta["tx_packets"])
+    return slow >= max(_SEVERAL_VMS, len(deltas) / 2)
 
 
-def _victims_at_vm(host: Host, link: Link, growth: Growth) -> Victims:
-    is_passing = growth["rx_packets"] or growth["tx_packets"]
+def _victims_at_vm(host: Host, link: Link, delta: Delta) -> Victims:
+    is_passing = delta["rx_packets"] or delta["tx_packets"]
     # Its QEMU runs and takes nothing: the operating system has halted, or has its interface down.
     if not is_passing and condition_behind(host, link["name"]) == "running":
         return "strays"
-    is_vm_overloaded = is_passing and (growth["tx_dropped"] or 0) > (growth["rx_dropped"] or 0) and not _starves_vms(host)
+    is_vm_overloaded = is_passing and (delta["tx_dropped"] or 0) > (delta["rx_dropped"] or 0) and not _starves_vms(host)
     return "maybe_vms" if is_vm_overloaded or link["carrier"] is False else "vms"
 
 
-def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Growth]:
+def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
     """The drops on the interfaces of VMs and containers. NICs and tunnel ports have checks of their own."""
     for name, link in sorted(host.all_links.items()):
-        growth = link["delta"]
-        if not growth or not growth["drop_ratio"] or not _leads_to_guest(host, link, link_uses):
+        delta = link["delta"]
+        if not delta or not delta["drop_ratio"] or not _leads_to_guest(host, link, link_uses):
             continue
-        dropped = (growth["rx_dropped"] or 0) + (growth["tx_dropped"] or 0)
-        passed = (growth["rx_packets"] or 0) + (growth["tx_packets"] or 0)
-        yield _Growth(name, "vm", _victims_at_vm(host, link, growth), dropped, passed, name, growth["seconds"])
+        dropped = (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0)
+        passed = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
+        yield _Delta(name, "vm", _victims_at_vm(host, link, delta), dropped, passed, name, delta["seconds"])
 
 
-def _in_agent(host: Host) -> Iterator[_Growth]:
+def _in_agent(host: Host) -> Iterator[_Delta]:
     metrics = host.agent["pipeline"]
     if metrics is None or metrics["age_s"] is None or metrics["age_s"] > _FRESH_METRICS_S:
         return
@@ -172,4 +172,4 @@ def _in_agent(host: Host) -> Iterator[_Growth]:
         # If the agent has stalled, its full queues are only a symptom.
         if dropped > 0 and not has_stopped(host):
             victims: Victims = "maybe_vms" if name == "htbDrops" else "vms"  # a port's rate limit drops on purpose
-            yield _Growth(name, "agent", victims, dropped, None, seconds=_METRICS_WINDOW_S)
+            yield _Delta(name, "agent", victims, dropped, None, seconds=_METRICS_WINDOW_S)

@@ -9,7 +9,7 @@ from functools import cache
 from math import isclose
 from typing import Annotated, NamedTuple
 
-from .....module_utils._host.underlay.links import Growth, Link
+from .....module_utils._host.underlay.links import Delta, Link
 from ...network.ip import host_of
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, HostEntry, about
@@ -215,31 +215,31 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
 
 def _without_standby_drops(host: Host, link: Link) -> Link:
     """Subtract what the standby members of a bond or team discard by design."""
-    growth = link["delta"]
-    if link["kind"] not in ("bond", "team") or not growth or not growth["rx_dropped"]:
+    delta = link["delta"]
+    if link["kind"] not in ("bond", "team") or not delta or not delta["rx_dropped"]:
         return link
-    discarded = sum(member["rx_dropped"] or 0 for member in _standby_growths(host, link))
-    growth = growth.copy()
-    growth["rx_dropped"] = rx_dropped = max(0, (growth["rx_dropped"] or 0) - discarded)
-    dropped = rx_dropped + (growth["tx_dropped"] or 0)
-    growth["drop_ratio"] = dropped / max(1, dropped + (growth["rx_packets"] or 0) + (growth["tx_packets"] or 0))
-    return {**link, "delta": growth}
+    discarded = sum(member["rx_dropped"] or 0 for member in _standby_deltas(host, link))
+    delta = delta.copy()
+    delta["rx_dropped"] = rx_dropped = max(0, (delta["rx_dropped"] or 0) - discarded)
+    dropped = rx_dropped + (delta["tx_dropped"] or 0)
+    delta["drop_ratio"] = dropped / max(1, dropped + (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0))
+    return {**link, "delta": delta}
 
 
-def _standby_growths(host: Host, bundle: Link) -> list[Growth]:
+def _standby_deltas(host: Host, bundle: Link) -> list[Delta]:
     """Return the counters of a bundle's standby members. Unless the driver names them, they are those that discard all they receive."""
     members = {name: link["delta"] for name, link in host.all_links.items() if link["master"] == bundle["name"] and link["delta"]}
     bond = next((bond for bond in host.facts["bonds"] or () if bond["name"] == bundle["name"]), None)
     if bond and not bond["active"]:  # all members carry traffic
         return []
     if bond and "active-backup" in (bond["mode"] or ""):
-        return [growth for name, growth in members.items() if name != bond["active"]]
+        return [delta for name, delta in members.items() if name != bond["active"]]
     standby = list(filter(_discards_everything, members.values()))
     return standby if len(standby) < len(members) else []
 
 
-def _discards_everything(growth: Growth) -> bool:
-    return isclose(growth["rx_dropped"] or 0, growth["rx_packets"] or 0, rel_tol=0.1)
+def _discards_everything(delta: Delta) -> bool:
+    return isclose(delta["rx_dropped"] or 0, delta["rx_packets"] or 0, rel_tol=0.1)
 
 
 def _is_stray_bridge(host: Host, link: Link, used_for: list[str]) -> bool:

@@ -16,7 +16,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from itertools import chain
 
-from .....module_utils._host.underlay.links import Growth as LinkGrowth
+from .....module_utils._host.underlay.links import Delta as LinkDelta
 from ...network.ip import host_of
 from ..agent import agents
 from ..builders import intermediate
@@ -156,9 +156,9 @@ class Traffic:
             return measured
         if key.endswith(" out"):
             if stopped_by:
-                measured = _from_send_counters(self._tunnel_port_growth(host, key.removesuffix(" out")))
+                measured = _from_send_counters(self._tunnel_port_delta(host, key.removesuffix(" out")))
         elif clients is None:  # counters do not show who sent the packets
-            measured = _from_receive_counters(self._tunnel_port_growth(host, key))
+            measured = _from_receive_counters(self._tunnel_port_delta(host, key))
         if not measured and (host, key) in self._live_sessions:
             return Measured(outcome="live", seen=self._live_sessions[host, key])
         return measured or UNMEASURED
@@ -198,7 +198,7 @@ class Traffic:
         """By sender, whether tunnel packets reached a host."""
         return self._tunnel_results.get(host, {})
 
-    def _tunnel_port_growth(self, name: str, key: str) -> LinkGrowth | None:
+    def _tunnel_port_delta(self, name: str, key: str) -> LinkDelta | None:
         """Counter deltas of the host's tunnel port for a key; None if there is no such port."""
         host = self._fleet.by_name[name]
         port_name = _tunnel_port_names(host).get(key, "")
@@ -213,19 +213,19 @@ def _firewall_failures(stopped_by: str, is_listening: bool) -> tuple[str, ...]:
     return _FAILURES.get(stopped_by, ())
 
 
-def _from_send_counters(growth: LinkGrowth | None) -> Measured | None:
-    if not growth:
+def _from_send_counters(delta: LinkDelta | None) -> Measured | None:
+    if not delta:
         return None
-    lost = (growth["tx_dropped"] or 0) + (growth["tx_errors"] or 0)
+    lost = (delta["tx_dropped"] or 0) + (delta["tx_errors"] or 0)
     if not lost:
         return None
-    return _fails(f"{lost} tunnel packets could not be sent in {growth['seconds']:.0f} s")
+    return _fails(f"{lost} tunnel packets could not be sent in {delta['seconds']:.0f} s")
 
 
-def _from_receive_counters(growth: LinkGrowth | None) -> Measured | None:
-    if not growth or not growth["rx_packets"]:
+def _from_receive_counters(delta: LinkDelta | None) -> Measured | None:
+    if not delta or not delta["rx_packets"]:
         return None
-    return _works(f"{growth['rx_packets']} tunnel packets arrived in {growth['seconds']:.0f} s")
+    return _works(f"{delta['rx_packets']} tunnel packets arrived in {delta['seconds']:.0f} s")
 
 
 def _works(seen: str) -> Measured:

@@ -40,8 +40,8 @@ def _check_vm_sends(measured: Measurements) -> HopResult:
     component = phrase("hop.from", vm=sender.name)
     if sender.counters is None:
         # The readings of the two rounds can be a second apart, which proves no silence.
-        growth = sender.port["delta"]
-        packets = growth["rx_packets"] if growth else None
+        delta = sender.port["delta"]
+        packets = delta["rx_packets"] if delta else None
         return passed(measured, sender, component, DATAPATH, packets) if packets else NOT_APPLICABLE
     if sender.counters[FROM_VM] > 0:
         return passed(measured, sender, component, FLOWS, sender.counters[FROM_VM])

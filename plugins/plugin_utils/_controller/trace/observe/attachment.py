@@ -275,8 +275,8 @@ class Attachment:
     def drops_by_reverse_path(self) -> bool:
         """Whether the host's reverse path filter (rp_filter) dropped packets during the run."""
         stack = self.facts and self.facts["stack"]
-        growth = stack and stack["delta"]
-        return bool(growth and growth["reverse_path_drops"])
+        delta = stack and stack["delta"]
+        return bool(delta and delta["reverse_path_drops"])
 
     @property
     def bgp_routers(self) -> list[Router]:

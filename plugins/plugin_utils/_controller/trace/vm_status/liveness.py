@@ -88,9 +88,9 @@ def _by_traffic(hosted: HostedPort, tap: Link) -> Stage:
 
 def _samples(hosted: HostedPort, tap: Link) -> Iterator[_Frames]:
     """The tap's traffic between the two rounds, and while the flows were sampled."""
-    growth = tap["delta"]
-    if growth and growth["rx_packets"] is not None:
-        yield _Frames((growth["tx_packets"] or 0) + (growth["tx_dropped"] or 0), growth["rx_packets"], growth["seconds"])
+    delta = tap["delta"]
+    if delta and delta["rx_packets"] is not None:
+        yield _Frames((delta["tx_packets"] or 0) + (delta["tx_dropped"] or 0), delta["rx_packets"], delta["seconds"])
     sample = hosted.facts["path_flows"] if hosted.facts else None
     if sample is None:
         return

@@ -61,8 +61,8 @@ def test_only_the_counters_of_a_vms_tap_prove_its_silence():
         "NOTHING_SENT_TO_RECEIVER",
     ]
     assert (reason(a_outside=True), reason(a_datapath=None)) == ("NOTHING_FROM_OUTSIDE", "NOTHING_SENT_TO_RECEIVER")
-    growths = [{"rx_packets": count, "tx_packets": 5} for count in (0, 1)]
-    assert [marks(trace_by_flows(forward(a_counters=[], a_delta=growth))) for growth in growths] == ["++-", "+++-"]
+    deltas = [{"rx_packets": count, "tx_packets": 5} for count in (0, 1)]
+    assert [marks(trace_by_flows(forward(a_counters=[], a_delta=delta))) for delta in deltas] == ["++-", "+++-"]
 
 
 def test_why_nothing_enters_is_chosen_in_order():
