@@ -106,8 +106,8 @@ def outcomes_of(case: Headers) -> list[Outcome]:
 
 def deliveries(outcome: Outcome | None, real: list[Headers]) -> list[Headers]:
     like = real[0]["packet"] if real else {}
-    endings = outcome.deliveries if outcome else []
-    return by_port([{"port": ending.port, "packet": to_headers(ending.packet, like)} for ending in endings])
+    terminations = outcome.deliveries if outcome else []
+    return by_port([{"port": termination.port, "packet": to_headers(termination.packet, like)} for termination in terminations])
 
 
 def by_port(delivered: list[Headers]) -> list[Headers]:
@@ -119,13 +119,13 @@ def simulated(outcome: Outcome, real: Headers) -> Headers:
     # A DHCP answer that a disabled port loses was recorded as a drop.
     is_lost_answer = outcome.disposition is Disposition.ANSWERED and outcome.answer and outcome.answer.disposition is Disposition.DROPPED
     last = outcome.answer if is_lost_answer and outcome.answer and real["outcome"] == "dropped" else outcome
-    ending = last.endings[0]
+    termination = last.terminations[0]
     is_single_drop = last.disposition is Disposition.DROPPED and not real.get("flooded")
     return {
         "outcome": last.disposition.value,
         "delivered": deliveries(outcome, real["delivered"]),
         "answers": deliveries(outcome.answer, real["answers"]),
-        "rule": ending.rule.id if ending.rule and is_single_drop else None,
+        "rule": termination.rule.id if termination.rule and is_single_drop else None,
     }
 
 
@@ -170,7 +170,7 @@ def test_each_step_is_the_agents(case):
     if real["outcome"] == "dropped":
         last = outcome.answer if outcome.disposition is Disposition.ANSWERED else outcome
         reason = real["dropped"]["reason"]
-        assert last.endings[0].reason is (REASONS.get(reason) or DropReason(reason))
+        assert last.terminations[0].reason is (REASONS.get(reason) or DropReason(reason))
     if real["rules_matched"] and not real.get("flooded"):
         assert [step.rule.id for step in outcome.steps if step.rule] == real["rules_matched"]
         words = {StepKind.INTO_PORT: "in", StepKind.OUT_OF_PORT: "out"}

@@ -83,7 +83,7 @@ class Expectation:
         request = self.answer.round_trip.request
         if self.decision is None or self.loses_reply or request is None:
             return False
-        return any(ending.rule for ending in request.endings)
+        return any(termination.rule for termination in request.terminations)
 
 
 @dataclass(frozen=True)

@@ -24,7 +24,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Reachability,
     RoundTrip,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Disposition, Ending, Outcome, State
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Disposition, Termination, Outcome, State
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Expectation, Traffic
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import Attachment
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import Capture, CapturedPacket
@@ -162,10 +162,10 @@ def _captures(seen: list[Seen], uncaptured: Any, full: Any) -> dict[str, dict[st
 
 def expectation(verdict: str = "unknown", rule: bool = False, reply: bool = False, subject: str = "x", fault: bool = False) -> Expectation:
     """rule: a rule drops the request. reply: the request arrives. subject: the ID of what decides."""
-    ending = Ending(Disposition.DROPPED, Packet(MAC_A, MAC_B, A, B, ICMP), "net", rule={"id": "rule"} if rule else None)
-    outcome = Outcome((), (ending,), None, (), State())
+    termination = Termination(Disposition.DROPPED, Packet(MAC_A, MAC_B, A, B, ICMP), "net", rule={"id": "rule"} if rule else None)
+    outcome = Outcome((), (termination,), None, (), State())
     decision = None if verdict == "reaches" else Decision(Named("port", subject, subject), "the reason", "the fix", is_fault=fault)
-    trip = RoundTrip(Reachability(verdict), outcome, outcome if reply else None, ending if reply else None, decision)
+    trip = RoundTrip(Reachability(verdict), outcome, outcome if reply else None, termination if reply else None, decision)
     return Expectation(Traffic(ANY), Answer(trip.verdict, "the summary", trip, (trip,), Question(DHCP, DHCP)), Narration([], []))
 
 

@@ -78,5 +78,5 @@ def test_each_kind_of_traffic_is_simulated_once():
 def test_a_rule_that_drops_one_copy_of_a_flood_drops_the_request():
     plain, by_rule = expectation("blocked"), expectation("blocked", rule=True)
     trip = plain.answer.round_trip
-    flood = replace(trip.request, endings=trip.request.endings + by_rule.answer.round_trip.request.endings)
+    flood = replace(trip.request, terminations=trip.request.terminations + by_rule.answer.round_trip.request.terminations)
     assert replace(plain, answer=replace(plain.answer, round_trip=replace(trip, request=flood))).rule_drops_request

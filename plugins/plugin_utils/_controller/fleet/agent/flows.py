@@ -78,14 +78,14 @@ class Replay(NamedTuple):
     handshakes: Handshakes | None
 
     @property
-    def ending(self) -> str:
-        ending = self.outcome.endings[0]
-        return f"{ending.disposition.value} at {ending.port or ending.device}"
+    def termination(self) -> str:
+        termination = self.outcome.terminations[0]
+        return f"{termination.disposition.value} at {termination.port or termination.device}"
 
     @property
     def decision(self) -> tuple[str, str]:
         """The ending and the service. Flows of other agents with the same one put the simulator to the same test."""
-        return self.ending, names.service(self.outcome.endings[0].packet)
+        return self.termination, names.service(self.outcome.terminations[0].packet)
 
     @property
     def traffic(self) -> str:
@@ -94,7 +94,7 @@ class Replay(NamedTuple):
 
     def carries(self, traffic: str) -> bool:
         """Tell whether this flow has that traffic, however the topology ends it now."""
-        _ending, service = self.decision
+        _termination, service = self.decision
         return traffic.startswith(f"{self.flow.port_id} {self.flow.received.destination} ") and traffic.endswith(f" {service}")
 
 
@@ -188,7 +188,7 @@ def _outvoted_decisions(replays: Sequence[Replay]) -> set[tuple[str, str]]:
     """The simulator's decisions that no agent shares, and that several contradict in the same way."""
     shared = {replay.decision for replay in replays if replay.verdict == "agrees"}
     unsupported = (replay for replay in replays if replay.verdict == "disagrees" and replay.decision not in shared)
-    by_kind = group_by(unsupported, lambda replay: (replay.outcome.endings[0].reason, replay.flow.sent is None))
+    by_kind = group_by(unsupported, lambda replay: (replay.outcome.terminations[0].reason, replay.flow.sent is None))
     widespread = (group for group in by_kind.values() if len({replay.host for replay in group}) >= _AGENTS_TO_OUTVOTE_US)
     return {replay.decision for group in widespread for replay in group}
 
@@ -205,7 +205,7 @@ def _disagreements(
 ) -> list[RevalidatedFlows]:
     """The entries of one host. One missed change shows that its agent is at fault, and an old one that waiting will not help."""
     disagreeing = [replay for replay in replays if replay.verdict == "disagrees"]
-    by_ends = group_by(disagreeing, lambda replay: (replay.flow.port_id, replay.ending))
+    by_ends = group_by(disagreeing, lambda replay: (replay.flow.port_id, replay.termination))
     examples = [min(group, key=lambda replay: (not replay.flow.is_opening, replay.decision)) for _ends, group in sorted(by_ends.items())]
     entries = list(map(_entry, examples))
     ages_s = []
@@ -243,7 +243,7 @@ def _entry(replay: Replay) -> RevalidatedFlows:
     return RevalidatedFlows(
         host=replay.host.name,
         interface=str(topology.port(flow.port_id).interface),
-        ending=replay.ending,
+        ending=replay.termination,
         sampled_at=replay.host.collected_at,
         traffic=replay.traffic,
         source=flow.received.source,
@@ -251,7 +251,7 @@ def _entry(replay: Replay) -> RevalidatedFlows:
         actual=_actual(replay.revalidator, flow),
         expected=_expected(topology, flow, replay.outcome),
         path=" ".join(objects_on_path(topology, replay.outcome)),
-        vm_ports=sorted({flow.port_id, replay.outcome.endings[0].port or flow.port_id}),
+        vm_ports=sorted({flow.port_id, replay.outcome.terminations[0].port or flow.port_id}),
     )
 
 
@@ -264,15 +264,15 @@ def _actual(revalidator: Revalidator, flow: InstalledFlow) -> str:
 
 
 def _expected(topology: Topology, flow: InstalledFlow, outcome: Outcome) -> str:
-    ending = outcome.endings[0]
-    if ending.disposition is Disposition.DELIVERED:
-        port = topology.port(ending.port)
+    termination = outcome.terminations[0]
+    if termination.disposition is Disposition.DELIVERED:
+        port = topology.port(termination.port)
         host = names.host(topology, port.host_id)
-        return t("flows.delivered", port=names.port(topology, port.id), host=host, nat=_nat(flow.received, ending.packet))
-    if ending.disposition is Disposition.DROPPED:
+        return t("flows.delivered", port=names.port(topology, port.id), host=host, nat=_nat(flow.received, termination.packet))
+    if termination.disposition is Disposition.DROPPED:
         with suppress(NotSimulated, MalformedAddress):
-            return drops.explain(topology, ending, outcome.steps).text
-    return t("flows.ended", how=ending.disposition.value, device=names.device(topology, ending.device))
+            return drops.explain(topology, termination, outcome.steps).text
+    return t("flows.ended", how=termination.disposition.value, device=names.device(topology, termination.device))
 
 
 def _nat(received: Packet, sent: Packet) -> str:

@@ -160,4 +160,4 @@ def _reaches(trip: RoundTrip, receiver: str) -> bool:
         return False
     if trip.arrival:
         return receiver in (OUTSIDE, trip.arrival.port)
-    return trip.request.endings[0].device == receiver
+    return trip.request.terminations[0].device == receiver

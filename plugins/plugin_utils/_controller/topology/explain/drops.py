@@ -11,7 +11,7 @@ from ...network.ip import parse_network
 from ...network.packet import ARP
 from ..relations import external_network, has_static_uplinks, sharing_ports
 from ..model import NeutronPort, Port, Rule, Topology
-from ..simulation import DropReason, Ending, Step, StepKind
+from ..simulation import DropReason, Termination, Step, StepKind
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .api_repairs import resend
@@ -55,35 +55,35 @@ _PLAIN = {
 }
 
 
-def explain(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decision:
+def explain(topology: Topology, termination: Termination, steps: Sequence[Step]) -> Decision:
     """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to drop_explainer.py.
 
     Raises NotSimulated or MalformedAddress.
     """
-    reason = ending.reason
-    device = names.device(topology, ending.device)
+    reason = termination.reason
+    device = names.device(topology, termination.device)
     if reason is DropReason.PORT_DOWN:
-        return disabled_port(topology, str(ending.port))
-    if leads_nowhere(topology, ending):
-        return _unbound_port(topology, ending)
-    if ending.rule is not None:
-        return _rule(topology, ending, ending.rule)
+        return disabled_port(topology, str(termination.port))
+    if leads_nowhere(topology, termination):
+        return _unbound_port(topology, termination)
+    if termination.rule is not None:
+        return _rule(topology, termination, termination.rule)
     if reason in (DropReason.BRIDGE_DOWN, DropReason.ROUTER_DOWN):
-        return disabled_device(topology, ending.device)
+        return disabled_device(topology, termination.device)
     if reason is DropReason.NO_POOL_MEMBER:
-        return empty_pool(ending.detail, f"{ending.packet.destination}:{ending.packet.destination_port}")
+        return empty_pool(termination.detail, f"{termination.packet.destination}:{termination.packet.destination_port}")
     if reason is DropReason.DHCP_BESIDE_IPV6:
-        return dhcp_beside_ipv6(topology, ending.device)
+        return dhcp_beside_ipv6(topology, termination.device)
     if reason is DropReason.FOR_ROUTER and device.kind == "load balancer":
-        return Decision(device, f"{ending.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings")
+        return Decision(device, f"{termination.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings")
     if reason in _PLAIN:
-        return Decision(device, _PLAIN[reason].format(device=device, detail=ending.detail, destination=ending.packet.destination))
-    return _route(topology, ending, steps)
+        return Decision(device, _PLAIN[reason].format(device=device, detail=termination.detail, destination=termination.packet.destination))
+    return _route(topology, termination, steps)
 
 
-def _unbound_port(topology: Topology, ending: Ending) -> Decision:
+def _unbound_port(topology: Topology, termination: Termination) -> Decision:
     """Explain a drop at an unbound port. One that only reserves a shared address (VRRP) should stay unbound, and gets another fix."""
-    port, address = names.port(topology, str(ending.port)), ending.packet.destination
+    port, address = names.port(topology, str(termination.port)), termination.packet.destination
     if holders := sharing_ports(topology, port.id, address):
         return unclaimed_address(topology, port.id, address, holders)
     text = f"packets for {address} go to {port}, which is not bound to any host"
@@ -99,23 +99,23 @@ def unclaimed_address(topology: Topology, reserving: str, address: str, holders:
     return Decision(port, text, fix)
 
 
-def leads_nowhere(topology: Topology, ending: Ending) -> bool:
+def leads_nowhere(topology: Topology, termination: Termination) -> bool:
     """Whether a packet ended while leaving a port that is neither bound nor linked. Then the port's rules do not matter."""
-    port = topology.ports.get(ending.port or "")
+    port = topology.ports.get(termination.port or "")
     if port is None or port.is_bound or port.peer_id:
         return False
-    return ending.reason is DropReason.PORT_UNPLUGGED or (ending.rule is not None and ending.rule.chain_id == port.out_filter)
+    return termination.reason is DropReason.PORT_UNPLUGGED or (termination.rule is not None and termination.rule.chain_id == port.out_filter)
 
 
-def _route(topology: Topology, ending: Ending, steps: Sequence[Step]) -> Decision:
+def _route(topology: Topology, termination: Termination, steps: Sequence[Step]) -> Decision:
     """Explain a drop by routing: no route matches, or the one that matches does not forward, such as a blackhole."""
-    router = names.device(topology, ending.device)
+    router = names.device(topology, termination.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
-        fix = _missing_route_fix(topology, ending.device)
-        if has_static_uplinks(topology, ending.device):
-            return _no_static_route(topology, ending)
-        return Decision(router, f"{router} has no route to {ending.packet.destination}", fix)
+        fix = _missing_route_fix(topology, termination.device)
+        if has_static_uplinks(topology, termination.device):
+            return _no_static_route(topology, termination)
+        return Decision(router, f"{router} has no route to {termination.packet.destination}", fix)
     subject = names.of_route(route)
     fix = delete_route(route)
     return Decision(subject, f"{router} has a {route.type} route for {subject.name} (route {route.id})", fix, nodes=[subject.id])
@@ -130,10 +130,10 @@ def _missing_route_fix(topology: Topology, router: str) -> str:
     return remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
 
 
-def _no_static_route(topology: Topology, ending: Ending) -> Decision:
-    router = names.device(topology, ending.device)
-    uplinks = [uplink.id for uplink in topology.uplinks[ending.device]]
-    text = f"{router} has no route to {ending.packet.destination}, and no BGP peer to learn one from"
+def _no_static_route(topology: Topology, termination: Termination) -> Decision:
+    router = names.device(topology, termination.device)
+    uplinks = [uplink.id for uplink in topology.uplinks[termination.device]]
+    text = f"{router} has no route to {termination.packet.destination}, and no BGP peer to learn one from"
     fix = _add_default_route(topology, router.id, uplinks[0])
     return Decision(router, text, fix, nodes=listed_in(topology, *uplinks))
 
@@ -198,22 +198,22 @@ def disabled_firewall(topology: Topology, chain: str, router: str) -> Decision:
     return Decision(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command), nodes=[chain])
 
 
-def _rule(topology: Topology, ending: Ending, rule: Rule) -> Decision:
+def _rule(topology: Topology, termination: Termination, rule: Rule) -> Decision:
     """Explain a drop by a rule. `role` comes from the chain's name (OS_ is OpenStack); a port's OUTBOUND chain is the VM's ingress."""
     role, owner = topology.chain_owner(rule.chain_id)
     neutron_port = topology.neutron.ports.get(owner)
     if neutron_port and neutron_port.kind in ("network:router_interface", "network:router_gateway"):
         return _filtered_interface(topology, neutron_port)
     if role == "OS_PORT_ANTI_SPOOF":
-        return _anti_spoofing(topology, ending, owner)
+        return _anti_spoofing(topology, termination, owner)
     if is_default_deny(topology, rule):
-        return _no_group_rule(topology, ending, owner, "ingress" if role == "OS_PORT_OUTBOUND" else "egress")
+        return _no_group_rule(topology, termination, owner, "ingress" if role == "OS_PORT_OUTBOUND" else "egress")
     if role.startswith("OS_FW_"):
-        return _firewall(topology, ending, rule)
+        return _firewall(topology, termination, rule)
     if guards_snat(topology, rule):
-        return _beside_snat(topology, ending, role)
+        return _beside_snat(topology, termination, role)
     chain = names.chain(topology, rule.chain_id)
-    place = names.port(topology, ending.port) if ending.port else names.device(topology, ending.device)
+    place = names.port(topology, termination.port) if termination.port else names.device(topology, termination.device)
     text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
     fix = delete_rule(rule, "If it is not wanted, delete it")
     return Decision(Named("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
@@ -247,11 +247,11 @@ def accepts_replies(rule: Rule) -> bool:
     return rule.type == "accept" and rule.condition.return_flow
 
 
-def _beside_snat(topology: Topology, ending: Ending, role: str) -> Decision:
-    router = names.device(topology, ending.device)
+def _beside_snat(topology: Topology, termination: Termination, role: str) -> Decision:
+    router = names.device(topology, termination.device)
     text = f"{router} drops what its SNAT does not translate, which is all but unfragmented TCP, UDP and pings"
     if role == "OS_PRE_ROUTING":
-        text = f"{ending.packet.destination} is the SNAT address of {router}, which accepts only replies and pings"
+        text = f"{termination.packet.destination} is the SNAT address of {router}, which accepts only replies and pings"
     return Decision(router, text, "Give the VM a floating IP, and use that.")
 
 
@@ -269,9 +269,9 @@ def is_default_deny(topology: Topology, rule: Rule) -> bool:
     return role in ("OS_PORT_INBOUND", "OS_PORT_OUTBOUND") and list(set_fields(rule.condition)) == rule.condition.inverted == ["ether_type"]
 
 
-def _anti_spoofing(topology: Topology, ending: Ending, port_id: str) -> Decision:
+def _anti_spoofing(topology: Topology, termination: Termination, port_id: str) -> Decision:
     port = names.port(topology, port_id)
-    packet = ending.packet
+    packet = termination.packet
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
     neutron_port = topology.neutron.ports.get(port_id)
     # An allowed address pair may have its own MAC address, so pairs count only for ARP, whose MAC address MidoNet does not check.
@@ -283,9 +283,9 @@ def _anti_spoofing(topology: Topology, ending: Ending, port_id: str) -> Decision
     return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
 
 
-def _no_group_rule(topology: Topology, ending: Ending, port_id: str, direction: str) -> Decision:
+def _no_group_rule(topology: Topology, termination: Termination, port_id: str, direction: str) -> Decision:
     port = names.port(topology, port_id)
-    packet = ending.packet
+    packet = termination.packet
     groups = [names.group(topology, group) for group in security_groups.groups_of(topology, port_id)]
     traffic = f"{names.service(packet)} in from {packet.source}"
     if direction == "egress":
@@ -303,13 +303,13 @@ def _no_group_rule(topology: Topology, ending: Ending, port_id: str, direction: 
     return Decision(group, text, remedy("To allow it, run `{}`.", command), nodes=behind_missing_rule(topology, chains, packet))
 
 
-def _firewall(topology: Topology, ending: Ending, rule: Rule) -> Decision:
+def _firewall(topology: Topology, termination: Termination, rule: Rule) -> Decision:
     chain = rule.chain_id
     if is_disabled_firewall(topology, chain):
-        return disabled_firewall(topology, chain, ending.device)
+        return disabled_firewall(topology, chain, termination.device)
     firewall = names.chain(topology, chain)
-    where = f"{firewall} of {names.device(topology, ending.device)}"
+    where = f"{firewall} of {names.device(topology, termination.device)}"
     fix = remedy("To allow it, add a rule to the firewall's policy: see `neutron firewall-show {}`.", firewall.id)
     if rule == topology.rules_of(chain).all()[-1]:
-        return Decision(firewall, f"no rule of {where} allows {names.headers(ending.packet)}", fix, nodes=[chain])
+        return Decision(firewall, f"no rule of {where} allows {names.headers(termination.packet)}", fix, nodes=[chain])
     return Decision(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule.id})", fix, nodes=[rule.id])

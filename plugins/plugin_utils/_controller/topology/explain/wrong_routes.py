@@ -36,7 +36,7 @@ class WrongRoutes:
 
     def _target_devices(self, outcomes: Sequence[Outcome], goal: Endpoint) -> tuple[str, ...]:
         """The devices that the last packet must reach: for a reply to SNAT, the router that did it; else the edge or the goal's device."""
-        destination = outcomes[-1].endings[0].packet.destination
+        destination = outcomes[-1].terminations[0].packet.destination
         translated = (step for step in outcomes[0].steps if step.rule and step.rule.type == "snat")
         owners = tuple(step.device for step in translated if step.packet.source == destination)
         if len(outcomes) > 1 and owners:
@@ -62,18 +62,18 @@ class _Leg:
         self._distances = distances  # in links, by device
         self._is_reply = len(outcomes) > 1
         self._steps = outcomes[-1].steps
-        self._ending = outcomes[-1].endings[0]
-        self._destination = self._ending.packet.destination
+        self._termination = outcomes[-1].terminations[0]
+        self._destination = self._termination.packet.destination
 
     def wrong_route(self) -> Decision | None:
         routed = [(step.route, self._steps[index:]) for index, step in enumerate(self._steps) if step.route]
         for route, rest in routed:
             if self._strays(route, rest):
                 return self._stray_route(route, rest)
-        if self._ending.reason in _DEAD_HOPS and routed:
+        if self._termination.reason in _DEAD_HOPS and routed:
             return self._dead_next_hop(routed[-1][0])
-        if self._ending.reason is DropReason.NO_ROUTE:
-            return self._missing_route(self._ending.device)
+        if self._termination.reason is DropReason.NO_ROUTE:
+            return self._missing_route(self._termination.device)
         return None
 
     # The right way
@@ -122,7 +122,7 @@ class _Leg:
             return True
         if route.port_id == right_port.id:  # only the next hop can be wrong
             return route.gateway not in (None, self._next_hop_behind(right_port)) and bool(entered)
-        is_private_at_edge = self._destination == self._goal.address and self._ending.device in self._topology.uplinks
+        is_private_at_edge = self._destination == self._goal.address and self._termination.device in self._topology.uplinks
         return closest > here or (self._goal.kind == "vm" and is_private_at_edge)
 
     # The decisions
@@ -137,7 +137,7 @@ class _Leg:
         if route in later[1:]:
             other = names.device(self._topology, later[0].router_id)
             return self._wrong(route, f"which makes a loop with the route of {other} for {names.route(later[0])}")
-        if self._ending.reason in _DEAD_HOPS and not later:
+        if self._termination.reason in _DEAD_HOPS and not later:
             return self._dead_next_hop(route)
         return self._wrong(route, f"which leads away from {self._goal.label}")
 
@@ -178,7 +178,7 @@ class _Leg:
     def _is_left_to_neutron(self, router_id: str) -> bool:
         """Whether a tenant's Neutron router lacks a way out. The fix for that is a gateway in Neutron, not a route added by hand."""
         is_tenants = router_id in self._topology.neutron.routers and router_id not in self._topology.uplinks
-        return is_tenants and self._ending.reason is DropReason.NO_ROUTE and self._distance(router_id) > 1
+        return is_tenants and self._termination.reason is DropReason.NO_ROUTE and self._distance(router_id) > 1
 
     def _missing_prefix(self, port: Port) -> str:
         if self._goal.kind == "outside":

@@ -22,7 +22,7 @@ from ..running_vms import Guests
 from ..relations import floating_ips, nearest_uplinks, sharing_ports
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
 from ..traceroute import Decider
-from ..simulation import Disposition, DropReason, Ending, Outcome, StepKind, balancer, simulate
+from ..simulation import Disposition, DropReason, Termination, Outcome, StepKind, balancer, simulate
 
 # By service type: what it is for, and what happens without it.
 _CONTAINERS = {
@@ -90,22 +90,22 @@ def _dead_members(cloud: Cloud, router: Router) -> Iterator[Problem]:
 
 def _why_lost(topology: Topology, outcome: Outcome) -> str:
     """Why a packet for a member does not reach a running VM, as a clause; empty if it does, or may."""
-    ending = outcome.endings[0]
+    termination = outcome.terminations[0]
     if outcome.disposition is Disposition.DELIVERED:
         stopped = all(topology.port(delivery.port).active is False for delivery in outcome.deliveries)
-        return f"{names.port(topology, str(ending.port))} is not active" if stopped else ""
-    depends_on_client = ending.rule is not None and ending.packet.source == outside().address
-    if outcome.disposition is not Disposition.DROPPED or depends_on_client or ending.reason is DropReason.PORT_DOWN:
+        return f"{names.port(topology, str(termination.port))} is not active" if stopped else ""
+    depends_on_client = termination.rule is not None and termination.packet.source == outside().address
+    if outcome.disposition is not Disposition.DROPPED or depends_on_client or termination.reason is DropReason.PORT_DOWN:
         return ""
-    return drops.explain(topology, ending, outcome.steps).text if is_at_member(topology, ending) else ""
+    return drops.explain(topology, termination, outcome.steps).text if is_at_member(topology, termination) else ""
 
 
-def is_at_member(topology: Topology, ending: Ending) -> bool:
+def is_at_member(topology: Topology, termination: Termination) -> bool:
     """Whether a balanced packet was lost at its member, and not on the way there."""
-    port = topology.ports.get(ending.port or "")
+    port = topology.ports.get(termination.port or "")
     if port:
         return port.kind == "bridge" and not port.peer_id
-    return ending.reason is DropReason.NO_ARP_ANSWER and ending.detail == ending.packet.destination
+    return termination.reason is DropReason.NO_ARP_ANSWER and termination.detail == termination.packet.destination
 
 
 def _dead_member(cloud: Cloud, router: Router, vip: Vip, address: str, why: str) -> Problem:

@@ -31,7 +31,7 @@ class Loss:
         self._request = round_trip.outcomes[0]
         self._last = round_trip.outcomes[-1]
         self._goal = question.source if round_trip.reply else question.destination
-        self.ending = next((ending for ending in self._last.endings if ending.port == self._goal.port), self._last.endings[0])
+        self.termination = next((termination for termination in self._last.terminations if termination.port == self._goal.port), self._last.terminations[0])
         self._routes = [step.route for step in self._last.steps if step.route]
 
     @property
@@ -63,17 +63,17 @@ class Loss:
 
     def _is_disabled_on_a_host(self) -> bool:
         """Whether a disabled bound port or edge router drops the packet. Their own checks report these, with the host."""
-        if self.ending.reason is DropReason.PORT_DOWN:
-            return self._topology.port(self.ending.port).is_bound
-        return self.ending.reason is DropReason.ROUTER_DOWN and self.ending.device in self._topology.uplinks
+        if self.termination.reason is DropReason.PORT_DOWN:
+            return self._topology.port(self.termination.port).is_bound
+        return self.termination.reason is DropReason.ROUTER_DOWN and self.termination.device in self._topology.uplinks
 
     def _edge_has_no_egress(self) -> bool:
         """Whether an edge router has no route to the outside, and either routes only some networks or has no static uplinks.
 
         The checks of uplinks and BGP report the cause. A static edge with next hops for some networks is meant to reach only those.
         """
-        topology, edge = self._topology, self.ending.device
-        if self.ending.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or edge not in topology.uplinks:
+        topology, edge = self._topology, self.termination.device
+        if self.termination.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or edge not in topology.uplinks:
             return False
         uplinks = {uplink.id for uplink in topology.uplinks[edge]}
         outward = [route for route in topology.routers.resolve(edge).routes.all() if route.port_id in uplinks and route.gateway]
@@ -82,10 +82,10 @@ class Loss:
 
     def _misses_member(self) -> bool:
         """Whether a balanced request is lost at its pool member, which dead_ends.py reports, or finds none up, which the audit reports."""
-        ending = self.ending
+        termination = self.termination
         was_balanced = any(step.kind is StepKind.BALANCE for step in self._request.steps)
-        return ending.reason is DropReason.NO_POOL_MEMBER or (
-            was_balanced and self.round_trip.reply is None and is_at_member(self._topology, ending)
+        return termination.reason is DropReason.NO_POOL_MEMBER or (
+            was_balanced and self.round_trip.reply is None and is_at_member(self._topology, termination)
         )
 
     def _takes_tenants_route(self) -> bool:
@@ -101,7 +101,7 @@ class Loss:
         neutron = self._topology.neutron
         wanted = neutron.routers.get(route.router_id)
         is_tenants = wanted is None or any(extra.gateway == route.gateway for extra in wanted.routes or ())
-        reached = filter(None, (self._topology.ports.get(str(ending.port)) for ending in self._last.endings))
+        reached = filter(None, (self._topology.ports.get(str(termination.port)) for termination in self._last.terminations))
         vms = [port for port in reached if port.kind == "bridge" and port.is_active and port.id != self._goal.port]
         if is_tenants:
             return bool(vms)
@@ -113,10 +113,10 @@ class Loss:
 
     def _has_routes_to_a_part_only(self) -> bool:
         """Whether the first router has no route to this outside address, but routes other public networks, such as a tenant's office."""
-        if self.ending.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or self._routes:
+        if self.termination.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or self._routes:
             return False
-        routes = self._topology.routers.resolve(self.ending.device).routes.all()
-        own = (route for route in routes if route.gateway and contains(route.source, self.ending.packet.source))
+        routes = self._topology.routers.resolve(self.termination.device).routes.all()
+        own = (route for route in routes if route.gateway and contains(route.source, self.termination.packet.source))
         return any(not is_private(route.destination) and not is_default_route(route) for route in own)
 
     def _bypasses_gateway(self, sender: Endpoint) -> bool:
@@ -128,15 +128,15 @@ class Loss:
         return next_hop(self._topology, sender, far_end) not in (far_end, subnet.gateway)
 
     def _is_denied_by_unknown_groups(self, grants: Grants) -> bool:
-        rule = self.ending.rule
+        rule = self.termination.rule
         if rule is None or not drops.is_default_deny(self._topology, rule):
             return False
-        return self._topology.port(self.ending.port).is_bound and not grants.is_known(str(self.ending.port))
+        return self._topology.port(self.termination.port).is_bound and not grants.is_known(str(self.termination.port))
 
     def _is_kept_private(self) -> bool:
         """Whether the VM has no public address, or its first router no route out. Both are the tenant's choice."""
         if self.round_trip.reply:
             is_untranslated = self._last.steps[0].packet.destination == self.question.source.address
             return is_untranslated and wrong_nat.find(self._topology, self.round_trip.outcomes, self._goal) is None
-        is_at_first_router = all(route.router_id == self.ending.device for route in self._routes)
-        return self.ending.reason in _ROUTE_DROPS and is_at_first_router and self.ending.device not in self._topology.uplinks
+        is_at_first_router = all(route.router_id == self.termination.device for route in self._routes)
+        return self.termination.reason in _ROUTE_DROPS and is_at_first_router and self.termination.device not in self._topology.uplinks

@@ -23,7 +23,7 @@ from ..running_vms import Guest, Guests
 from ..model import GroupRule, NotSimulated, Port, Rule
 from ..progress import tracked
 from ..traceroute import Question, trace_command
-from ..simulation import Disposition, Ending, deciding_rule, dhcp
+from ..simulation import Disposition, Termination, deciding_rule, dhcp
 from ..symbolic import Connections, Engine
 from ..symbolic.set_formatter import Wording
 from .deliberate_filters import essentials
@@ -161,8 +161,8 @@ class Filters:
     def _dropped(self, part: _Part) -> Violation:
         """Report an explicit drop. It is a fault if it blocks all that one group rule allows; operators close single ports on purpose."""
         witness = self._witness(part)
-        ending = Ending(Disposition.DROPPED, witness.packet, part.port.device_id, part.port.id, rule=part.rule)
-        decision = drops.explain(self._topology, ending, ())
+        termination = Termination(Disposition.DROPPED, witness.packet, part.port.device_id, part.port.id, rule=part.rule)
+        decision = drops.explain(self._topology, termination, ())
         wanted = self._topology.neutron.security_group_rules.get(decision.subject.id)
         if wanted:
             return _violation(self._differs(wanted, "a drop in MidoNet"), Kind.NOT_MADE, part, witness)
@@ -240,8 +240,8 @@ class Filters:
             packet = Packet(guest.mac, guest.mac, own, own, ARP_REQUEST, ether_type=ARP)
             rule = deciding_rule(topology, port, packet, is_inbound=True)
             if rule and rule.type != "accept":
-                ending = Ending(Disposition.DROPPED, packet, port.device_id, port.id, rule=rule)
-                yield Violation(Problem.of(drops.explain(topology, ending, ()), [port.id], Kind.BROKEN))
+                termination = Termination(Disposition.DROPPED, packet, port.device_id, port.id, rule=rule)
+                yield Violation(Problem.of(drops.explain(topology, termination, ()), [port.id], Kind.BROKEN))
 
     def _check_spoofing(self, guest: Guest, port: Port) -> Iterator[Violation]:
         """Report a filter that lets a VM send from an address that is neither its own nor in its allowed pairs."""

@@ -164,7 +164,7 @@ class Paths:
         for rule, kind, dropped in self._filters.grade(intent, reach, filtered):
             question, world = self._example(intent, dropped)
             if (rule.id, kind) not in self._of_rule:
-                losses = sorted(self._losses(question, world), key=lambda loss: loss.ending.rule is not rule)  # this rule's drops first
+                losses = sorted(self._losses(question, world), key=lambda loss: loss.termination.rule is not rule)  # this rule's drops first
                 if not losses or losses[0].is_exempt(intent, self._grants):
                     continue
                 self._of_rule[rule.id, kind] = self._violation(intent, losses[0], world, kind)

@@ -22,14 +22,14 @@ revalidation  whether a flow that an agent has installed agrees with the simulat
 
 from __future__ import annotations
 
-from .outcome import Disposition, DropReason, Ending, Outcome, State, Step, StepKind
+from .outcome import Disposition, DropReason, Termination, Outcome, State, Step, StepKind
 from .simulator import deciding_rule, filter_outcome, simulate
 from .packet_context import World
 
 __all__ = [
     "Disposition",
     "DropReason",
-    "Ending",
+    "Termination",
     "Outcome",
     "State",
     "Step",

@@ -29,7 +29,7 @@ def answer_metadata(walk: Walk, port: Port) -> None:
     if serves_metadata is None:
         serves_metadata = walk.either(*METADATA_SETTINGS)
     if serves_metadata:
-        raise Stop(walk.ending(Disposition.ANSWERED, detail="metadata"))
+        raise Stop(walk.termination(Disposition.ANSWERED, detail="metadata"))
 
 
 def answer_dhcp(walk: Walk, port: Port) -> None:

@@ -74,7 +74,7 @@ class DropReason(Enum):
 
 
 @dataclass(frozen=True)
-class Ending:
+class Termination:
     """Where a packet, or one copy of a flooded packet, ends.
 
     port    UUID of the port that it was passing; None inside a device
@@ -131,19 +131,19 @@ class Outcome:
     """
 
     steps: tuple[Step, ...]
-    endings: tuple[Ending, ...]
+    terminations: tuple[Termination, ...]
     answer: Outcome | None
     conditions: tuple[str, ...]
     state: State
     chains: frozenset[str] = frozenset()
 
     @property
-    def deliveries(self) -> list[Ending]:
-        return [ending for ending in self.endings if ending.disposition is Disposition.DELIVERED]
+    def deliveries(self) -> list[Termination]:
+        return [termination for termination in self.terminations if termination.disposition is Disposition.DELIVERED]
 
     @property
     def disposition(self) -> Disposition:
         """Of a flooded packet: delivered if any copy is, and dropped only if all are."""
-        found = {ending.disposition for ending in self.endings}
+        found = {termination.disposition for termination in self.terminations}
         precedence = (Disposition.DELIVERED, Disposition.ANSWERED, Disposition.NOT_SIMULATED, Disposition.DROPPED)
         return next(disposition for disposition in precedence if disposition in found)

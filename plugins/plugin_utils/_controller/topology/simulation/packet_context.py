@@ -11,7 +11,7 @@ from typing import Any, NamedTuple, NoReturn, TypeVar
 from ...network.ip import parse_network
 from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
 from ..model import Condition, Port, Route, Rule, Topology
-from .outcome import Disposition, DropReason, Ending, State, Step, StepKind
+from .outcome import Disposition, DropReason, Termination, State, Step, StepKind
 
 T = TypeVar("T")
 
@@ -42,9 +42,9 @@ class World:
 class Stop(Exception):
     """The packet goes no further."""
 
-    def __init__(self, ending: Ending) -> None:
-        super().__init__(ending.disposition.value)
-        self.ending = ending
+    def __init__(self, termination: Termination) -> None:
+        super().__init__(termination.disposition.value)
+        self.termination = termination
 
 
 class Choices:
@@ -135,17 +135,17 @@ class Walk:
             return this in self.conditions
         return self.choose((this, otherwise), str) == this
 
-    def ending(self, disposition: Disposition, reason: DropReason | None = None, rule: Rule | None = None, detail: str = "") -> Ending:
-        return Ending(disposition, self.packet, self.device, self.passing, reason, rule, detail)
+    def termination(self, disposition: Disposition, reason: DropReason | None = None, rule: Rule | None = None, detail: str = "") -> Termination:
+        return Termination(disposition, self.packet, self.device, self.passing, reason, rule, detail)
 
     def drop(self, reason: DropReason, rule: Rule | None = None, detail: str = "") -> NoReturn:
         """End the walk with a drop. Raises Stop."""
-        raise Stop(self.ending(Disposition.DROPPED, reason, rule, detail))
+        raise Stop(self.termination(Disposition.DROPPED, reason, rule, detail))
 
     def answer_with(self, packet: Packet, port: str | None) -> NoReturn:
         """End the walk with a packet that MidoNet generates. Raises Stop."""
         self.answer = GeneratedPacket(packet, port)
-        raise Stop(self.ending(Disposition.ANSWERED))
+        raise Stop(self.termination(Disposition.ANSWERED))
 
     def send_error(self, error: IcmpError, about: Packet | None) -> None:
         """Send an ICMP error back through the router port by which the packet entered, if such a packet may get one.
@@ -167,10 +167,10 @@ class Walk:
         """
         missing = self.topology.missing_chains(device)
         if missing and self.either("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
-            raise Stop(Ending(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_CHAIN, detail=missing[0]))
+            raise Stop(Termination(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_CHAIN, detail=missing[0]))
         missing = self.topology.missing_groups(device)
         if missing and self.either("the agent started after the group was deleted", "the agent has run since before the group was deleted"):
-            raise Stop(Ending(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_GROUP, detail=missing[0]))
+            raise Stop(Termination(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_GROUP, detail=missing[0]))
 
 
 def _may_get_error(packet: Packet, port: Port) -> bool:

@@ -12,20 +12,20 @@ from ...network.packet import IPV6, PROHIBITED
 from ..model import Bridge, NotSimulated, Port, Router, Topology
 from . import bridge, router
 from .chains import run_filters
-from .outcome import Disposition, DropReason, Ending, StepKind
+from .outcome import Disposition, DropReason, Termination, StepKind
 from .packet_context import Stop, Walk
 
 MAX_DEVICES = 12  # Simulator.MaxDevicesTraversed. A packet can enter the twelfth device, but not leave it (Port).
 
 
-def run_to_end(walk: Walk, go: Callable[[], list[Ending]]) -> list[Ending]:
+def run_to_end(walk: Walk, go: Callable[[], list[Termination]]) -> list[Termination]:
     """Run a part of the walk, and turn whatever stops it into an ending."""
     try:
         return go()
     except Stop as stop:
-        return [stop.ending]
+        return [stop.termination]
     except (NotSimulated, MalformedAddress) as error:
-        return [walk.ending(Disposition.NOT_SIMULATED, detail=why_not_simulated(error))]
+        return [walk.termination(Disposition.NOT_SIMULATED, detail=why_not_simulated(error))]
 
 
 def why_not_simulated(error: Exception) -> str:
@@ -35,7 +35,7 @@ def why_not_simulated(error: Exception) -> str:
     return str(error)
 
 
-def enter(walk: Walk, port: Port) -> list[Ending]:
+def enter(walk: Walk, port: Port) -> list[Termination]:
     """Into a port, through its device, and out of the ports that the device picks. Raises Stop, NotSimulated or MalformedAddress."""
     _arrive(walk, port, StepKind.INTO_PORT)
     walk.devices_entered += 1
@@ -48,17 +48,17 @@ def enter(walk: Walk, port: Port) -> list[Ending]:
     _filter(walk, port, port.in_filter)
     walk.passing = None
     walk.passed.add(walk.device)
-    endings = []
+    terminations = []
     out_ports = _forward(walk, port)
     packet, direction_was_asked = walk.packet, walk.direction_was_asked
     for out_port in out_ports:
         # Each flooded copy starts afresh. Flooding stops once the receiver's MAC is learned, so no connection may rely on other copies.
         walk.packet, walk.direction_was_asked = packet, direction_was_asked
-        endings += run_to_end(walk, partial(leave, walk, out_port))
-    return endings
+        terminations += run_to_end(walk, partial(leave, walk, out_port))
+    return terminations
 
 
-def leave(walk: Walk, port: Port) -> list[Ending]:
+def leave(walk: Walk, port: Port) -> list[Termination]:
     """Out of a port: to its host, or into its peer. Raises Stop, NotSimulated or MalformedAddress."""
     _arrive(walk, port, StepKind.OUT_OF_PORT)
     # A router port takes back a frame whose two MAC addresses are equal (Port; case floating-ip-without-dnat/1).
@@ -70,7 +70,7 @@ def leave(walk: Walk, port: Port) -> list[Ending]:
     if port.is_bound:
         if bridge.takes_frame(walk.topology, port, walk.packet):
             _track_connection(walk)
-        return [walk.ending(Disposition.DELIVERED)]
+        return [walk.termination(Disposition.DELIVERED)]
     if not port.peer_id:
         walk.drop(DropReason.PORT_UNPLUGGED)
     return enter(walk, walk.topology.port(port.peer_id))

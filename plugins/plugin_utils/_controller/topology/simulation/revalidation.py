@@ -81,30 +81,30 @@ class Revalidator:
         """Compares the output, the next hop and NAT, but not the source port, which SNAT picks."""
         if flow.sent is None:
             return outcome.disposition is Disposition.DROPPED
-        ending = outcome.endings[0]
-        if ending.disposition is not Disposition.DELIVERED:
+        termination = outcome.terminations[0]
+        if termination.disposition is not Disposition.DELIVERED:
             return False
-        port = self.topology.port(ending.port)
+        port = self.topology.port(termination.port)
         is_local = port.host_id == self.host_id
         has_right_output = port.interface == flow.output if is_local else port.host_id == self.tunnel_hosts.get(flow.output)
-        has_right_next_hop = ending.packet.destination_mac in (flow.sent.destination_mac, UNKNOWN_MAC)
-        has_right_nat = replace(ending.packet, source_port=flow.sent.source_port).flow == flow.sent.flow
+        has_right_next_hop = termination.packet.destination_mac in (flow.sent.destination_mac, UNKNOWN_MAC)
+        has_right_nat = replace(termination.packet, source_port=flow.sent.source_port).flow == flow.sent.flow
         return has_right_output and has_right_next_hop and has_right_nat
 
     def _is_certain(self, flow: InstalledFlow, outcome: Outcome) -> bool:
         """Whether the outcome leaves a healthy agent no way to install this flow."""
-        ending = outcome.endings[0]
+        termination = outcome.terminations[0]
         # The ARP cache of an uplink decides only whether a packet leaves, and not where.
-        awaits_uplinks_arp = ending.packet.destination_mac == UNKNOWN_MAC and len(outcome.conditions) == 1
+        awaits_uplinks_arp = termination.packet.destination_mac == UNKNOWN_MAC and len(outcome.conditions) == 1
         if outcome.conditions and not (awaits_uplinks_arp and flow.sent):
             return False
         if self._may_be_diverted(outcome):
             return False
         if flow.received.ether_type == ARP:  # an uplink also hands ARP to its BGP daemon
-            return ending.disposition is Disposition.ANSWERED and flow.sent is None
-        if ending.disposition is Disposition.DELIVERED:
-            return self._can_reach(str(ending.port))
-        return ending.disposition is Disposition.DROPPED and ending.reason not in _UNCERTAIN_DROPS
+            return termination.disposition is Disposition.ANSWERED and flow.sent is None
+        if termination.disposition is Disposition.DELIVERED:
+            return self._can_reach(str(termination.port))
+        return termination.disposition is Disposition.DROPPED and termination.reason not in _UNCERTAIN_DROPS
 
     def _may_be_diverted(self, outcome: Outcome) -> bool:
         """Whether the packet passes a mirror, or a bridge that knows its destination in two places."""
@@ -135,7 +135,7 @@ class Revalidator:
         if verdict != "agrees" or flow.sent is None or not is_from_client_port:
             return verdict != "disagrees"
         # Servers listen on high ports too, so it takes a topology that would not have let the request in.
-        requests = simulate(self.topology, str(as_reply[0].endings[0].port), flow.sent.reply())
+        requests = simulate(self.topology, str(as_reply[0].terminations[0].port), flow.sent.reply())
         return any(request.disposition is not Disposition.DROPPED for request in requests)
 
     def _as_reply(self, flow: InstalledFlow) -> list[Outcome]:

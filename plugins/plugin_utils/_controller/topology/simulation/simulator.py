@@ -10,7 +10,7 @@ from ...network.packet import Packet
 from ..model import Port, Rule, Topology
 from . import dhcp, ports, router
 from .chains import run_filters
-from .outcome import Disposition, DropReason, Ending, Outcome, State
+from .outcome import Disposition, DropReason, Termination, Outcome, State
 from .packet_context import Choices, GeneratedPacket, Walk, World
 
 MAX_OUTCOMES = 64
@@ -41,7 +41,7 @@ def simulate(topology: Topology, port_id: str, packet: Packet, state: State | No
         outcomes.append(_simulate_from_host(walk, port_id))
         pending += walk.choices.alternatives()
     if pending:
-        rest = Ending(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
+        rest = Termination(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
         outcomes.append(Outcome((), (rest,), None, (), state))
     return outcomes
 
@@ -55,7 +55,7 @@ def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bo
     """
     outcome = filter_outcome(topology, port, packet, is_inbound)
     accepting = (step.rule for step in outcome.steps if step.rule and step.rule.type == "accept")
-    return outcome.endings[0].rule or next(accepting, None)
+    return outcome.terminations[0].rule or next(accepting, None)
 
 
 def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Outcome:
@@ -67,8 +67,8 @@ def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: b
         walk.out_port = port
     dropping = run_filters(walk, [port.in_filter if is_inbound else port.out_filter])
     if dropping:
-        return _finish(walk, [Ending(Disposition.DROPPED, packet, port.device_id, port.id, DropReason.RULE, dropping)])
-    return _finish(walk, [walk.ending(Disposition.DELIVERED)])
+        return _finish(walk, [Termination(Disposition.DROPPED, packet, port.device_id, port.id, DropReason.RULE, dropping)])
+    return _finish(walk, [walk.termination(Disposition.DELIVERED)])
 
 
 def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
@@ -77,7 +77,7 @@ def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
     Metadata comes first, then DHCP, then the port (PacketWorkflow).
     """
 
-    def go() -> list[Ending]:
+    def go() -> list[Termination]:
         port = walk.topology.port(port_id)
         walk.first_port = port
         walk.device = port.device_id
@@ -87,10 +87,10 @@ def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
         return ports.enter(walk, port)
 
     before = walk.state
-    endings = ports.run_to_end(walk, go)
-    if all(ending.reason in _FORGETTING for ending in endings):
+    terminations = ports.run_to_end(walk, go)
+    if all(termination.reason in _FORGETTING for termination in terminations):
         walk.remember(bindings=before.bindings)
-    return _finish(walk, endings)
+    return _finish(walk, terminations)
 
 
 def _simulate_generated(origin: Walk, answer: GeneratedPacket) -> Outcome:
@@ -99,14 +99,14 @@ def _simulate_generated(origin: Walk, answer: GeneratedPacket) -> Outcome:
     walk = Walk(topology, origin.world, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
     walk.is_return = answer.packet.is_trackable
 
-    def go() -> list[Ending]:
+    def go() -> list[Termination]:
         port = topology.port(answer.port) if answer.port else router.send(walk, topology.routers[origin.device])
         return ports.leave(walk, port)
 
     return _finish(walk, ports.run_to_end(walk, go))
 
 
-def _finish(walk: Walk, endings: list[Ending]) -> Outcome:
+def _finish(walk: Walk, terminations: list[Termination]) -> Outcome:
     # This ends, because only a request is answered and an error gets no error.
     answer = _simulate_generated(walk, walk.answer) if walk.answer else None
-    return Outcome(tuple(walk.steps), tuple(endings), answer, tuple(walk.conditions), walk.state, frozenset(walk.chains))
+    return Outcome(tuple(walk.steps), tuple(terminations), answer, tuple(walk.conditions), walk.state, frozenset(walk.chains))

@@ -26,7 +26,7 @@ from .sets import Connections
 from .space import Space
 
 _ANY_SOURCE = "0.0.0.0/0"
-_ENDING_TYPES = ("accept", "drop", "reject", "return")
+_TERMINAL_TYPES = ("accept", "drop", "reject", "return")
 TRANSLATED_FIELD = {"dnat": "destination", "snat": "source"}
 
 
@@ -74,16 +74,16 @@ def compile_chain(topology: Topology, space: Space, matcher_of: Callable[[Sequen
 
 def _steps(topology: Topology, chain: str) -> Iterator[_Step]:
     """Without the repeats that Neutron adds for each floating IP, which never match."""
-    ending_matches: set[Match] = set()
+    terminal_matches: set[Match] = set()
     for rule in rules_to_run(topology, chain):
         match = compile_rule(rule, rule.condition)
-        if match in ending_matches or _has_no_effect(topology, rule):
+        if match in terminal_matches or _has_no_effect(topology, rule):
             continue
-        if rule.type in _ENDING_TYPES:
-            ending_matches.add(match)
+        if rule.type in _TERMINAL_TYPES:
+            terminal_matches.add(match)
             yield _Step(rule, match)
         else:
-            ending_matches.clear()  # the headers may change here
+            terminal_matches.clear()  # the headers may change here
             yield _without_address_test(rule, match)
 
 
@@ -122,7 +122,7 @@ def _nat_table(space: Space, steps: Sequence[_Step]) -> NatTable:
 def _translated_prefix(rule: Rule) -> str | None:
     """The one address that a plain static NAT rule translates before it leaves its chain; None for any other rule."""
     is_plain = not rule.condition.inverted and not rule.condition.unknown_fields
-    if not (is_plain and rule.nat_targets and is_static(rule) and rule.action in _ENDING_TYPES):
+    if not (is_plain and rule.nat_targets and is_static(rule) and rule.action in _TERMINAL_TYPES):
         return None
     prefix: str = getattr(rule.condition, TRANSLATED_FIELD[rule.type])
     return prefix if is_ipv4(prefix) and parse_network(prefix).size == 1 else None

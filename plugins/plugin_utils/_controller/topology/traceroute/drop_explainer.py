@@ -20,7 +20,7 @@ from ..explain.remedies import Command, midonet_cli, remedy
 from ..flow_state import FlowState
 from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..model import GroupRule, Rule, Topology
-from ..simulation import DropReason, Ending, Outcome, Step, StepKind
+from ..simulation import DropReason, Termination, Outcome, Step, StepKind
 
 # These are often the effect of a missing route, NAT rule or table entry.
 _INDIRECT = (
@@ -69,37 +69,37 @@ class Decider:
         fix = f"Unless the upstream routers have a static route to the public network, announce it: {commands} on an API host."
         return Decision(router, text, fix, is_fault=True, nodes=[edge])
 
-    def explain_drop(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
+    def explain_drop(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
         """Why a packet was dropped. outcomes: the round trip so far, ending with that packet's. goal: where it was meant to arrive.
 
         Raises NotSimulated or MalformedAddress.
         """
         topology = self._topology
-        plain = drops.explain(topology, ending, outcomes[-1].steps)
+        plain = drops.explain(topology, termination, outcomes[-1].steps)
         is_reply = len(outcomes) > 1
-        lost = self._lost_object(ending, plain, is_reply=is_reply)
+        lost = self._lost_object(termination, plain, is_reply=is_reply)
         if lost:
             return lost
-        if self._is_off_course(ending, outcomes, goal):
+        if self._is_off_course(termination, outcomes, goal):
             return self._first_deviation(outcomes, goal) or plain
-        if ending.rule is None:
+        if termination.rule is None:
             return plain
-        untracked = self._untracked_reply(ending, ending.rule) if is_reply and not plain.is_fault else None
-        if drops.is_default_deny(topology, ending.rule):
-            return self._wrong_translation(outcomes, goal) or untracked or self._unenforced_rule(ending) or plain
-        return self._contradiction_at(ending) or untracked or plain
+        untracked = self._untracked_reply(termination, termination.rule) if is_reply and not plain.is_fault else None
+        if drops.is_default_deny(topology, termination.rule):
+            return self._wrong_translation(outcomes, goal) or untracked or self._unenforced_rule(termination) or plain
+        return self._contradiction_at(termination) or untracked or plain
 
-    def _is_off_course(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> bool:
+    def _is_off_course(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> bool:
         """Whether a drop may be the mere effect of something earlier on the path."""
         topology = self._topology
-        if ending.reason in _INDIRECT or drops.leads_nowhere(topology, ending):
+        if termination.reason in _INDIRECT or drops.leads_nowhere(topology, termination):
             return True
-        if ending.rule is None:
+        if termination.rule is None:
             return False
-        port = topology.ports.get(ending.port or "")
-        is_at_vm = (port is not None and port.kind == "bridge" and port.is_bound) or drops.is_default_deny(topology, ending.rule)
-        is_at_end = ending.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
-        return (is_at_vm and not is_at_end) or drops.guards_snat(topology, ending.rule)
+        port = topology.ports.get(termination.port or "")
+        is_at_vm = (port is not None and port.kind == "bridge" and port.is_bound) or drops.is_default_deny(topology, termination.rule)
+        is_at_end = termination.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
+        return (is_at_vm and not is_at_end) or drops.guards_snat(topology, termination.rule)
 
     def _first_deviation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
         """The object that first turns a packet from its way. Neutron's terms come first, because their fixes last."""
@@ -116,22 +116,22 @@ class Decider:
         wrong = wrong_nat.find(self._topology, outcomes, goal)
         return wrong and (self.find_problem_on_path(outcomes) or wrong)
 
-    def _contradiction_at(self, ending: Ending) -> Decision | None:
+    def _contradiction_at(self, termination: Termination) -> Decision | None:
         """The audit's fault for the packet's addresses at this device, if any. Anti-spoofing is not to blame for a wrong bridge table."""
-        addresses = {ending.packet.source, ending.packet.destination}
-        contradictions = (problem for problem in self.problems if problem.kind is Kind.BROKEN and problem.place == ending.device)
+        addresses = {termination.packet.source, termination.packet.destination}
+        contradictions = (problem for problem in self.problems if problem.kind is Kind.BROKEN and problem.place == termination.device)
         return next((_as_decision(problem) for problem in contradictions if _concerns(problem, addresses)), None)
 
-    def _lost_object(self, ending: Ending, plain: Decision, is_reply: bool) -> Decision | None:
+    def _lost_object(self, termination: Termination, plain: Decision, is_reply: bool) -> Decision | None:
         """Explain a drop that directly shows a lost chain, group or balancer rule; else None. plain: the drop's literal explanation."""
         topology = self._topology
-        if ending.reason is DropReason.MISSING_CHAIN:
-            subject, fix = lost_chain(topology, ending.detail, ending.device)
+        if termination.reason is DropReason.MISSING_CHAIN:
+            subject, fix = lost_chain(topology, termination.detail, termination.device)
             return Decision(subject, f"{subject} has lost a chain: {plain.text}", fix, is_fault=True)
-        if ending.reason is DropReason.MISSING_GROUP:
-            subject, fix = lost_group(topology, ending.detail)
+        if termination.reason is DropReason.MISSING_GROUP:
+            subject, fix = lost_group(topology, termination.detail)
             return Decision(subject, f"MidoNet's list of the members of {subject} is gone: {plain.text}", fix, is_fault=True)
-        if ending.reason is DropReason.FOR_ROUTER and plain.subject.kind == "load balancer" and is_reply:
+        if termination.reason is DropReason.FOR_ROUTER and plain.subject.kind == "load balancer" and is_reply:
             text = f"{plain.subject} has lost the rule that translates the replies of its members back"
             return Decision(plain.subject, text, "No safe command is known. Replace it with a new load balancer in Neutron.", is_fault=True)
         return None
@@ -158,10 +158,10 @@ class Decider:
         faults = (problem for problem in self.problems if problem.kind in _FAULTS and port_id in problem.vms)
         return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
 
-    def _untracked_reply(self, ending: Ending, rule: Rule) -> Decision | None:
+    def _untracked_reply(self, termination: Termination, rule: Rule) -> Decision | None:
         """Blame a port's filter that lacks the rule for return flow, if any. With it in both filters, replies need no other rule."""
         topology = self._topology
-        port = topology.ports.get(ending.port or "")
+        port = topology.ports.get(termination.port or "")
         if port is None or rule.chain_id not in port.filters:
             return None
         if not topology.chain_owner(rule.chain_id)[0].startswith("OS_PORT_"):  # not a port filter that Neutron made
@@ -169,14 +169,14 @@ class Decider:
         lost = (lost_reply_rule(topology, port.id, chain) for chain in (rule.chain_id, *port.filters))
         return next(map(_as_decision, filter(None, lost)), None)
 
-    def _unenforced_rule(self, ending: Ending) -> Decision | None:
+    def _unenforced_rule(self, termination: Termination) -> Decision | None:
         """If a Neutron rule allows the dropped packet, blame that rule, its remote group or the port's jump to it; else None."""
         topology = self._topology
-        role, port_id = topology.chain_owner(ending.rule.chain_id if ending.rule else None)
+        role, port_id = topology.chain_owner(termination.rule.chain_id if termination.rule else None)
         direction = "ingress" if role == "OS_PORT_OUTBOUND" else "egress"
         for group in security_groups.groups_of(topology, port_id):
             for rule in security_groups.rules_of(topology, group):
-                if rule.direction != direction or not _admits(topology, rule, ending):
+                if rule.direction != direction or not _admits(topology, rule, termination):
                     continue
                 suspects = (rule.id, rule.remote_group, port_id)
                 found = [problem for problem in self.problems if problem.kind is Kind.NOT_MADE and problem.subject.id in suspects]
@@ -206,7 +206,7 @@ class Decider:
     def _unrouted_public(self, outcome: Outcome) -> Decision | None:
         """Blame the edge router if it has no interface on the destination's subnet of its external network; else None."""
         topology = self._topology
-        last = outcome.endings[0]
+        last = outcome.terminations[0]
         destination = last.packet.destination
         if last.device not in topology.uplinks or any(step.device != last.device for step in outcome.steps[-2:]):
             return None
@@ -243,16 +243,16 @@ class Undecided(Decider):
     def problems(self) -> list[Problem]:
         return []
 
-    def explain_drop(self, ending: Ending, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
+    def explain_drop(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
         return self._NO_DECISION
 
     def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
         return self._NO_DECISION
 
 
-def _admits(topology: Topology, rule: GroupRule, ending: Ending) -> bool:
+def _admits(topology: Topology, rule: GroupRule, termination: Termination) -> bool:
     with suppress(MalformedAddress):
-        return security_groups.admits(topology, rule, ending.packet)
+        return security_groups.admits(topology, rule, termination.packet)
     return False
 
 

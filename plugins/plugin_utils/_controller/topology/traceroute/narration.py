@@ -11,7 +11,7 @@ from ...network.packet import DhcpAnswer
 from ..explain import names
 from ..explain.names import Named
 from ..model import Rule, Topology
-from ..simulation import Disposition, Ending, Outcome, Step, StepKind
+from ..simulation import Disposition, Termination, Outcome, Step, StepKind
 from ..simulation.nat import TYPES as NAT_TYPES
 from ..simulation.nat import is_static
 from .round_trip import RoundTrip
@@ -44,21 +44,21 @@ def narrate(topology: Topology, round_trip: RoundTrip) -> Narration:
     return Narration(request, reply)
 
 
-def _lines(topology: Topology, outcome: Outcome | None, arrival: Ending | None) -> list[Line]:
+def _lines(topology: Topology, outcome: Outcome | None, arrival: Termination | None) -> list[Line]:
     if outcome is None:
         return []
-    ending = arrival or outcome.endings[0]
-    lines = [*_step_lines(topology, outcome, ending), *_ending_lines(topology, ending)]
+    termination = arrival or outcome.terminations[0]
+    lines = [*_step_lines(topology, outcome, termination), *_termination_lines(topology, termination)]
     return list(dict.fromkeys(lines))  # a packet that circles repeats them
 
 
-def _step_lines(topology: Topology, outcome: Outcome, ending: Ending) -> Iterator[Line]:
+def _step_lines(topology: Topology, outcome: Outcome, termination: Termination) -> Iterator[Line]:
     was_flooded = False
     for position, step in enumerate(outcome.steps):
         device = names.device(topology, step.device)
         if position == 0 and step.kind is StepKind.INTO_PORT:
             yield Line(device, f"enters at {names.port(topology, str(step.port))}", names.headers(step.packet))
-        elif not was_flooded or step.port == ending.port:
+        elif not was_flooded or step.port == termination.port:
             yield from _step_line(topology, step, device)
         was_flooded |= step.kind is StepKind.FLOOD
 
@@ -108,16 +108,16 @@ def _permission(topology: Topology, rule: Rule) -> str:
     return f"{owner} lets it {direction}: {names.conditions(topology, rule)} (rule {rule.id})"
 
 
-def _ending_lines(topology: Topology, ending: Ending) -> Iterator[Line]:
-    device = names.device(topology, ending.device)
-    if ending.packet.dhcp_answer:
-        yield Line(device, _offer(ending.packet.dhcp_answer))
-    if ending.disposition is Disposition.DELIVERED:
-        port = names.port(topology, str(ending.port))
+def _termination_lines(topology: Topology, termination: Termination) -> Iterator[Line]:
+    device = names.device(topology, termination.device)
+    if termination.packet.dhcp_answer:
+        yield Line(device, _offer(termination.packet.dhcp_answer))
+    if termination.disposition is Disposition.DELIVERED:
+        port = names.port(topology, str(termination.port))
         host = "" if port.kind == "uplink" else f" on {names.host(topology, topology.ports[port.id].host_id)}"
-        yield Line(device, f"is delivered to {port}{host}", names.headers(ending.packet))
-    elif ending.disposition is Disposition.ANSWERED:
-        yield Line(device, "the agent hands it to its metadata proxy" if ending.detail else "MidoNet answers it itself")
+        yield Line(device, f"is delivered to {port}{host}", names.headers(termination.packet))
+    elif termination.disposition is Disposition.ANSWERED:
+        yield Line(device, "the agent hands it to its metadata proxy" if termination.detail else "MidoNet answers it itself")
 
 
 def _offer(settings: DhcpAnswer) -> str:

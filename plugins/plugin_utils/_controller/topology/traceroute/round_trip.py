@@ -21,7 +21,7 @@ from ..explain.remedies import remedy
 from ..flow_state import ReturnPath
 from ..relations import device_of, nearest_uplinks, subnet_of
 from ..model import NotSimulated, Port, Topology
-from ..simulation import Disposition, DropReason, Ending, Outcome, State, StepKind, World, dhcp, simulate
+from ..simulation import Disposition, DropReason, Termination, Outcome, State, StepKind, World, dhcp, simulate
 from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .drop_explainer import Decider, Undecided
@@ -50,7 +50,7 @@ class RoundTrip:
     verdict: Reachability
     request: Outcome | None = None
     reply: Outcome | None = None
-    arrival: Ending | None = None
+    arrival: Termination | None = None
     decision: Decision | None = None
     conditions: tuple[str, ...] = ()
     lacks_state: bool = False
@@ -227,13 +227,13 @@ class _Conversation:
     def _arp_answer(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
         """The answer to an ARP request: (MAC address, the VM's port). The port is None if MidoNet answers, and both are if nobody does."""
         if arp.disposition is Disposition.ANSWERED:
-            answered_mac = arp.answer.endings[0].packet.source_mac if arp.answer else UNKNOWN_MAC  # the metadata proxy's is not simulated
+            answered_mac = arp.answer.terminations[0].packet.source_mac if arp.answer else UNKNOWN_MAC  # the metadata proxy's is not simulated
             return answered_mac, None
         goal = self.question.destination
-        owner_first = sorted(arp.endings, key=lambda ending: neighbour not in fixed_addresses(self.topology, ending.port))
-        for ending in owner_first:
-            port = self.topology.ports.get(ending.port or "")
-            if port is None or ending.disposition is Disposition.DROPPED:
+        owner_first = sorted(arp.terminations, key=lambda termination: neighbour not in fixed_addresses(self.topology, termination.port))
+        for termination in owner_first:
+            port = self.topology.ports.get(termination.port or "")
+            if port is None or termination.disposition is Disposition.DROPPED:
                 continue
             if port.id == goal.port and neighbour == goal.address:
                 return goal.mac, port
@@ -245,11 +245,11 @@ class _Conversation:
 
     def _conclude_unanswered_arp(self, arp: Outcome, neighbour: str) -> RoundTrip:
         goal = self.question.destination
-        was_flooded = any(step.kind is StepKind.FLOOD for step in arp.steps) or arp.endings[0].reason is DropReason.NO_OTHER_PORT
-        is_for_goal = neighbour == goal.address and (self._misses_unbound(arp, goal) or goal.port in [end.port for end in arp.endings])
+        was_flooded = any(step.kind is StepKind.FLOOD for step in arp.steps) or arp.terminations[0].reason is DropReason.NO_OTHER_PORT
+        is_for_goal = neighbour == goal.address and (self._misses_unbound(arp, goal) or goal.port in [end.port for end in arp.terminations])
         if not was_flooded or is_for_goal:
             return self._conclude_failure(arp, None, arp.conditions)
-        if any(ending.port and ending.port not in self.topology.neutron.ports for ending in arp.endings):
+        if any(termination.port and termination.port not in self.topology.neutron.ports for termination in arp.terminations):
             return _unknown(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
         nobody = Decision(network, f"no active port of {network} has the address {neighbour}")
@@ -274,7 +274,7 @@ class _Conversation:
         offer = request.answer
         if offer is None or offer.disposition is not Disposition.DELIVERED:
             return self._conclude_failure(request, offer, request.conditions)
-        settings = offer.endings[0].packet.dhcp_answer
+        settings = offer.terminations[0].packet.dhcp_answer
         neutron_port = self.topology.neutron.ports.get(str(source.port))
         own_addresses = (neutron_port.addresses or ()) if neutron_port else [source.address]
         if settings and source.address and settings.address not in own_addresses:
@@ -306,9 +306,9 @@ class _Conversation:
             else:
                 yield from self._send_reply(request, arrival, conditions)
 
-    def _arrival(self, outcome: Outcome, goal: Endpoint) -> Ending | None:
+    def _arrival(self, outcome: Outcome, goal: Endpoint) -> Termination | None:
         """The delivery at which a packet reaches an end."""
-        return next((ending for ending in outcome.deliveries if self._is_at(self.topology.port(ending.port), goal, ending.packet)), None)
+        return next((termination for termination in outcome.deliveries if self._is_at(self.topology.port(termination.port), goal, termination.packet)), None)
 
     def _is_at(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
         """Whether a packet that is delivered to this port has reached the goal."""
@@ -328,14 +328,14 @@ class _Conversation:
             return True
         return any(address in own_addresses(self.topology, port) for port in self.topology.router_ports)
 
-    def _check_delivery(self, request: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> RoundTrip:
+    def _check_delivery(self, request: Outcome, arrival: Termination | None, conditions: tuple[str, ...]) -> RoundTrip:
         """The round trip of a delivered packet that expects no reply. arrival: None if it was for a router."""
         inactive = self._why_inactive(self.topology.port(arrival.port)) if arrival else None
         if inactive:
             return RoundTrip(Reachability.BLOCKED, request, None, arrival, inactive, conditions)
         return self._check_ingress(RoundTrip(Reachability.REACHES, request, None, arrival, None, conditions))
 
-    def _send_reply(self, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[RoundTrip]:
+    def _send_reply(self, request: Outcome, arrival: Termination, before: Sequence[str]) -> Iterator[RoundTrip]:
         port = self.topology.port(arrival.port)
         decision = self._why_inactive(port) or self._why_silent(port, arrival.packet)
         if decision:
@@ -348,7 +348,7 @@ class _Conversation:
             if not is_on_link and any(contains(prefix, client) for prefix in path.prefixes):
                 yield from self._reply_by_other_uplink(path, request, arrival, before)
 
-    def _reply_by_other_uplink(self, path: ReturnPath, request: Outcome, arrival: Ending, before: Sequence[str]) -> Iterator[RoundTrip]:
+    def _reply_by_other_uplink(self, path: ReturnPath, request: Outcome, arrival: Termination, before: Sequence[str]) -> Iterator[RoundTrip]:
         """Send the reply with the state that this gateway has. Blame the port group only if the missing state would let it through."""
         uplink = path.uplink
         conditions = (*before, f"the reply returns by {names.port(self.topology, uplink.id)}")
@@ -366,7 +366,7 @@ class _Conversation:
             else:
                 yield from with_state
 
-    def _reply_by(self, port: Port, request: Outcome, arrival: Ending, before: Sequence[str], state: State) -> Iterator[RoundTrip]:
+    def _reply_by(self, port: Port, request: Outcome, arrival: Termination, before: Sequence[str], state: State) -> Iterator[RoundTrip]:
         for reply in self._simulate(port.id, self._reply_packet(port, arrival.packet), state):
             conditions = _joined(before, reply.conditions)
             if conditions is not None:
@@ -402,7 +402,7 @@ class _Conversation:
         router_mac = self._router_mac(port, self._next_hop_back(port, request))
         return replace(reply, destination_mac=router_mac or reply.destination_mac)
 
-    def _check_reply(self, request: Outcome, reply: Outcome, arrival: Ending | None, conditions: tuple[str, ...]) -> RoundTrip:
+    def _check_reply(self, request: Outcome, reply: Outcome, arrival: Termination | None, conditions: tuple[str, ...]) -> RoundTrip:
         """The round trip that ends with this reply. It succeeds only if the reply arrives from the address and port that were dialled."""
         source = self.question.source
         back = self._arrival(reply, source)
@@ -443,21 +443,21 @@ class _Conversation:
         """The round trip whose last packet did not reach its end."""
         outcomes = [request, reply] if reply else [request]
         goal = self.question.source if reply else self.question.destination
-        endings = outcomes[-1].endings
-        ending = next((ending for ending in endings if goal.port and ending.port == goal.port), endings[0])
+        terminations = outcomes[-1].terminations
+        termination = next((termination for termination in terminations if goal.port and termination.port == goal.port), terminations[0])
         if self._misses_unbound(outcomes[-1], goal):
-            ending = Ending(Disposition.DROPPED, ending.packet, ending.device, goal.port, DropReason.PORT_UNPLUGGED)
-        if ending.disposition is Disposition.NOT_SIMULATED:
-            return replace(_unknown(ending.detail, request, reply), conditions=conditions)
-        if ending.disposition is Disposition.DROPPED:
-            decision = self.decider.explain_drop(ending, outcomes, goal)
-        elif ending.port and ending.port == goal.port:
-            port = names.port(self.topology, ending.port)
-            ignored = Decision(port, f"the frame reaches {port} addressed to {ending.packet.destination_mac}, which is not its MAC address")
+            termination = Termination(Disposition.DROPPED, termination.packet, termination.device, goal.port, DropReason.PORT_UNPLUGGED)
+        if termination.disposition is Disposition.NOT_SIMULATED:
+            return replace(_unknown(termination.detail, request, reply), conditions=conditions)
+        if termination.disposition is Disposition.DROPPED:
+            decision = self.decider.explain_drop(termination, outcomes, goal)
+        elif termination.port and termination.port == goal.port:
+            port = names.port(self.topology, termination.port)
+            ignored = Decision(port, f"the frame reaches {port} addressed to {termination.packet.destination_mac}, which is not its MAC address")
             decision = self.decider.find_problem_on_path(outcomes) or ignored
         else:
-            place = names.port(self.topology, ending.port) if ending.port else names.device(self.topology, ending.device)
-            elsewhere = Decision(place, f"the packet ({names.headers(ending.packet)}) goes to {place} instead")
+            place = names.port(self.topology, termination.port) if termination.port else names.device(self.topology, termination.device)
+            elsewhere = Decision(place, f"the packet ({names.headers(termination.packet)}) goes to {place} instead")
             decision = self.decider.explain_misdelivery(outcomes, goal, elsewhere)
         return RoundTrip(Reachability.BLOCKED, request, reply, None, decision, conditions)
 

@@ -123,7 +123,7 @@ class Network:
 
     def _is_denied_by_groups(self, answer: Answer) -> bool:
         request = answer.round_trip.request
-        return request is not None and any(end.rule and drops.is_default_deny(self.topology, end.rule) for end in request.endings)
+        return request is not None and any(end.rule and drops.is_default_deny(self.topology, end.rule) for end in request.terminations)
 
     def _unreached(self, name: str, answer: Answer, is_partial: bool = False) -> Stage | None:
         """The stage for a packet that is stopped or not simulated; else None. is_partial: other services get through."""

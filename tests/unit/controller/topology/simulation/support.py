@@ -185,30 +185,30 @@ def arp(target: str, **headers: Any) -> Packet:
 
 
 def receivers(outcome: Outcome) -> list[str | None]:
-    return [ending.port for ending in outcome.deliveries]
+    return [termination.port for termination in outcome.deliveries]
 
 
 def delivered(outcome: Outcome, port: str) -> Packet:
     """The headers with which the packet reaches a port, which must be its only receiver."""
-    assert receivers(outcome) == [port], outcome.endings
+    assert receivers(outcome) == [port], outcome.terminations
     return outcome.deliveries[0].packet
 
 
 def drop_reason(outcome: Outcome) -> str:
-    [ending] = outcome.endings
-    assert ending.disposition is Disposition.DROPPED, ending
-    return ending.reason.value
+    [termination] = outcome.terminations
+    assert termination.disposition is Disposition.DROPPED, termination
+    return termination.reason.value
 
 
 def dropping_rule(outcome: Outcome) -> str:
     assert drop_reason(outcome) == "rule"
-    return outcome.endings[0].rule.id
+    return outcome.terminations[0].rule.id
 
 
 def why_not_simulated(outcome: Outcome) -> str:
-    [ending] = outcome.endings
-    assert ending.disposition is Disposition.NOT_SIMULATED, ending
-    return ending.detail
+    [termination] = outcome.terminations
+    assert termination.disposition is Disposition.NOT_SIMULATED, termination
+    return termination.detail
 
 
 def icmp_error(outcome: Outcome, port: str = "web") -> tuple[int, int] | None:

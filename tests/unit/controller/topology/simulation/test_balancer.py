@@ -100,7 +100,7 @@ def test_a_pool_without_a_member_that_is_up_drops(cloud, parts, part, fields):
     cloud.other_lists["pools"].append({"id": "other", "admin_up": True, "balancer": "lb"})
     parts[part] |= fields
     outcome = cloud.send("web", routed(VIP))
-    assert (drop_reason(outcome), outcome.endings[0].detail) == ("no pool member", "pool")
+    assert (drop_reason(outcome), outcome.terminations[0].detail) == ("no pool member", "pool")
 
 
 def test_each_member_is_an_outcome(cloud, parts):
@@ -113,4 +113,4 @@ def test_each_member_is_an_outcome(cloud, parts):
 
 def test_unread_balancers_are_not_taken_for_none(cloud):
     cloud.routers["r"]["balancer"] = "lb"
-    assert "load balancers could not be read" in cloud.send("web", routed()).endings[0].detail
+    assert "load balancers could not be read" in cloud.send("web", routed()).terminations[0].detail

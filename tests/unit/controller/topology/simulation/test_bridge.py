@@ -43,7 +43,7 @@ def test_a_flood_reaches_all_other_bound_ports_and_no_router(cloud, mac):
     cloud.add_port("third", "front", host_id="compute2", interface="tap3")
     cloud.add_port("unbound", "front")
     outcome = cloud.send("web", switched(destination_mac=mac))
-    assert [ending.port for ending in outcome.endings] == receivers(outcome) == ["web2", "third"]
+    assert [termination.port for termination in outcome.terminations] == receivers(outcome) == ["web2", "third"]
     assert StepKind.FLOOD in [step.kind for step in outcome.steps]
 
 
@@ -56,7 +56,7 @@ def test_each_copy_of_a_flood_passes_its_own_ports_chain(cloud):
     cloud.add_port("third", "front", host_id="compute2", interface="tap3")
     cloud.filter_out("web2", rule("dnat", targets=[DB], target_ports=[[0, 0]], action="continue"), rule("drop"))
     outcome = cloud.send("web", switched(destination_mac=BROADCAST_MAC))
-    assert [ending.disposition for ending in outcome.endings] == [Disposition.DROPPED, Disposition.DELIVERED]
+    assert [termination.disposition for termination in outcome.terminations] == [Disposition.DROPPED, Disposition.DELIVERED]
     assert (outcome.disposition, delivered(outcome, "third").destination) == (Disposition.DELIVERED, WEB2)
 
 
@@ -105,7 +105,7 @@ def test_only_the_outbound_chain_knows_the_out_port(cloud):
     cloud.filter_in("front", rule("drop", out_ports=["web2"]))
     cloud.filter_out("front", rule("drop", out_ports=["web2"]))
     outcome = cloud.send("web", switched())
-    assert (dropping_rule(outcome), outcome.endings[0].port) == ("front-out/1", None)
+    assert (dropping_rule(outcome), outcome.terminations[0].port) == ("front-out/1", None)
 
 
 def test_reject_on_a_bridge_is_a_plain_drop(cloud):
@@ -136,7 +136,7 @@ def test_without_the_mac_table_or_neutron_nothing_is_assumed(cloud):
 @pytest.mark.parametrize(("address", "owner"), [(WEB2, "web2"), (FRONT_GATEWAY, "r-front")])
 def test_the_bridge_answers_arp_for_its_table_and_for_routers(cloud, address, owner):
     outcome = cloud.send("web", arp(address))
-    assert (outcome.disposition, outcome.endings[0].device) == (Disposition.ANSWERED, "front")
+    assert (outcome.disposition, outcome.terminations[0].device) == (Disposition.ANSWERED, "front")
     assert delivered(outcome.answer, "web") == Packet(MAC[owner], MAC["web"], address, WEB, 2, ether_type=ARP)
 
 
@@ -154,7 +154,7 @@ def test_other_arp_requests_go_to_the_vms(cloud, request_):
 
 
 def test_a_broadcast_arp_reply_for_a_router_goes_only_to_it(cloud):
-    assert [ending.device for ending in cloud.send("web", arp(FRONT_GATEWAY, protocol=2)).endings] == ["r"]
+    assert [termination.device for termination in cloud.send("web", arp(FRONT_GATEWAY, protocol=2)).terminations] == ["r"]
 
 
 @pytest.mark.parametrize(("opcode", "owner"), [(2, "web"), (1, "web2")], ids=["reply", "request"])

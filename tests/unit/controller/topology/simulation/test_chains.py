@@ -115,7 +115,7 @@ def test_a_jump_without_a_target_is_not_simulated(cloud):
 def test_an_unread_chain_is_not_taken_for_empty(cloud):
     cloud.filter_in("web", rule("drop"))
     cloud.unread.add("web-in.rules")
-    assert "(web-in.rules)" in cloud.send("web", switched()).endings[0].detail
+    assert "(web-in.rules)" in cloud.send("web", switched()).terminations[0].detail
 
 
 @pytest.mark.parametrize(("jumps", "disposition"), [(100, Disposition.DELIVERED), (101, Disposition.NOT_SIMULATED)])

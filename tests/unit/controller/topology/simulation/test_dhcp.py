@@ -157,8 +157,8 @@ def test_a_valid_extra_option_overrides_the_subnet(cloud, lease, name, value, ch
 @pytest.mark.parametrize("packet", [routed(METADATA), arp(METADATA)], ids=["http", "arp"])
 def test_the_agent_takes_metadata_before_any_filter(cloud, packet):
     cloud.filter_in("web", rule("drop"))
-    [ending] = cloud.send("web", packet, agent_metadata=True).endings
-    assert (ending.disposition, ending.detail) == (Disposition.ANSWERED, "metadata")
+    [termination] = cloud.send("web", packet, agent_metadata=True).terminations
+    assert (termination.disposition, termination.detail) == (Disposition.ANSWERED, "metadata")
 
 
 @pytest.mark.parametrize("packet", [routed(METADATA, destination_port=443), routed(METADATA, protocol=UDP), routed(OUTSIDE)])

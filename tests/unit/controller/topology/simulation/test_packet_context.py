@@ -101,7 +101,7 @@ def test_a_deleted_chain_stops_the_whole_network_on_an_agent_that_starts_later(c
     cloud.filter_in("third", rule("jump", jump_chain="deleted"))
     later, earlier = cloud.outcomes("web", packet)
     assert (later.conditions, drop_reason(later)) == ((STARTED_LATER,), "missing chain")
-    assert (later.endings[0].device, later.endings[0].detail) == (network, "deleted")
+    assert (later.terminations[0].device, later.terminations[0].detail) == (network, "deleted")
     assert "back" not in [step.device for step in later.steps]
     assert (earlier.conditions, earlier.disposition) == ((STARTED_EARLIER,), Disposition.DELIVERED)
 

@@ -54,14 +54,14 @@ def test_the_steps_name_each_port_with_its_device(cloud):
 def test_the_inbound_chain_filters_what_the_vm_sends(cloud):
     cloud.filter_in("web", rule("drop"))
     outcome = cloud.send("web", switched())
-    assert (dropping_rule(outcome), outcome.endings[0].port) == ("web-in/1", "web")
+    assert (dropping_rule(outcome), outcome.terminations[0].port) == ("web-in/1", "web")
     assert receivers(cloud.send("web2", switched().reply())) == ["web"]
 
 
 def test_the_outbound_chain_filters_what_the_vm_receives(cloud):
     cloud.filter_out("web2", rule("drop"))
     outcome = cloud.send("web", switched())
-    assert (dropping_rule(outcome), outcome.endings[0].port) == ("web2-out/1", "web2")
+    assert (dropping_rule(outcome), outcome.terminations[0].port) == ("web2-out/1", "web2")
     assert receivers(cloud.send("web2", switched().reply())) == ["web"]
 
 
@@ -69,7 +69,7 @@ def test_the_outbound_chain_filters_what_the_vm_receives(cloud):
 def test_a_disabled_bridge_port_drops_silently(cloud, port):
     cloud.ports[port]["admin_up"] = False
     outcome = cloud.send("web", switched())
-    assert (drop_reason(outcome), outcome.endings[0].port, outcome.answer) == ("port down", port, None)
+    assert (drop_reason(outcome), outcome.terminations[0].port, outcome.answer) == ("port down", port, None)
 
 
 def test_a_port_of_unknown_state_counts_as_enabled(cloud):
@@ -94,7 +94,7 @@ def test_the_error_from_an_out_port_is_addressed_to_that_ports_mac_and_so_floode
     """RouterPort.sendIcmpProhibited takes the headers after routing."""
     cloud.filter_out("r-back", rule("reject"))
     answer = cloud.send("web", routed()).answer
-    error = answer.endings[0].packet
+    error = answer.terminations[0].packet
     assert (source_of(error), error.destination_mac, receivers(answer)) == ((FRONT_GATEWAY, 3), MAC["r-back"], ["web", "web2"])
 
 
@@ -118,7 +118,7 @@ def test_ipv6_crosses_a_bridge(cloud):
 def test_a_router_port_drops_ipv6_before_its_chain(cloud):
     cloud.filter_in("r-front", rule("drop"))
     outcome = cloud.send("web", routed("fd00::12", ether_type=0x86DD, source="fd00::11"))
-    assert (drop_reason(outcome), outcome.endings[0].port) == ("not ipv4", "r-front")
+    assert (drop_reason(outcome), outcome.terminations[0].port) == ("not ipv4", "r-front")
 
 
 def test_a_frame_for_a_router_ports_own_mac_enters_that_port_again(cloud):
@@ -150,7 +150,7 @@ def test_an_unread_list_is_named(cloud):
     cloud.unread.add("r.routes")
     outcome = cloud.send("web", routed())
     assert outcome.disposition is Disposition.NOT_SIMULATED
-    assert "(r.routes)" in outcome.endings[0].detail
+    assert "(r.routes)" in outcome.terminations[0].detail
 
 
 def test_a_malformed_address_in_a_listing_is_not_simulated(cloud):

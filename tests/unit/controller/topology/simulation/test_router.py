@@ -287,7 +287,7 @@ def test_a_ttl_of_one_or_less_is_exceeded(cloud, ttl):
 def test_time_exceeded_quotes_the_packet_as_it_was_before_dnat(cloud):
     cloud.filter_in("r", rule("dnat", targets=[DB], target_ports=[[0, 0]], action="accept"))
     outcome = cloud.send("web", routed(OUTSIDE, ttl=1))
-    assert (outcome.endings[0].packet.destination, icmp_error(outcome)) == (DB, TIME_EXCEEDED)
+    assert (outcome.terminations[0].packet.destination, icmp_error(outcome)) == (DB, TIME_EXCEEDED)
     assert delivered(outcome.answer, "web").quoted == routed(OUTSIDE, ttl=1)
 
 
@@ -319,7 +319,7 @@ def test_a_linked_router_is_the_next_hop_whatever_the_gateway(cloud):
     cloud.add_route(f"{OUTSIDE}/32", port="to-edge", gateway="192.0.2.99")
     cloud.add_route(f"{OUTSIDE}/32", router="edge", type="blackhole")
     outcome = cloud.send("web", routed(OUTSIDE))
-    assert (drop_reason(outcome), outcome.endings[0].device) == ("blackhole route", "edge")
+    assert (drop_reason(outcome), outcome.terminations[0].device) == ("blackhole route", "edge")
 
 
 def test_an_uplinks_neighbour_is_assumed_to_answer_arp(cloud):
@@ -335,7 +335,7 @@ def test_a_known_arp_answer_gives_the_mac_without_a_condition(cloud):
 @pytest.mark.parametrize(("destination", "next_hop"), [(OUTSIDE, UPSTREAM), ("10.0.2.99", "10.0.2.99")])
 def test_without_an_arp_answer_the_packet_is_dropped_silently(cloud, destination, next_hop):
     outcome = cloud.send("web", routed(destination), arp_answers={})
-    assert (drop_reason(outcome), outcome.endings[0].detail, outcome.answer) == ("no arp answer", next_hop, None)
+    assert (drop_reason(outcome), outcome.terminations[0].detail, outcome.answer) == ("no arp answer", next_hop, None)
 
 
 @pytest.mark.parametrize(("gateway", "error"), [("192.0.2.99", NETWORK_UNREACHABLE), (None, HOST_UNREACHABLE)])

@@ -10,7 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Disposition,
-    Ending,
+    Termination,
     Outcome,
     State,
     simulate,
@@ -130,5 +130,5 @@ def test_an_error_drop_keeps_the_bindings_of_earlier_packets(behind_snat):
     ],
 )
 def test_a_flooded_packet_is_dropped_only_if_all_copies_are(copies, overall):
-    endings = tuple(Ending(Disposition(copy), switched(), "front") for copy in copies)
-    assert Outcome((), endings, None, (), State()).disposition is Disposition(overall)
+    terminations = tuple(Termination(Disposition(copy), switched(), "front") for copy in copies)
+    assert Outcome((), terminations, None, (), State()).disposition is Disposition(overall)

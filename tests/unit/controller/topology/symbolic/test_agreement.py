@@ -92,7 +92,7 @@ def simulated(topology, source, server, service, snat_port):
 
 def receiver_of(topology, trip):
     if trip.arrival is None:
-        return trip.request.endings[0].device
+        return trip.request.terminations[0].device
     return OUTSIDE if topology.ports[trip.arrival.port].is_uplink else trip.arrival.port
 
 
