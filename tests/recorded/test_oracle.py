@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Outcome,
     State,
     StepKind,
-    World,
+    Assumptions,
     simulate,
 )
 
@@ -96,12 +96,12 @@ def dhcp_settings(packet: Packet, like: Headers) -> Headers:
 def outcomes_of(case: Headers) -> list[Outcome]:
     """The agent's own choice of a SNAT port is given to the simulation, as are the answers to ARP."""
     real = case["real"]
-    world = World(arp_answers=RECORDING["answer_arp"], agent_metadata=False)
+    assumptions = Assumptions(arp_answers=RECORDING["answer_arp"], agent_metadata=False)
     if real.get("source_port_chosen_by_nat"):
-        world = replace(world, snat_port=real["delivered"][0]["packet"]["src_port"])
+        assumptions = replace(assumptions, snat_port=real["delivered"][0]["packet"]["src_port"])
     state = closest(CASES[case["reply_to"]]).state if case.get("reply_to") else State()
     topology = recorded_cloud.topology(case["topology"], recorded_cloud.ORACLE)
-    return simulate(topology, case["in_port"], to_packet(case["packet"]), state, world)
+    return simulate(topology, case["in_port"], to_packet(case["packet"]), state, assumptions)
 
 
 def deliveries(outcome: Outcome | None, real: list[Headers]) -> list[Headers]:

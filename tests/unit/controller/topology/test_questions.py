@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.next_hop import next_hop
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
 from recorded_cloud import rules, uuid
 
 HTTP, SSH, POSTGRES, HTTPS, SMTP = (Service(6, port) for port in (80, 22, 5432, 443, 25))
@@ -31,8 +31,8 @@ def end(topology: Topology, name: str) -> Endpoint:
     return SPECIAL.get(name) or traceroute.vm(topology, uuid(f"port:{name}"))
 
 
-def ask(topology: Topology, source: str, destination: str, service: Service = PING, world: World | None = None):
-    return traceroute.ask(topology, Question(end(topology, source), end(topology, destination), service), world)
+def ask(topology: Topology, source: str, destination: str, service: Service = PING, assumptions: Assumptions | None = None):
+    return traceroute.ask(topology, Question(end(topology, source), end(topology, destination), service), assumptions)
 
 
 @pytest.mark.parametrize(
@@ -153,8 +153,8 @@ def test_metadata_without_the_agents_proxy_needs_the_dhcp_port():
     next(port for port in bodies["/ports"] if port["id"] == uuid("port:dhcp:alpha-web"))["hostId"] = None
     bodies[f"/bridges/{uuid('net:alpha-web')}/dhcp"][0]["opt121Routes"] = []
     topology = recorded_cloud.topology_of(bodies)
-    assert ask(topology, "web1", "metadata", world=World(agent_metadata=True)).verdict is Reachability.REACHES
-    assert ask(topology, "web1", "metadata", world=World(agent_metadata=False)).verdict is Reachability.BLOCKED
+    assert ask(topology, "web1", "metadata", assumptions=Assumptions(agent_metadata=True)).verdict is Reachability.REACHES
+    assert ask(topology, "web1", "metadata", assumptions=Assumptions(agent_metadata=False)).verdict is Reachability.BLOCKED
     assert ask(topology, "web1", "metadata").verdict is Reachability.DEPENDS
 
 

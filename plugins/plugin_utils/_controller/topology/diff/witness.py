@@ -12,7 +12,7 @@ from typing import NamedTuple
 from ...network.endpoint import Endpoint, address, outside
 from ..running_vms import Guest
 from ..traceroute import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
-from ..simulation import World
+from ..simulation import Assumptions
 from ..symbolic import OUTSIDE, Connections, Example, Space
 from .edits import Edit, Found, Stage, Versions, find_edit, presence_edits
 from .edits.neutron import floating_ip_updates
@@ -64,15 +64,15 @@ def _source(guest: Guest | None, example: Example) -> Endpoint:
 def explain_unknown(before: SymbolicCloud, after: SymbolicCloud, sender: Guest | None, example: Example, reason: str) -> Cause:
     """The reason for which a connection is no longer computed, with any edit on its path."""
     question = Question(_source(sender, example), address(example.server), example.service)
-    old, new = (worst(round_trips(side.topology, question, side.undecided, _world(example))) for side in (before, after))
+    old, new = (worst(round_trips(side.topology, question, side.undecided, _assumptions(example))) for side in (before, after))
     found = find_edit(Versions(before.topology, after.topology, own_is_later=False), old.outcomes, new.outcomes)
     edit = Edit(found.edit.object_id, f"{found.edit.text}, and {reason}") if found else Edit("", reason)
     return Cause.shown_by(edit, question, example)
 
 
-def _world(example: Example) -> World:
+def _assumptions(example: Example) -> Assumptions:
     """What the engine assumes."""
-    return World(agent_metadata=False, snat_port=example.snat_port)
+    return Assumptions(agent_metadata=False, snat_port=example.snat_port)
 
 
 class Examiner:
@@ -109,7 +109,7 @@ class Examiner:
         groups_differ = self.passing.undecided.flow_state.uninformed != self._decider.flow_state.uninformed
         on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
         found = self._receiver_edit(witness) or self._path_edit(passed, on_path)
-        return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _world(witness.example)))
+        return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
 
     def _receiver_edit(self, witness: Witness) -> Found | None:
         """The edit if the receiver itself came or went; it outranks edits on the path. If it went, prefer the edit of its floating IP."""
@@ -127,9 +127,9 @@ class Examiner:
         pairs = sorted(product(passed, failed), key=lambda pair: len(set(pair[0].conditions) ^ set(pair[1].conditions)))
         return next(filter(None, (find_edit(self.versions, good.outcomes, bad.outcomes) for good, bad in pairs)), None)
 
-    def _obstacle(self, question: Question, world: World) -> Edit:
+    def _obstacle(self, question: Question, assumptions: Assumptions) -> Edit:
         """The fallback if no object on the path differs: an Edit that only says what blocks the connection."""
-        decision = ask(self.failing.topology, question, world, self._decider).round_trip.decision
+        decision = ask(self.failing.topology, question, assumptions, self._decider).round_trip.decision
         text = decision.text if decision else "somebody else answers"
         return Edit("", f"until now, {text}" if self.versions.own_is_later else text)
 
@@ -150,7 +150,7 @@ def _destination(cloud: SymbolicCloud, witness: Witness) -> Endpoint:
 
 def _walk(cloud: SymbolicCloud, guest: Guest | None, witness: Witness) -> list[RoundTrip]:
     """The round trips that could be simulated."""
-    trips = round_trips(cloud.topology, _question(cloud, guest, witness), cloud.undecided, _world(witness.example))
+    trips = round_trips(cloud.topology, _question(cloud, guest, witness), cloud.undecided, _assumptions(witness.example))
     return [trip for trip in trips if trip.verdict is not Reachability.UNKNOWN]
 
 

@@ -20,7 +20,7 @@ from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..progress import tracked
 from ..traceroute import Decider, Question, Reachability, round_trips, trace_command, worst
-from ..simulation import World
+from ..simulation import Assumptions
 from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Disposition, Engine, Reach
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER
@@ -162,12 +162,12 @@ class Paths:
     def _explain_filtered(self, intent: Intent, reach: Reach, filtered: Connections) -> Iterator[Violation]:
         """A violation for each rule that drops promised connections. One example serves for all the VMs behind a rule."""
         for rule, kind, dropped in self._filters.grade(intent, reach, filtered):
-            question, world = self._example(intent, dropped)
+            question, assumptions = self._example(intent, dropped)
             if (rule.id, kind) not in self._of_rule:
-                losses = sorted(self._losses(question, world), key=lambda loss: loss.termination.rule is not rule)  # this rule's drops first
+                losses = sorted(self._losses(question, assumptions), key=lambda loss: loss.termination.rule is not rule)  # this rule's drops first
                 if not losses or losses[0].is_exempt(intent, self._grants):
                     continue
-                self._of_rule[rule.id, kind] = self._violation(intent, losses[0], world, kind)
+                self._of_rule[rule.id, kind] = self._violation(intent, losses[0], assumptions, kind)
             problem, suspects = self._of_rule[rule.id, kind]
             yield Violation(replace(problem, vms=self._vms_of(intent, question.destination)), suspects)
 
@@ -178,15 +178,15 @@ class Paths:
             lost -= self._explained[id(intent.destinations)]
         culprits: set[str] = set()
         while lost:
-            question, world = self._example(intent, lost)
-            losses = self._losses(question, world)
+            question, assumptions = self._example(intent, lost)
+            losses = self._losses(question, assumptions)
             if not losses:
                 return
             breaches = [loss for loss in losses if not loss.is_exempt(intent, self._grants)]
             loss = (breaches or losses)[0]
             if breaches:
-                loss.decision = self._experiments.culprit_of(loss, world)
-            violation = self._violation(intent, loss, world, _kind_of(intent, loss))
+                loss.decision = self._experiments.culprit_of(loss, assumptions)
+            violation = self._violation(intent, loss, assumptions, _kind_of(intent, loss))
             if breaches:
                 yield violation
             culprit = violation.problem.subject.id
@@ -207,16 +207,16 @@ class Paths:
         far_end = self._space.server if intent.source else self._space.client
         return far_end.within(Prefix(loss.detour.destination)) if loss.detour else self._space.everything
 
-    def _example(self, intent: Intent, connections: Connections) -> tuple[Question, World]:
+    def _example(self, intent: Intent, connections: Connections) -> tuple[Question, Assumptions]:
         example = self._space.example(connections)
         source = intent.source.endpoint() if intent.source else _outside(example.client)
         destination = intent.destinations.get(example.server) or _outside(example.server)
-        world = World(agent_metadata=False, snat_port=example.snat_port, routed_upstream=True)
-        return Question(source, destination, example.service), world
+        assumptions = Assumptions(agent_metadata=False, snat_port=example.snat_port, routed_upstream=True)
+        return Question(source, destination, example.service), assumptions
 
-    def _losses(self, question: Question, world: World) -> list[Loss]:
+    def _losses(self, question: Question, assumptions: Assumptions) -> list[Loss]:
         """The blocked round trips; none if nothing is sent, for lack of a gateway or uplink. Raises NotSimulated or Disagreement."""
-        possible = round_trips(self._topology, question, self._decider, world)
+        possible = round_trips(self._topology, question, self._decider, assumptions)
         shown = worst(possible)
         if shown.decision is None:
             raise Disagreement(question)
@@ -225,13 +225,13 @@ class Paths:
         blocked = (one for one in possible if one.verdict is Reachability.BLOCKED and one.request)
         return [Loss(self._topology, question, one, one.decision) for one in blocked if one.decision]
 
-    def _violation(self, intent: Intent, loss: Loss, world: World, kind: Kind) -> Violation:
+    def _violation(self, intent: Intent, loss: Loss, assumptions: Assumptions, kind: Kind) -> Violation:
         problem = Problem.of(loss.decision, self._vms_of(intent, loss.question.destination))
         text = f"{problem.text}, so {loss.effect}"
         function: Function = "outside" if intent.is_with_outside else "connections"
         # The audit names one end of a disabled link.
         port = self._topology.ports.get(problem.subject.id)
-        example = trace_command(loss.question, world.snat_port)
+        example = trace_command(loss.question, assumptions.snat_port)
         return Violation(replace(problem, kind=kind, text=text, function=function, example=example), [port.peer_id] if port else [])
 
     def _vms_of(self, intent: Intent, destination: Endpoint | None = None) -> list[str]:

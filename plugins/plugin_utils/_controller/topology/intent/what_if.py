@@ -20,7 +20,7 @@ from ..explain.remedies import delete_rule, midonet_cli, remedy, rules_query
 from ..relations import nat_rules, translated_prefixes
 from ..model import Condition, Route, Rule, Topology
 from ..traceroute import Reachability, Undecided, round_trips, verdict_of
-from ..simulation import Step, World
+from ..simulation import Step, Assumptions
 from ..simulation.conditions import set_fields
 from .exemptions import Loss
 
@@ -32,7 +32,7 @@ _ADDRESS_FIELDS = ("source", "source_group", "destination", "destination_group")
 class _Experiment(NamedTuple):
     """world: with the change. decision: what it shows if the connection then works."""
 
-    world: World
+    assumptions: Assumptions
     decision: Decision
 
 
@@ -45,52 +45,52 @@ class Experiments:
         self._fruitless: set[tuple[str, str]] = set()
         self._wrong_routes: dict[str | None, Decision] = {}
 
-    def culprit_of(self, loss: Loss, world: World) -> Decision:
+    def culprit_of(self, loss: Loss, assumptions: Assumptions) -> Decision:
         """The loss's own decision, unless an experiment names a more exact one. Raises NotSimulated or MalformedAddress."""
         taken = (step.route.id for outcome in loss.round_trip.outcomes for step in outcome.steps if step.route)
         # Packets that one wrong route has sent astray end in many places.
-        decision = next(filter(None, map(self._wrong_routes.get, taken)), None) or self._search(loss, world)
+        decision = next(filter(None, map(self._wrong_routes.get, taken)), None) or self._search(loss, assumptions)
         if decision.subject.kind == "route":
             self._wrong_routes[decision.subject.id] = decision
         return decision
 
-    def _search(self, loss: Loss, world: World) -> Decision:
+    def _search(self, loss: Loss, assumptions: Assumptions) -> Decision:
         known = loss.decision
         symptom = known.subject.id, known.text
         if known.is_fault or known.subject.kind in ("route", "rule") or symptom in self._fruitless:
             return known
-        for changed, decision in self._experiments(loss, world):
+        for changed, decision in self._experiments(loss, assumptions):
             if verdict_of(round_trips(self._topology, loss.question, Undecided(self._topology), changed)) is Reachability.REACHES:
                 return decision
         self._fruitless.add(symptom)
         return known
 
-    def _experiments(self, loss: Loss, world: World) -> Iterator[_Experiment]:
+    def _experiments(self, loss: Loss, assumptions: Assumptions) -> Iterator[_Experiment]:
         """The changes to try: remove a route or rule, then relax a NAT rule. No route is added, since a detour can bypass any fault."""
         steps = [step for outcome in loss.round_trip.outcomes for step in outcome.steps if step.device in self._topology.routers]
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
         for step in steps:
-            yield from self._removals(step, world)
+            yield from self._removals(step, assumptions)
         for router in dict.fromkeys(step.device for step in steps):
             for rule in self._nat_rules(router):
                 if self._concerns(rule, addresses):
-                    yield from self._relaxations(router, rule, world)
+                    yield from self._relaxations(router, rule, assumptions)
 
-    def _removals(self, step: Step, world: World) -> Iterator[_Experiment]:
+    def _removals(self, step: Step, assumptions: Assumptions) -> Iterator[_Experiment]:
         route, rule = step.route, step.rule
         if route and route.type == "normal" and route.gateway and not route.learned:
-            yield _Experiment(replace(world, ignored=route), self._stray_route(route))
+            yield _Experiment(replace(assumptions, ignored=route), self._stray_route(route))
         if rule and rule.type == "dnat":
-            yield _Experiment(replace(world, ignored=rule), self._stray_translation(step.device, rule))
+            yield _Experiment(replace(assumptions, ignored=rule), self._stray_translation(step.device, rule))
         if rule and drops.guards_snat(self._topology, rule):
-            yield _Experiment(replace(world, ignored=rule), self._early_drop(step.device, rule))
+            yield _Experiment(replace(assumptions, ignored=rule), self._early_drop(step.device, rule))
 
     def _concerns(self, rule: Rule, addresses: set[str]) -> bool:
         """Whether a NAT rule has no target or names one of the connection's addresses. This skips the rules of other floating IPs."""
         prefixes = [*translated_prefixes(self._topology, rule), *(target.first_address for target in rule.nat_targets)]
         return not rule.nat_targets or any(contains(prefix, address) for prefix in prefixes for address in addresses)
 
-    def _relaxations(self, router: str, rule: Rule, world: World) -> Iterator[_Experiment]:
+    def _relaxations(self, router: str, rule: Rule, assumptions: Assumptions) -> Iterator[_Experiment]:
         """One experiment for each condition that may make a NAT rule too narrow, with that condition removed."""
         unset = Condition()
         kept = (*_DEFINING_FIELDS, *_ADDRESS_FIELDS) if self._has_counterpart(router, rule) else _DEFINING_FIELDS
@@ -98,7 +98,7 @@ class Experiments:
             if field not in kept:
                 relaxed = replace(rule.condition, **{field: getattr(unset, field)})
                 unmet = replace(unset, inverted=rule.condition.inverted, **{field: value})
-                yield _Experiment(replace(world, conditions={rule: relaxed}), self._narrow_rule(router, rule, unmet))
+                yield _Experiment(replace(assumptions, conditions={rule: relaxed}), self._narrow_rule(router, rule, unmet))
 
     def _has_counterpart(self, router: str, rule: Rule) -> bool:
         """Whether another rule translates to the address that this one matches, which shows that address to be right."""

@@ -24,7 +24,7 @@ from __future__ import annotations
 
 from .outcome import Disposition, DropReason, Termination, Outcome, State, Step, StepKind
 from .simulator import deciding_rule, filter_outcome, simulate
-from .packet_context import World
+from .packet_context import Assumptions
 
 __all__ = [
     "Disposition",
@@ -34,7 +34,7 @@ __all__ = [
     "State",
     "Step",
     "StepKind",
-    "World",
+    "Assumptions",
     "deciding_rule",
     "filter_outcome",
     "simulate",

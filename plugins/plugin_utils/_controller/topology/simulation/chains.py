@@ -59,7 +59,7 @@ def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
 
 def _apply(walk: Walk, rule: Rule) -> str:
     """What follows a rule: its action, or "continue" if it does not match or its NAT cannot be applied (Rule.process; case healthy/44)."""
-    if rule.type == "trace" or rule is walk.world.ignored or not matches(rule, walk):
+    if rule.type == "trace" or rule is walk.assumptions.ignored or not matches(rule, walk):
         return "continue"
     if rule.type in PLAIN_TYPES:
         walk.note(StepKind.RULE, rule)

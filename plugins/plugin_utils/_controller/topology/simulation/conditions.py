@@ -139,7 +139,7 @@ def compile_rule(rule: Rule, condition: Condition) -> Match:
 
 def matches(rule: Rule, walk: Walk) -> bool:
     """Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress."""
-    match = compile_rule(rule, walk.world.conditions.get(rule, rule.condition))
+    match = compile_rule(rule, walk.assumptions.conditions.get(rule, rule.condition))
     if walk.packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:
         return False
     for test in match.tests:

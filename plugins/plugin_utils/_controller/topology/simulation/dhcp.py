@@ -25,7 +25,7 @@ def answer_metadata(walk: Walk, port: Port) -> None:
     is_http = packet.ether_type == IPV4 and (packet.protocol, packet.destination_port) == (TCP, METADATA_PORT)
     if port.kind != "bridge" or packet.destination != METADATA_ADDRESS or not (is_http or packet.ether_type == ARP):
         return
-    serves_metadata = walk.world.agent_metadata
+    serves_metadata = walk.assumptions.agent_metadata
     if serves_metadata is None:
         serves_metadata = walk.either(*METADATA_SETTINGS)
     if serves_metadata:

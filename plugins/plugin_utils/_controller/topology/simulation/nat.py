@@ -113,10 +113,10 @@ def apply_dynamic_dnat(walk: Walk, device: str, address: str, port: int) -> None
 
 def _apply_dynamic_snat(walk: Walk, address: str, ports: range) -> None:
     original = Binding(walk.packet.source, walk.packet.source_port)
-    wanted = walk.world.snat_port
+    wanted = walk.assumptions.snat_port
     port = wanted if wanted is not None and wanted in ports else ports[0]
     walk.packet = _with_end(walk.packet, "source", Binding(address, port))
-    if walk.world.snat_port is None and not walk.packet.is_icmp:
+    if walk.assumptions.snat_port is None and not walk.packet.is_icmp:
         walk.any_ports = ports
     _bind(walk, NatKey("rev_snat", walk.device, walk.packet.flow.reversed()), original)
 

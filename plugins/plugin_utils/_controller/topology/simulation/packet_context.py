@@ -17,7 +17,7 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True)
-class World:
+class Assumptions:
     """What decides a packet's outcome and is not in the API.
 
     arp_answers     port → IP address → MAC address of all who answer a router's ARP request. None: the holders of Neutron's ports and
@@ -87,7 +87,7 @@ class Walk:
     """
 
     topology: Topology
-    world: World
+    assumptions: Assumptions
     choices: Choices
     state: State
     packet: Packet

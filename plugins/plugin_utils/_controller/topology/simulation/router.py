@@ -123,7 +123,7 @@ def _look_up(walk: Walk, router: Router) -> Route:
     fitting = [
         route for route in router.routes.all() if contains(route.destination, packet.destination) and contains(route.source, packet.source)
     ]
-    usable = [route for route in fitting if route is not walk.world.ignored and _is_in_table(walk, route)]
+    usable = [route for route in fitting if route is not walk.assumptions.ignored and _is_in_table(walk, route)]
     if not usable:
         walk.send_error(NETWORK_UNREACHABLE, walk.before_router)
         walk.drop(DropReason.NO_ROUTE)
@@ -232,8 +232,8 @@ def _mac_behind_link(walk: Walk, next_hop: str, peer: Port) -> str | None:
 
 
 def _mac_outside(walk: Walk, next_hop: str, port: Port) -> str | None:
-    if walk.world.arp_answers is not None:
-        return walk.world.arp_answers.get(port.id, {}).get(next_hop)
+    if walk.assumptions.arp_answers is not None:
+        return walk.assumptions.arp_answers.get(port.id, {}).get(next_hop)
     walk.assume(f"{next_hop} answers ARP")
     return UNKNOWN_MAC
 
@@ -247,7 +247,7 @@ def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
         if mac:
             walk.remember(macs={**walk.state.macs, (bridge_id, mac): port.id})
             return mac
-    if walk.world.arp_answers is not None:
+    if walk.assumptions.arp_answers is not None:
         return None
     if any(port.id not in walk.topology.neutron.ports for port in listeners):
         raise NotSimulated(f"the router asks for {next_hop} by ARP, and the topology does not tell who has that address")
@@ -256,8 +256,8 @@ def _ask_on_bridge(walk: Walk, next_hop: str, bridge_id: str) -> str | None:
 
 
 def _answer_from(walk: Walk, port: Port, address: str) -> str | None:
-    if walk.world.arp_answers is not None:
-        return walk.world.arp_answers.get(port.id, {}).get(address)
+    if walk.assumptions.arp_answers is not None:
+        return walk.assumptions.arp_answers.get(port.id, {}).get(address)
     for prefix, mac in bridge.claimed_addresses(walk.topology, port):
         if contains(prefix, address):
             walk.assume(f"{address} answers ARP")

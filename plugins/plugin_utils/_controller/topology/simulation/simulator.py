@@ -11,7 +11,7 @@ from ..model import Port, Rule, Topology
 from . import dhcp, ports, router
 from .chains import run_filters
 from .outcome import Disposition, DropReason, Termination, Outcome, State
-from .packet_context import Choices, GeneratedPacket, Walk, World
+from .packet_context import Choices, GeneratedPacket, Walk, Assumptions
 
 MAX_OUTCOMES = 64
 # After these drops the agent discards the NAT bindings that the packet made, so an ICMP error cannot return through them
@@ -25,7 +25,7 @@ _FORGETTING = (
 )
 
 
-def simulate(topology: Topology, port_id: str, packet: Packet, state: State | None = None, world: World | None = None) -> list[Outcome]:
+def simulate(topology: Topology, port_id: str, packet: Packet, state: State | None = None, assumptions: Assumptions | None = None) -> list[Outcome]:
     """Everything that can become of a packet that enters at a port. Never empty, and never raises for a broken topology.
 
     state  from the outcome of an earlier packet, such as the request that this one replies to
@@ -37,7 +37,7 @@ def simulate(topology: Topology, port_id: str, packet: Packet, state: State | No
     outcomes: list[Outcome] = []
     pending: deque[list[int]] = deque([[]])
     while pending and len(outcomes) < MAX_OUTCOMES:
-        walk = Walk(topology, world or World(), Choices(pending.popleft()), state, packet)
+        walk = Walk(topology, assumptions or Assumptions(), Choices(pending.popleft()), state, packet)
         outcomes.append(_simulate_from_host(walk, port_id))
         pending += walk.choices.alternatives()
     if pending:
@@ -60,7 +60,7 @@ def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bo
 
 def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Outcome:
     """The walk behind deciding_rule(). A packet that passes counts as delivered. Raises NotSimulated or MalformedAddress."""
-    walk = Walk(topology, World(), Choices([]), State(), packet, device=port.device_id, passing=port.id)
+    walk = Walk(topology, Assumptions(), Choices([]), State(), packet, device=port.device_id, passing=port.id)
     if is_inbound:
         walk.first_port = walk.in_port = port
     else:
@@ -96,7 +96,7 @@ def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
 def _simulate_generated(origin: Walk, answer: GeneratedPacket) -> Outcome:
     """Walk a packet that MidoNet generated. It is filtered from its first port on, and counts as return traffic (ConnTrackState)."""
     topology = origin.topology
-    walk = Walk(topology, origin.world, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
+    walk = Walk(topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
     walk.is_return = answer.packet.is_trackable
 
     def go() -> list[Termination]:

@@ -21,7 +21,7 @@ from ..explain.remedies import remedy
 from ..flow_state import ReturnPath
 from ..relations import device_of, nearest_uplinks, subnet_of
 from ..model import NotSimulated, Port, Topology
-from ..simulation import Disposition, DropReason, Termination, Outcome, State, StepKind, World, dhcp, simulate
+from ..simulation import Disposition, DropReason, Termination, Outcome, State, StepKind, Assumptions, dhcp, simulate
 from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .drop_explainer import Decider, Undecided
@@ -72,21 +72,21 @@ class Answer:
     question: Question
 
 
-def ask(topology: Topology, question: Question, world: World | None = None, decider: Decider | None = None) -> Answer:
+def ask(topology: Topology, question: Question, assumptions: Assumptions | None = None, decider: Decider | None = None) -> Answer:
     """Whether the source reaches the destination, and if not, why. Never raises. Questions about one topology can share a decider."""
-    possible = round_trips(topology, question, decider or Decider(topology), world)
+    possible = round_trips(topology, question, decider or Decider(topology), assumptions)
     shown = _with_last_change(topology, worst(possible))
     verdict = verdict_of(possible)
     return Answer(verdict, _summary(question, verdict, shown), shown, possible, question)
 
 
-def round_trips(topology: Topology, question: Question, decider: Decider, world: World | None = None) -> tuple[RoundTrip, ...]:
+def round_trips(topology: Topology, question: Question, decider: Decider, assumptions: Assumptions | None = None) -> tuple[RoundTrip, ...]:
     """Each course that a connection can take. Never empty, and never raises."""
-    world = world or World()
+    assumptions = assumptions or Assumptions()
     if question.service.snat_port:
-        world = replace(world, snat_port=question.service.snat_port)
+        assumptions = replace(assumptions, snat_port=question.service.snat_port)
     try:
-        return tuple(_Conversation(topology, question, world, decider).round_trips())
+        return tuple(_Conversation(topology, question, assumptions, decider).round_trips())
     except NotSimulated as error:
         return (_unknown(str(error)),)
     except MalformedAddress as error:
@@ -144,7 +144,7 @@ def _traffic(service: Service) -> str:
 class _Conversation:
     topology: Topology
     question: Question
-    world: World
+    assumptions: Assumptions
     decider: Decider
 
     def round_trips(self) -> Iterator[RoundTrip]:
@@ -170,7 +170,7 @@ class _Conversation:
         return first_packet(source_mac, destination_mac, source, destination, service)
 
     def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:
-        return simulate(self.topology, str(port_id), packet, state or State(addresses=self._claims), self.world)
+        return simulate(self.topology, str(port_id), packet, state or State(addresses=self._claims), self.assumptions)
 
     @cached_property
     def _claims(self) -> dict[tuple[str, str], str]:
@@ -417,7 +417,7 @@ class _Conversation:
 
     def _check_ingress(self, round_trip: RoundTrip) -> RoundTrip:
         """Mark a successful round trip as blocked if its request or reply comes from outside to an address that is not announced."""
-        if self.world.routed_upstream:
+        if self.assumptions.routed_upstream:
             return round_trip
         announcements = self.decider.announcements
         for outcome in round_trip.outcomes:

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Disposition,
     Outcome,
     State,
-    World,
+    Assumptions,
     simulate,
 )
 from topology_sketch import Sketch, built
@@ -148,12 +148,12 @@ class Cloud:
     def topology(self) -> Topology:
         return built(self.sketch(), self.unread, is_whole=True)
 
-    def outcomes(self, port: str, packet: Packet, state: State | None = None, **world: Any) -> list[Outcome]:
-        return simulate(self.topology(), port, packet, state, World(**world))
+    def outcomes(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> list[Outcome]:
+        return simulate(self.topology(), port, packet, state, Assumptions(**assumptions))
 
-    def send(self, port: str, packet: Packet, state: State | None = None, **world: Any) -> Outcome:
+    def send(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> Outcome:
         """The only outcome."""
-        [outcome] = self.outcomes(port, packet, state, **world)
+        [outcome] = self.outcomes(port, packet, state, **assumptions)
         return outcome
 
 

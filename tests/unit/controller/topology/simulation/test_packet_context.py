@@ -12,7 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Disposition,
     State,
-    World,
+    Assumptions,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.packet_context import Choices, Walk
 
@@ -37,7 +37,7 @@ STARTED_EARLIER = "the agent has run since before the chain was deleted"
 
 
 def new_walk(cloud, given=()):
-    return Walk(cloud.topology(), World(), Choices(given), State(), switched())
+    return Walk(cloud.topology(), Assumptions(), Choices(given), State(), switched())
 
 
 def test_the_alternatives_give_every_combination_once():

@@ -51,7 +51,7 @@ def test_outcomes_beyond_64_stand_as_one_that_is_not_simulated(cloud, ports, uns
     assert dispositions == [Disposition.DELIVERED] * 64 + [Disposition.NOT_SIMULATED] * unsimulated
 
 
-def test_state_and_world_are_optional(cloud):
+def test_state_and_assumptions_are_optional(cloud):
     [outcome] = simulate(cloud.topology(), "web", routed(OUTSIDE))
     assert receivers(outcome) == ["uplink"]
 

@@ -33,7 +33,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Undecided,
     round_trips,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import (
     OUTSIDE,
     Disposition,
@@ -78,9 +78,9 @@ def computed(space, reach, packet, is_one_way):
 
 def simulated(topology, source, server, service, snat_port):
     """The same from the simulator, which must be told whether the outside may have the address."""
-    world = World(agent_metadata=False, snat_port=snat_port)
+    assumptions = Assumptions(agent_metadata=False, snat_port=snat_port)
     inside, beyond = (
-        round_trips(topology, Question(source, end(server), service), Undecided(topology), world) for end in (address, outside)
+        round_trips(topology, Question(source, end(server), service), Undecided(topology), assumptions) for end in (address, outside)
     )
     if any(trip.verdict is Reachability.UNKNOWN for trip in (*inside, *beyond)):
         return None

@@ -59,12 +59,12 @@ class NeutronCloud(Cloud):
     def add_problem(self, text, *prefixes, kind=Kind.NOT_MADE, place="", subject=("subnet", "x"), vms=()):
         self.problems.append(Problem(kind, Named(*subject, "x"), text, "", vms, place=place, prefixes=prefixes))
 
-    def ask(self, source, destination, service=HTTP, world=None):
+    def ask(self, source, destination, service=HTTP, assumptions=None):
         """A string stands for the VM on that port."""
         topology = self.topology()
         ends = [traceroute.vm(topology, end) if isinstance(end, str) else end for end in (source, destination)]
         with mock.patch.object(audit, "problems", return_value=self.problems):
-            return traceroute.ask(topology, Question(*ends, service), world)
+            return traceroute.ask(topology, Question(*ends, service), assumptions)
 
     def verdict(self, *question, **options):
         return self.ask(*question, **options).verdict.value

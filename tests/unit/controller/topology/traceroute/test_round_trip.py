@@ -10,7 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import narrate
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import World
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
 
 from ..simulation.support import BACK_GATEWAY, DB, FRONT_GATEWAY, MAC, UPLINK, WEB, WEB2, rule
 from .support import FLOATING, OUTSIDE, UUID, NeutronCloud, nat
@@ -163,10 +163,10 @@ def test_a_router_answers_for_its_own_address_but_not_for_a_vm():
 
 def test_metadata_is_served_by_the_agent_or_not_throughout_a_round_trip():
     cloud = NeutronCloud()
-    served = cloud.ask("web", METADATA, PING, World(agent_metadata=True))
+    served = cloud.ask("web", METADATA, PING, Assumptions(agent_metadata=True))
     assert served.summary == "the virtual topology lets web reach the metadata service"
-    assert story(cloud, "web", METADATA, world=World(agent_metadata=True))[0][-1] == "the agent hands it to its metadata proxy"
-    assert cloud.verdict("web", METADATA, world=World(agent_metadata=False)) == "blocked"
+    assert story(cloud, "web", METADATA, assumptions=Assumptions(agent_metadata=True))[0][-1] == "the agent hands it to its metadata proxy"
+    assert cloud.verdict("web", METADATA, assumptions=Assumptions(agent_metadata=False)) == "blocked"
     cloud.add_subnet(routes=[{"destination": "169.254.169.254/32", "gateway": "0.0.0.0"}])
     assert [len(trip.conditions) for trip in cloud.ask("web", METADATA).round_trips] == [1, 1]
 
