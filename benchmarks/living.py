@@ -168,7 +168,7 @@ class Benchmark:
         deleted = given.ports // PORTS_PER_DELETED if interval_s and given.leftovers else 0
         world, expected = generate.fleet(given.hosts, "v5", given.seed, wanted, laid=(), ports=given.ports, nameless=True, deleted=deleted)
         cloud = Cloud(world, keeps_addresses=given.leftovers)
-        cloud.chance.seed(f"{given.seed} {interval_s} {fault_name}")
+        cloud.rng.seed(f"{given.seed} {interval_s} {fault_name}")
         if fault_name in planted.FAULTS:
             return cloud, planted.plant(cloud, fault_name)
         return cloud, planted.Planted(tuple(root.removesuffix("*") for root in expected.roots))

@@ -46,7 +46,7 @@ def advance(change: Change, to: str = "") -> None:
 def boot(cloud: Cloud, example: Row, port: Row | None = None) -> Change:
     """Create a server like that of the example. `port` is the one to create for it."""
     port = port or cloud.port_like(example)
-    host = cloud.chance.choice(cloud.computes)
+    host = cloud.rng.choice(cloud.computes)
     _host, sibling = cloud.place_of(example)
     cloud.taken.add(port["id"])
     with cloud.in_neutron(port):
@@ -108,7 +108,7 @@ def migrate(cloud: Cloud, port: Row, fails: bool = False) -> Change:
     fails  the copy breaks off, which leaves the server running on the source with its port unbound
     """
     source, old = cloud.place_of(port)
-    target = cloud.chance.choice([host for host in cloud.computes if host is not source])
+    target = cloud.rng.choice([host for host in cloud.computes if host is not source])
     new = _add_tap(cloud, port, target, old)
     yield Stage("tap made")
     with cloud.on_host(port):
@@ -174,7 +174,7 @@ def add_rule(cloud: Cloud, port: Row, udp_port: int) -> Row:
     """Open a UDP port to all in the port's first group."""
     rules = cloud.find("security_groups", port["security_groups"][0])["security_group_rules"]
     rule = rules[0] | {
-        "id": layout.identity(cloud.chance),
+        "id": layout.identity(cloud.rng),
         "direction": "ingress",
         "protocol": "udp",
         "port_range_min": udp_port,
@@ -188,7 +188,7 @@ def add_rule(cloud: Cloud, port: Row, udp_port: int) -> Row:
 
 def open_and_close(cloud: Cloud, port: Row, open_s: tuple[float, float] = (5, 60)) -> Change:
     """Add a rule to the port's first group, and delete it again."""
-    rule = add_rule(cloud, port, cloud.chance.randint(1024, 65535))
+    rule = add_rule(cloud, port, cloud.rng.randint(1024, 65535))
     yield Stage("open", open_s)
     with cloud.in_neutron(port):
         cloud.find("security_groups", rule["security_group_id"])["security_group_rules"].remove(rule)

@@ -39,7 +39,7 @@ class Cloud:
         self.fleet = world.fleet
         self.keeps_addresses = keeps_addresses
         self.began_s = int(time.time())
-        self.chance = random.Random(f"moving {self.fleet.seed}")
+        self.rng = random.Random(f"moving {self.fleet.seed}")
         self.lock = threading.RLock()
         self.tap_numbers = itertools.count(_FIRST_TAP_NUMBER)
         self.computes = [host for host in self.fleet.of("compute") if world.alive(host)]
@@ -63,7 +63,7 @@ class Cloud:
         """Draw the port of a working VM that nothing else is using. Raises LookupError if none fits."""
         hosts = {host.name for host in self.computes}
         ports = tenants.vm_ports(self.fleet)
-        self.chance.shuffle(ports)
+        self.rng.shuffle(ports)
         for port in ports:
             is_free = port["id"] not in self.taken and port["binding:host_id"] in hosts
             if is_free and fits(port):
@@ -94,7 +94,7 @@ class Cloud:
             "mac_address": Vm(identity, tap="").mac,
             "fixed_ips": [example["fixed_ips"][0] | {"ip_address": self._next_address(example)}],
             "allowed_address_pairs": [],
-            "device_id": layout.identity(self.chance),
+            "device_id": layout.identity(self.rng),
             "binding:host_id": "",
             "status": "ACTIVE",
         }
@@ -102,7 +102,7 @@ class Cloud:
     def _draw_port_id(self) -> str:
         macs = {port["mac_address"] for port in self.fleet.neutron["ports"]}
         while True:
-            identity = layout.identity(self.chance)
+            identity = layout.identity(self.rng)
             if Vm(identity, tap="").mac not in macs:
                 return identity
 

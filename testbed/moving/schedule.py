@@ -71,16 +71,16 @@ class Schedule:
             self._cloud.tree.past_s = self._now_s
             stage = next(change, None)
         if stage:
-            self.add(change, self._cloud.chance.uniform(*stage.lasts_s))
+            self.add(change, self._cloud.rng.uniform(*stage.lasts_s))
 
     def _arrivals(self, interval_s: float) -> Change:
         while True:
-            pause_s = self._cloud.chance.expovariate(1 / interval_s)
+            pause_s = self._cloud.rng.expovariate(1 / interval_s)
             yield Stage("pause", (pause_s, pause_s))
             self.add(self._any_change())
 
     def _any_change(self) -> Change:
-        (change,) = self._cloud.chance.choices(list(_WEIGHTS), list(_WEIGHTS.values()))
+        (change,) = self._cloud.rng.choices(list(_WEIGHTS), list(_WEIGHTS.values()))
         port = self._cloud.take()
         self.begun += 1
         yield from change(self._cloud, port)

@@ -78,20 +78,20 @@ def simulate(fleet: Fleet, traffic: Traffic, delivers: Callable[[Host, Host, int
     servers = [f"100.64.9.{9 + number}" for number in range(traffic.servers)]
     dead_servers = servers[: traffic.dead_servers]
     for vm in list(_vms(fleet))[: traffic.active_vms] if cloud.uplinks else ():
-        chance = random.Random(f"connections {fleet.seed} {vm.tap.far_mac}")
+        rng = random.Random(f"connections {fleet.seed} {vm.tap.far_mac}")
         for number, period in enumerate(range(-_HISTORY_S, BETWEEN_ROUNDS, traffic.every_s)):
-            start = period + chance.uniform(0, traffic.every_s)
+            start = period + rng.uniform(0, traffic.every_s)
             end = BETWEEN_ROUNDS if number == 0 else start  # the first one stays open
-            peer = chance.choice(servers)
-            client_port = chance.randrange(32768, 61000, 2)  # Linux gives clients even ports
-            public_port = client_port if vm.has_floating_ip else chance.randrange(1024, 65536)
+            peer = rng.choice(servers)
+            client_port = rng.randrange(32768, 61000, 2)  # Linux gives clients even ports
+            public_port = client_port if vm.has_floating_ip else rng.randrange(1024, 65536)
             outbound, inbound = cloud.route(vm, client_port, public_port, _Socket(peer, _OUTSIDE_PORT))
             if peer in dead_servers:
                 outbound = outbound._replace(reaches_receiver=False)
             cloud.connect(outbound, inbound, start, end)
             if vm.has_floating_ip and traffic.clients:
-                port = chance.choice(_VM_PORTS)
-                outbound, inbound = cloud.route(vm, port, port, _Socket(f"100.64.8.{chance.randint(1, traffic.clients)}", client_port))
+                port = rng.choice(_VM_PORTS)
+                outbound, inbound = cloud.route(vm, port, port, _Socket(f"100.64.8.{rng.randint(1, traffic.clients)}", client_port))
                 cloud.connect(inbound, outbound, start, end)
     for host in fleet.agents:
         cloud.set_counters(host)

@@ -84,27 +84,27 @@ def inject(fleet: Fleet, wanted: list[Fault]) -> Expected:
     expected = Expected()
     taken: set[str] = set()
     for number, fault in enumerate(wanted):
-        chance = random.Random(f"fault {fleet.seed} {SEED_LETTERS[fleet.generation]} {fault.id} {number}")
-        _inject(fleet, fault, {}, taken, chance, expected, True)
+        rng = random.Random(f"fault {fleet.seed} {SEED_LETTERS[fleet.generation]} {fault.id} {number}")
+        _inject(fleet, fault, {}, taken, rng, expected, True)
     return expected
 
 
 def _inject(
-    fleet: Fleet, fault: Fault, given: dict[str, Host], taken: set[str], chance: random.Random, expected: Expected, speaks: bool
+    fleet: Fleet, fault: Fault, given: dict[str, Host], taken: set[str], rng: random.Random, expected: Expected, speaks: bool
 ) -> None:
     letters = dict(given)
     for letter, wanted in fault.hosts.items():
         if letter not in letters:
-            letters[letter] = _choose(fleet, wanted, letters, taken, chance)
+            letters[letter] = _choose(fleet, wanted, letters, taken, rng)
             taken.add(letters[letter].name)
     # A compound that names its causes speaks for its parts.
     own = bool(fault.expect.keys() & {"causes", "warnings"})
     for change in fault.changes:
         if "fault" in change:
             inner = {there: letters[here] for there, here in change.get("with", {}).items()}
-            _inject(fleet, load(change["fault"]), inner, taken, chance, expected, speaks and not own)
+            _inject(fleet, load(change["fault"]), inner, taken, rng, expected, speaks and not own)
         else:
-            apply(fleet, change, letters, chance)
+            apply(fleet, change, letters, rng)
     if speaks:
         for word, names in (("causes", expected.roots), ("warnings", expected.warns), ("meanwhile", expected.meanwhile)):
             names.update(name for one in fault.expect.get(word, ()) for name in _named(fleet, one, letters))
@@ -125,7 +125,7 @@ def _named(fleet: Fleet, root: str, letters: Mapping[str, Host]) -> list[str]:
     return [f"{check}{at}{letters[letter].name if letter in letters else letter}"]
 
 
-def _choose(fleet: Fleet, wanted: str, letters: Mapping[str, Host], taken: set[str], chance: random.Random) -> Host:
+def _choose(fleet: Fleet, wanted: str, letters: Mapping[str, Host], taken: set[str], rng: random.Random) -> Host:
     group, _unused, near = wanted.partition(" near ")
     hosts = fleet.agents if group == "agent" else fleet.of(group)
     free = [host for host in hosts if host.name not in taken and (not near or host.rack == letters[near].rack)]
@@ -133,13 +133,13 @@ def _choose(fleet: Fleet, wanted: str, letters: Mapping[str, Host], taken: set[s
         free = [host for host in free if host.zookeeper and not any(one[0] == host.zookeeper.my_id and one[2] for one in host.zookeeper.servers)]
     if not free:
         raise TooSmall(f"no host is left for {wanted}")
-    return chance.choice(free)
+    return rng.choice(free)
 
 
-def apply(fleet: Fleet, change: Mapping[str, Any], letters: Mapping[str, Host], chance: random.Random) -> None:
+def apply(fleet: Fleet, change: Mapping[str, Any], letters: Mapping[str, Host], rng: random.Random) -> None:
     word = next((word for word in FLEET_WORDS if word in change), None)
     if word is not None:
-        FLEET_WORDS[word](fleet, letters[change["host"]], resolved(change[word], letters), chance)
+        FLEET_WORDS[word](fleet, letters[change["host"]], resolved(change[word], letters), rng)
         return
     host = letters[change["host"]]
     if "item" in change:
@@ -203,37 +203,37 @@ def resolved(value: Any, letters: Mapping[str, Host]) -> Any:
 # ---- words for what belongs to no host alone
 
 
-def _leave_zones(fleet: Fleet, host: Host, _value: Any, _chance: random.Random) -> None:
+def _leave_zones(fleet: Fleet, host: Host, _value: Any, _rng: random.Random) -> None:
     for zone in fleet.zones:
         zone.members = [member for member in zone.members if not host.agent or member[0] != host.agent.host_id]
 
 
-def _zone_address(fleet: Fleet, host: Host, address: Any, _chance: random.Random) -> None:
+def _zone_address(fleet: Fleet, host: Host, address: Any, _rng: random.Random) -> None:
     for zone in fleet.zones:
         zone.members = [(one, address if host.agent and one == host.agent.host_id else had) for one, had in zone.members]
 
 
-def _other_zone(fleet: Fleet, host: Host, name: Any, chance: random.Random) -> None:
-    _leave_zones(fleet, host, None, chance)
+def _other_zone(fleet: Fleet, host: Host, name: Any, rng: random.Random) -> None:
+    _leave_zones(fleet, host, None, rng)
     if host.agent:
-        fleet.zones.append(Zone(identity(chance), name, fleet.zones[0].type, [(host.agent.host_id, host.address)]))
+        fleet.zones.append(Zone(identity(rng), name, fleet.zones[0].type, [(host.agent.host_id, host.address)]))
 
 
-def _rack_mtu(fleet: Fleet, host: Host, size: Any, _chance: random.Random) -> None:
+def _rack_mtu(fleet: Fleet, host: Host, size: Any, _rng: random.Random) -> None:
     fleet.racks[host.rack].path_mtu = size
 
 
-def _rack_switch(fleet: Fleet, host: Host, works: Any, _chance: random.Random) -> None:
+def _rack_switch(fleet: Fleet, host: Host, works: Any, _rng: random.Random) -> None:
     for other in fleet.hosts.values():
         if other.rack == host.rack:
             other.links[other.underlay].carrier = works
 
 
-def _rack_uplink(fleet: Fleet, host: Host, works: Any, _chance: random.Random) -> None:
+def _rack_uplink(fleet: Fleet, host: Host, works: Any, _rng: random.Random) -> None:
     fleet.racks[host.rack].uplink = works
 
 
-def _tunnels(fleet: Fleet, _host: Host, kind: Any, _chance: random.Random) -> None:
+def _tunnels(fleet: Fleet, _host: Host, kind: Any, _rng: random.Random) -> None:
     for zone in fleet.zones:
         zone.type = kind if zone.type != "vtep" else zone.type
     for host in fleet.agents:
@@ -243,31 +243,31 @@ def _tunnels(fleet: Fleet, _host: Host, kind: Any, _chance: random.Random) -> No
                 rule.text = "-A INPUT -p udp -m udp --dport 6677 -j ACCEPT" if kind == "vxlan" else "-A INPUT -p gre -j ACCEPT"
 
 
-def _packet_filter(_fleet: Fleet, host: Host, rule: Any, _chance: random.Random) -> None:
+def _packet_filter(_fleet: Fleet, host: Host, rule: Any, _rng: random.Random) -> None:
     """A rule in front of all others; the table is loaded with it."""
     host.firewall.loaded = True
     host.firewall.rules = [Rule(**rule), *host.firewall.rules]
 
 
-def _clone(fleet: Fleet, host: Host, identity_: Any, _chance: random.Random) -> None:
+def _clone(fleet: Fleet, host: Host, identity_: Any, _rng: random.Random) -> None:
     """Start a host with another's identity. NSDB keeps its old, now unused entry."""
     if host.agent:
         fleet.stale.append(StaleHost(host.agent.host_id, host.name, [host.management, host.address]))
         host.agent.host_id, host.agent.listed_id = identity_, host.agent.host_id
 
 
-def _add_link(_fleet: Fleet, host: Host, name: Any, _chance: random.Random) -> None:
+def _add_link(_fleet: Fleet, host: Host, name: Any, _rng: random.Random) -> None:
     """An interface that nothing uses and that has no cable."""
     host.links[name] = Link(name, mac(3, host.number), carrier=False, carrier_changes=0)
 
 
-def _selinux(_fleet: Fleet, host: Host, denial: Any, _chance: random.Random) -> None:
+def _selinux(_fleet: Fleet, host: Host, denial: Any, _rng: random.Random) -> None:
     """A host on which SELinux is at work and refuses something."""
     centos(host)
     host.security.denials.append(Denial(system="selinux", enforced=True, **denial))
 
 
-def _apparmor(fleet: Fleet, host: Host, denial: Any, _chance: random.Random) -> None:
+def _apparmor(fleet: Fleet, host: Host, denial: Any, _rng: random.Random) -> None:
     """A host on which AppArmor is at work and refuses something."""
     if not host.security.apparmor:
         ubuntu(host, fleet.generation)
@@ -276,28 +276,28 @@ def _apparmor(fleet: Fleet, host: Host, denial: Any, _chance: random.Random) -> 
     host.missing_tools.discard("dmesg")
 
 
-def _group_admits(fleet: Fleet, _host: Host, protocols: Any, _chance: random.Random) -> None:
+def _group_admits(fleet: Fleet, _host: Host, protocols: Any, _rng: random.Random) -> None:
     fleet.group_admits = tuple(protocols)
 
 
-def _dhcp_mtu(fleet: Fleet, _host: Host, size: Any, _chance: random.Random) -> None:
+def _dhcp_mtu(fleet: Fleet, _host: Host, size: Any, _rng: random.Random) -> None:
     """Set the MTU that DHCP gives VMs, without raising the underlay's."""
     fleet.dhcp_mtu = size
     for host in fleet.hosts.values():
         host.links[host.underlay].mtu = min(host.links[host.underlay].mtu, 1500)
 
 
-def _network_elsewhere(fleet: Fleet, _host: Host, name: Any, chance: random.Random) -> None:
-    fleet.networks_elsewhere.append((identity(chance), name))
+def _network_elsewhere(fleet: Fleet, _host: Host, name: Any, rng: random.Random) -> None:
+    fleet.networks_elsewhere.append((identity(rng), name))
 
 
-def _bind_again(fleet: Fleet, host: Host, machine: Any, _chance: random.Random) -> None:
+def _bind_again(fleet: Fleet, host: Host, machine: Any, _rng: random.Random) -> None:
     """The port of a machine that is elsewhere is bound to this host, too."""
     if host.agent:
         fleet.more_bindings.append((host.agent.host_id, machine.tap, machine.port))
 
 
-def _drop_tunnels(fleet: Fleet, host: Host, to: Any, _chance: random.Random, least: int = 0) -> None:
+def _drop_tunnels(fleet: Fleet, host: Host, to: Any, _rng: random.Random, least: int = 0) -> None:
     """The network drops tunnel packets of a size: to another host, or "rack" (between the host's rack and all others), "from rack" or "all"."""
     if to == "all":
         _make_testable(fleet, host)
@@ -325,7 +325,7 @@ def _make_testable(fleet: Fleet, *hosts: Host) -> None:
             host.datapath.flows = min(host.datapath.flows, 3000)
 
 
-def _traffic(fleet: Fleet, _host: Host, settings: Any, _chance: random.Random) -> None:
+def _traffic(fleet: Fleet, _host: Host, settings: Any, _rng: random.Random) -> None:
     """Simulate connections through the gateways, with these fields of Traffic. A fleet without tenants gets some."""
     if not fleet.neutron:
         tenants.populate(fleet, 20 + 8 * len(fleet.of("compute")))
@@ -333,14 +333,14 @@ def _traffic(fleet: Fleet, _host: Host, settings: Any, _chance: random.Random) -
     fleet.more_bindings.clear()  # the trap shared_device would leave open which port gets an uplink's packets
 
 
-def _take_vms(fleet: Fleet, host: Host, count: Any, _chance: random.Random) -> None:
+def _take_vms(fleet: Fleet, host: Host, count: Any, _rng: random.Random) -> None:
     """Make a gateway a compute host too, and move so many VMs to it."""
     donors = fleet.of("compute")
     host.vms += [max(donors, key=lambda donor: len(donor.vms)).vms.pop() for _ in range(count)]
     host.groups = tuple(sorted({*host.groups, "compute"}))
 
 
-def _mislead(fleet: Fleet, host: Host, hosts: Any, _chance: random.Random) -> None:
+def _mislead(fleet: Fleet, host: Host, hosts: Any, _rng: random.Random) -> None:
     """Send the host's traffic for one peer to another."""
     wanted, wrong = hosts
     _make_testable(fleet, host, wanted, wrong)
@@ -348,18 +348,18 @@ def _mislead(fleet: Fleet, host: Host, hosts: Any, _chance: random.Random) -> No
     fleet.misled_tunnels[host.name, wanted.name] = wrong.name
 
 
-def _loss_to(fleet: Fleet, host: Host, share: Any, _chance: random.Random) -> None:
+def _loss_to(fleet: Fleet, host: Host, share: Any, _rng: random.Random) -> None:
     """A share of the packets to the host gets lost in the network."""
     fleet.loss_to[host.name] = share
     host.firewall.rules = [rule for rule in host.firewall.rules if rule.protocol != "icmp"]
 
 
-def _routers_drop_pings(fleet: Fleet, _host: Host, quiet: bool, _chance: random.Random) -> None:
+def _routers_drop_pings(fleet: Fleet, _host: Host, quiet: bool, _rng: random.Random) -> None:
     """The network passes no pings between racks, and everything else; quiet: no machine talks to one on another host."""
     fleet.routers_drop_pings, fleet.quiet_tunnels = True, quiet
 
 
-def _leave_port_group(fleet: Fleet, host: Host, _value: bool, _chance: random.Random) -> None:
+def _leave_port_group(fleet: Fleet, host: Host, _value: bool, _rng: random.Random) -> None:
     """Take a gateway's uplinks out of the stateful group, and give the VMs the external connectivity that needs it."""
     fleet.source_nat = True
     for speaker in host.speakers:

@@ -106,8 +106,8 @@ def kinds(count: int) -> list[tuple[str, ...]]:
 
 def build(count: int, generation: Generation, seed: int) -> Fleet:
     """The same fleet for the same arguments."""
-    chance = random.Random(f"fleet {seed} {count} {SEED_LETTERS[generation]}")
-    fleet = Fleet(seed, generation, router_id=identity(chance), tenant_router_id=identity(chance), tenant_port_id=identity(chance))
+    rng = random.Random(f"fleet {seed} {count} {SEED_LETTERS[generation]}")
+    fleet = Fleet(seed, generation, router_id=identity(rng), tenant_router_id=identity(rng), tenant_port_id=identity(rng))
     groups = kinds(count)
     per_rack = max(2, min(40, -(-count // 3)))
     for number in range(-(-count // per_rack)):
@@ -123,7 +123,7 @@ def build(count: int, generation: Generation, seed: int) -> Fleet:
         fleet.hosts[name] = new_host(fleet, name, mine, number)
     add_services(fleet)
     add_tenant(fleet)
-    zone = Zone(identity(chance), "tz1", chance.choice(("vxlan", "vxlan", "gre")))
+    zone = Zone(identity(rng), "tz1", rng.choice(("vxlan", "vxlan", "gre")))
     zone.members = [(host.agent.host_id, host.address) for host in fleet.agents if host.agent]
     fleet.zones.append(zone)
     for host in fleet.agents:
@@ -134,7 +134,7 @@ def build(count: int, generation: Generation, seed: int) -> Fleet:
 
 
 def new_host(fleet: Fleet, name: str, groups: tuple[str, ...], number: int) -> Host:
-    chance = random.Random(f"host {fleet.seed} {SEED_LETTERS[fleet.generation]} {name}")
+    rng = random.Random(f"host {fleet.seed} {SEED_LETTERS[fleet.generation]} {name}")
     rack = fleet.racks[number % len(fleet.racks)]
     address = f"{rack.subnet.rsplit('.', 1)[0]}.{11 + number // len(fleet.racks)}"
     management = f"10.64.{number // 250}.{number % 250 + 2}"
@@ -149,25 +149,25 @@ def new_host(fleet: Fleet, name: str, groups: tuple[str, ...], number: int) -> H
         generation=fleet.generation,
         kernel=Kernel(release, version),
         os_release=_OS[fleet.generation],
-        uptime_s=chance.randint(200_000, 9_000_000),
+        uptime_s=rng.randint(200_000, 9_000_000),
     )
-    host.links["lo"] = Link("lo", addresses=["127.0.0.1/8"], mtu=65536, kind="loopback", rx=_traffic(chance, 900), tx=_traffic(chance, 900))
+    host.links["lo"] = Link("lo", addresses=["127.0.0.1/8"], mtu=65536, kind="loopback", rx=_traffic(rng, 900), tx=_traffic(rng, 900))
     for link, mine, code, speed in ((MANAGEMENT, f"{management}/10", 0, 1000), (UNDERLAY, f"{address}/24", 1, 10_000)):
-        host.links[link] = Link(link, mac(code, number), [mine], rx=_traffic(chance, 200_000), tx=_traffic(chance, 200_000), speed_mbps=speed)
+        host.links[link] = Link(link, mac(code, number), [mine], rx=_traffic(rng, 200_000), tx=_traffic(rng, 200_000), speed_mbps=speed)
     host.routes.append(Route("default", rack.gateway, UNDERLAY))
-    host.filesystems["/"] = Filesystem("/dev/sda1", "/", 41151808, round(chance.uniform(0.08, 0.55), 4))
+    host.filesystems["/"] = Filesystem("/dev/sda1", "/", 41151808, round(rng.uniform(0.08, 0.55), 4))
     host.filesystems["/run"] = Filesystem("tmpfs", "/run", 3288264, 0.0004, 0.0012)
-    host.filesystems["/var/log"] = Filesystem("/dev/sdb1", "/var/log", 20511312, round(chance.uniform(0.05, 0.6), 4))
+    host.filesystems["/var/log"] = Filesystem("/dev/sdb1", "/var/log", 20511312, round(rng.uniform(0.05, 0.6), 4))
     host.clock = Clock(
         daemon="ntpd" if fleet.generation == "legacy" else "chrony",
         source=rack.gateway,
-        offset_s=round(chance.uniform(-0.004, 0.004), 6),
-        skew_s=round(chance.uniform(-0.02, 0.02), 3),
+        offset_s=round(rng.uniform(-0.004, 0.004), 6),
+        skew_s=round(rng.uniform(-0.02, 0.02), 3),
         zone="JST",
         zone_offset_s=32400,
     )
     if host.is_agent:
-        _add_agent(fleet, host, chance)
+        _add_agent(fleet, host, rng)
     host.machine = _machine(host)
     ubuntu(host, fleet.generation)
     return host
@@ -185,33 +185,33 @@ def _machine(host: Host) -> Machine:
     )
 
 
-def _traffic(chance: random.Random, most: int) -> Counters:
-    packets = chance.randint(most // 2, most)
-    return Counters(packets=packets, more_packets=chance.randint(10, 400), size=chance.randint(80, 900))
+def _traffic(rng: random.Random, most: int) -> Counters:
+    packets = rng.randint(most // 2, most)
+    return Counters(packets=packets, more_packets=rng.randint(10, 400), size=rng.randint(80, 900))
 
 
-def _add_agent(fleet: Fleet, host: Host, chance: random.Random) -> None:
-    host.agent = Agent(identity(chance), root_key="/midonet/v1" if fleet.generation == "legacy" else "/midonet", uptime_s=host.uptime_s - 90)
+def _add_agent(fleet: Fleet, host: Host, rng: random.Random) -> None:
+    host.agent = Agent(identity(rng), root_key="/midonet/v1" if fleet.generation == "legacy" else "/midonet", uptime_s=host.uptime_s - 90)
     host.agent.max_flow_count = 20_000 if fleet.generation == "legacy" else 1_500_000
-    misses = chance.randint(10_000, 900_000)
+    misses = rng.randint(10_000, 900_000)
     host.datapath = Datapath(
-        index=chance.randint(4, 12),
-        flows=chance.randint(20, 3000),
+        index=rng.randint(4, 12),
+        flows=rng.randint(20, 3000),
         hits=misses * 30,
         misses=misses,
-        more_hits=chance.randint(100, 5000),
-        more_misses=chance.randint(20, 300),
+        more_hits=rng.randint(100, 5000),
+        more_misses=rng.randint(20, 300),
     )
-    host.tunnel_rx, host.tunnel_tx = _traffic(chance, 4_000_000), _traffic(chance, 4_000_000)
+    host.tunnel_rx, host.tunnel_tx = _traffic(rng, 4_000_000), _traffic(rng, 4_000_000)
     if "compute" in host.groups:
-        for _unused in range(chance.randint(1, 8)):
-            port = identity(chance)
-            host.vms.append(Vm(port, f"tap{port[:11]}", rx=_traffic(chance, 90_000), tx=_traffic(chance, 90_000)))
+        for _unused in range(rng.randint(1, 8)):
+            port = identity(rng)
+            host.vms.append(Vm(port, f"tap{port[:11]}", rx=_traffic(rng, 90_000), tx=_traffic(rng, 90_000)))
     if "gateway" in host.groups:
         host.uplink = UPLINK
         number = len(fleet.of("gateway"))
-        host.links[UPLINK] = Link(UPLINK, mac(2, host.number), rx=_traffic(chance, 900_000), tx=_traffic(chance, 900_000))
-        port, network = identity(chance), f"203.0.113.{8 * number}"
+        host.links[UPLINK] = Link(UPLINK, mac(2, host.number), rx=_traffic(rng, 900_000), tx=_traffic(rng, 900_000))
+        port, network = identity(rng), f"203.0.113.{8 * number}"
         base = network.rsplit(".", 1)[0]
         short = f"mbgp{0}" if fleet.generation == "legacy" else f"bgp-{port[:7]}"
         host.speakers.append(
@@ -223,22 +223,22 @@ def _add_agent(fleet: Fleet, host: Host, chance: random.Random) -> None:
                 port=port,
                 interface=UPLINK,
                 networks=["198.51.100.0/24"],
-                peers=[Peer(f"{base}.{8 * number + 1}", _NEXT_AS, _NEXT_AS, mac(0xFD, number), uptime_s=chance.randint(4000, 80_000))],
+                peers=[Peer(f"{base}.{8 * number + 1}", _NEXT_AS, _NEXT_AS, mac(0xFD, number), uptime_s=rng.randint(4000, 80_000))],
             )
         )
 
 
 def add_services(fleet: Fleet) -> None:
-    chance = random.Random(f"services {fleet.seed} {SEED_LETTERS[fleet.generation]}")
+    rng = random.Random(f"services {fleet.seed} {SEED_LETTERS[fleet.generation]}")
     servers = fleet.of("zookeeper")
     ensemble = [(number, host.address, False) for number, host in enumerate(servers, start=1)]
     for number, host in enumerate(servers, start=1):
-        host.zookeeper = ZooKeeper(number, list(ensemble), latency_ms=(0, round(chance.uniform(0.1, 4), 3), chance.randint(20, 300)))
-        host.filesystems["/var/lib/zookeeper"] = Filesystem("/dev/sdc1", "/var/lib/zookeeper", 10190136, round(chance.uniform(0.05, 0.5), 4))
+        host.zookeeper = ZooKeeper(number, list(ensemble), latency_ms=(0, round(rng.uniform(0.1, 4), 3), rng.randint(20, 300)))
+        host.filesystems["/var/lib/zookeeper"] = Filesystem("/dev/sdc1", "/var/lib/zookeeper", 10190136, round(rng.uniform(0.05, 0.5), 4))
     nodes = fleet.of("cassandra")
     for host in nodes:
-        host.cassandra = Cassandra(host.address, [node.address for node in nodes[:2]], identity(chance), owns=f"{100 / len(nodes):.1f}%")
-        host.filesystems["/var/lib/cassandra"] = Filesystem("/dev/sdd1", "/var/lib/cassandra", 51343840, round(chance.uniform(0.02, 0.4), 4))
+        host.cassandra = Cassandra(host.address, [node.address for node in nodes[:2]], identity(rng), owns=f"{100 / len(nodes):.1f}%")
+        host.filesystems["/var/lib/cassandra"] = Filesystem("/dev/sdd1", "/var/lib/cassandra", 51343840, round(rng.uniform(0.02, 0.4), 4))
     for host in fleet.of("api"):
         host.api = Api()
     for host in fleet.agents:
@@ -249,9 +249,9 @@ def add_services(fleet: Fleet) -> None:
 
 def add_tenant(fleet: Fleet) -> None:
     """One tenant with one network, in which every machine has an address, and one security group."""
-    chance = random.Random(f"tenant {fleet.seed} {SEED_LETTERS[fleet.generation]}")
-    fleet.bridge_id, fleet.group_id = identity(chance), identity(chance)
-    fleet.tenant_id = identity(chance).replace("-", "")
+    rng = random.Random(f"tenant {fleet.seed} {SEED_LETTERS[fleet.generation]}")
+    fleet.bridge_id, fleet.group_id = identity(rng), identity(rng)
+    fleet.tenant_id = identity(rng).replace("-", "")
     for number, vm in enumerate((vm for host in fleet.agents for vm in host.vms), start=10):
         vm.address = f"10.9.{number // 250}.{number % 250 + 2}"
 
@@ -279,12 +279,12 @@ def _neighbours(fleet: Fleet) -> None:
     for host in fleet.hosts.values():
         by_rack.setdefault(host.rack, []).append(host)
     for host in fleet.hosts.values():
-        chance = random.Random(f"neighbours {fleet.seed} {host.name}")
+        rng = random.Random(f"neighbours {fleet.seed} {host.name}")
         rack = fleet.racks[host.rack]
         host.neighbours[rack.gateway] = (UNDERLAY, rack.mac, "REACHABLE")
-        host.neighbours["10.64.0.1"] = (MANAGEMENT, mac(0xFC, 1), chance.choice(("REACHABLE", "DELAY", "STALE")))
+        host.neighbours["10.64.0.1"] = (MANAGEMENT, mac(0xFC, 1), rng.choice(("REACHABLE", "DELAY", "STALE")))
         mates = by_rack[host.rack]
-        for other in chance.sample(mates, min(len(mates), 8)):
+        for other in rng.sample(mates, min(len(mates), 8)):
             if other is not host:
-                state = chance.choice(("REACHABLE", "STALE", "STALE", "DELAY"))
+                state = rng.choice(("REACHABLE", "STALE", "STALE", "DELAY"))
                 host.neighbours[other.address] = (UNDERLAY, other.links[UNDERLAY].mac, state)

@@ -44,13 +44,13 @@ def names(generation: Generation) -> list[str]:
 
 def lay(fleet: Fleet, name: str) -> None:
     """Make the fleet peculiar."""
-    chance = random.Random(f"peculiar {fleet.seed} {name}")
+    rng = random.Random(f"peculiar {fleet.seed} {name}")
     for change in every()[name]["changes"]:
         if change["hosts"] == "fleet":
             setattr(fleet, change["set"], change["to"])
             continue
         for host in _hosts(fleet, change["hosts"]):
-            inject.apply(fleet, {**change, "host": "H"}, {"H": host}, chance)
+            inject.apply(fleet, {**change, "host": "H"}, {"H": host}, rng)
 
 
 def _hosts(fleet: Fleet, group: str) -> Iterable[Host]:

@@ -167,7 +167,7 @@ class _Cloud:
 
     def __init__(self, fleet: Fleet) -> None:
         self.neutron: dict[str, list[Row]] = {kind: [] for kind in _KINDS}
-        self._chance = random.Random(f"tenants {fleet.seed}")
+        self._rng = random.Random(f"tenants {fleet.seed}")
         self._macs: set[str] = set()
         self._public_addresses: list[str] = []
         operator = _Tenant("shared", fleet.tenant_id)
@@ -177,23 +177,23 @@ class _Cloud:
         self._add_gateway(self._add_router(operator, [self._shared]))
 
     def add_tenant(self, name: str) -> None:
-        tenant = _Tenant(name, layout.identity(self._chance).replace("-", ""))
-        size = min(int(self._chance.paretovariate(_PARETO_SHAPE)), _MAX_VMS)
+        tenant = _Tenant(name, layout.identity(self._rng).replace("-", ""))
+        size = min(int(self._rng.paretovariate(_PARETO_SHAPE)), _MAX_VMS)
         networks = [self._shared] if self._happens(_ON_SHARED_NETWORK) else self._add_own_networks(tenant, size)
         default, *further = self._add_groups(tenant, size, networks)
         for number in range(size):
             role = further[number % len(further)]
             groups = [role, default] if self._happens(_IN_DEFAULT_GROUP) else [role]
-            self._add_vm(tenant, f"{name}-{role['name']}{number // len(further) + 1}", self._chance.choice(networks), groups)
+            self._add_vm(tenant, f"{name}-{role['name']}{number // len(further) + 1}", self._rng.choice(networks), groups)
 
     def _happens(self, share: float) -> bool:
-        return self._chance.random() < share
+        return self._rng.random() < share
 
     def _draw(self, weights: Mapping[Choice, int]) -> Choice:
-        return self._chance.choices(list(weights), list(weights.values()))[0]
+        return self._rng.choices(list(weights), list(weights.values()))[0]
 
     def _add(self, kind: str, project: str, **fields: object) -> Row:
-        row = {"id": layout.identity(self._chance), "tenant_id": project, **fields}
+        row = {"id": layout.identity(self._rng), "tenant_id": project, **fields}
         self.neutron[kind].append(row)
         return row
 
@@ -233,9 +233,9 @@ class _Cloud:
         router["external_gateway_info"] = {"network_id": self._public.id, "enable_snat": True}
 
     def _add_firewall(self, tenant: _Tenant, router: Row) -> None:
-        ports = self._chance.sample(_DENIED_TCP_PORTS, self._chance.randint(1, 3))
+        ports = self._rng.sample(_DENIED_TCP_PORTS, self._rng.randint(1, 3))
         denials = [{"action": "deny", "protocol": "tcp", "destination_port": str(port)} for port in ports]
-        rules = [{"id": layout.identity(self._chance), "enabled": True, **rule} for rule in (*denials, {"action": "allow"})]
+        rules = [{"id": layout.identity(self._rng), "enabled": True, **rule} for rule in (*denials, {"action": "allow"})]
         name = f"{tenant.name}-firewall"
         self._add("firewalls", tenant.project, name=name, admin_state_up=True, firewall_rule_list=rules, add_router_ids=[router["id"]])
 
@@ -244,7 +244,7 @@ class _Cloud:
     def _draw_id_and_mac(self) -> tuple[str, str]:
         """The fleet makes a MAC address of six digits of the port's ID, and those repeat among thousands."""
         while True:
-            identity = layout.identity(self._chance)
+            identity = layout.identity(self._rng)
             mac = Vm(identity, tap="").mac
             if mac not in self._macs:
                 self._macs.add(mac)
@@ -266,7 +266,7 @@ class _Cloud:
         return port
 
     def _add_vm(self, tenant: _Tenant, name: str, network: _Network, groups: list[Row]) -> None:
-        server = layout.identity(self._chance)
+        server = layout.identity(self._rng)
         port = self._add_port(tenant.project, network, VM_OWNER, server)
         port.update(name=name, port_security_enabled=True, security_groups=[group["id"] for group in groups])
         if self._happens(_WITH_ADDRESS_PAIR):
@@ -293,7 +293,7 @@ class _Cloud:
             self._add_rule(default, "ingress", _Service(), ethertype=version, remote_group_id=default["id"])
         for group in further:
             # Neutron refuses a rule that the group already has.
-            drawn = dict.fromkeys((self._draw_service(), self._draw_source(groups, networks)) for _ in range(self._chance.randint(1, 8)))
+            drawn = dict.fromkeys((self._draw_service(), self._draw_source(groups, networks)) for _ in range(self._rng.randint(1, 8)))
             for service, (prefix, remote_group) in drawn:
                 self._add_rule(group, "ingress", service, remote_ip_prefix=prefix, remote_group_id=remote_group)
         return groups
@@ -308,7 +308,7 @@ class _Cloud:
 
     def _add_rule(self, group: Row, direction: str, service: _Service, **fields: object) -> None:
         group["security_group_rules"].append({
-            "id": layout.identity(self._chance), "tenant_id": group["tenant_id"], "security_group_id": group["id"], "direction": direction,
+            "id": layout.identity(self._rng), "tenant_id": group["tenant_id"], "security_group_id": group["id"], "direction": direction,
             "ethertype": "ipv4", "protocol": service.protocol, "port_range_min": service.first_port, "port_range_max": service.last_port,
             "remote_ip_prefix": None, "remote_group_id": None, **fields,
         })  # fmt: skip
@@ -316,7 +316,7 @@ class _Cloud:
     def _draw_service(self) -> _Service:
         if not self._happens(_WITH_UNUSUAL_PORTS):
             return self._draw(_USUAL_SERVICES)
-        first = self._chance.randint(1024, 60000)
+        first = self._rng.randint(1024, 60000)
         further_ports = self._draw({0: 70, 10: 20, 1000: 10})
         return _Service(self._draw({"tcp": 80, "udp": 20}), first, first + further_ports)
 
@@ -324,12 +324,12 @@ class _Cloud:
         """A prefix and a group's ID, of which one is None."""
         source = self._draw(_SOURCES)
         if source == "group":
-            return None, self._chance.choice(groups)["id"]
+            return None, self._rng.choice(groups)["id"]
         if source == "subnet":
-            return self._chance.choice(networks).cidr, None
+            return self._rng.choice(networks).cidr, None
         if source == "public":
-            return f"{self._chance.choice(self._public_addresses)}/32", None
+            return f"{self._rng.choice(self._public_addresses)}/32", None
         if source == "outside":
-            address = _OUTSIDE[self._chance.randrange(_OUTSIDE.num_addresses)]
+            address = _OUTSIDE[self._rng.randrange(_OUTSIDE.num_addresses)]
             return str(IPv4Network((address, self._draw(_OUTSIDE_PREFIX_LENGTHS)), strict=False)), None
         return _ANYWHERE, None

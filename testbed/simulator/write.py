@@ -124,13 +124,13 @@ def host_outputs(
     clients, visits = _clients(world), _visits(fleet)
     for name in sorted(fleet.hosts):
         host = fleet.hosts[name]
-        chance = random.Random(f"answers {fleet.seed} {name}")
+        rng = random.Random(f"answers {fleet.seed} {name}")
         if not host.powered:
             yield name, ([], [])
             continue
         first = _first(world, host, clients.get(name, []), visits.get(host.address, []), of_topology.get(name, []))
         first += _heavy(world, host) if heavy else []
-        second = _second(world, host, peers.get(name), pinged.get(name, []), chance)
+        second = _second(world, host, peers.get(name), pinged.get(name, []), rng)
         # The server's queue is looked at twice.
         second += [one for one in _zookeeper(world, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
         first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
@@ -149,10 +149,10 @@ def state_of(world: World, host: Host) -> dict[str, Said]:
 
 def sample_of(world: World, host: Host, number: int) -> dict[str, Said]:
     """By command, what a host prints in round 2, but with the counters of this sample."""
-    chance = random.Random(f"answers {world.fleet.seed} {host.name}")
+    rng = random.Random(f"answers {world.fleet.seed} {host.name}")
     peers = probe_peers(world).get(host.name)
     pinged = _pinged_servers(world.fleet).get(host.name, [])
-    said = _second(world, host, peers, pinged, chance, number)
+    said = _second(world, host, peers, pinged, rng, number)
     said += [one for one in _zookeeper(world, host, _clients(world).get(host.name, []), number) if one[0] == "zookeeper.srvr"]
     return dict(said + _examples(host, 2, heavy=False))
 
@@ -192,8 +192,8 @@ def _first(world: World, host: Host, clients: list[Host], visits: list[str], of_
 
 def pings(world: World, name: str, source: str, peers: list[str], size: int) -> list[Output]:
     """A host's tunnel pings for a given plan; `size` is in bytes on the wire."""
-    chance = random.Random(f"answers {world.fleet.seed} {name}")
-    return _outputs(_pings(world, world.fleet.hosts[name], (source, peers, size), chance), 2, world.fleet, name, 0.0)
+    rng = random.Random(f"answers {world.fleet.seed} {name}")
+    return _outputs(_pings(world, world.fleet.hosts[name], (source, peers, size), rng), 2, world.fleet, name, 0.0)
 
 
 @cache
@@ -509,7 +509,7 @@ def _api(world: World, host: Host) -> CommandOutputs:
 
 
 def _second(
-    world: World, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], chance: random.Random, sample: int = 2
+    world: World, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], rng: random.Random, sample: int = 2
 ) -> CommandOutputs:
     links = devices.links(host)
     found: CommandOutputs = [
@@ -520,9 +520,9 @@ def _second(
     if host.datapath:
         found.append(("overlay.datapath", _datapath(host, host.datapath, sample)))
     if probes and host.is_agent:
-        found += _pings(world, host, probes, chance)
+        found += _pings(world, host, probes, rng)
     if servers_:
-        found.append(("underlay.ping_servers", _ok("".join(_server(world, host, address, chance) for address in servers_))))
+        found.append(("underlay.ping_servers", _ok("".join(_server(world, host, address, rng) for address in servers_))))
     if host.zookeeper:
         voters = [
             f"{address}:3888" for number, address, observer in host.zookeeper.servers if number != host.zookeeper.my_id and not observer
@@ -539,11 +539,11 @@ def _second(
     return found
 
 
-def _pings(world: World, host: Host, probes: tuple[str, list[str], int], chance: random.Random) -> CommandOutputs:
+def _pings(world: World, host: Host, probes: tuple[str, list[str], int], rng: random.Random) -> CommandOutputs:
     source, peers, usual = probes
     return [
-        ("underlay.ping", _ok("".join(_small(world, host, source, peer, chance) for peer in peers))),
-        ("underlay.ping_full_size", _ok(_all_full(world, host, source, peers, usual, chance))),
+        ("underlay.ping", _ok("".join(_small(world, host, source, peer, rng) for peer in peers))),
+        ("underlay.ping_full_size", _ok(_all_full(world, host, source, peers, usual, rng))),
     ]
 
 
@@ -553,29 +553,29 @@ def _pinged_servers(fleet: Fleet) -> dict[str, list[str]]:
     return {host.name: [one.address for one in pinged if one is not host] for host in [*fleet.agents, *pinged][:8]}
 
 
-def _server(world: World, host: Host, address: str, chance: random.Random) -> str:
+def _server(world: World, host: Host, address: str, rng: random.Random) -> str:
     """Full-size packets to a server; small ones, where none is answered."""
     size = min(1500, host.links[host.underlay].mtu)
     text = ""
     for number, bytes_ in enumerate((size, 84)):
         way = world.pings(host, host.address, address, bytes_)
         share = world.fleet.loss_to.get(way.to, world.fleet.loss_to.get(host.name, 0.0))
-        lost = sum(chance.random() < share for _ in range(_SMALL_PACKETS)) if share else 0
+        lost = sum(rng.random() < share for _ in range(_SMALL_PACKETS)) if share else 0
         received = 0 if way.fate != "arrives" else _SMALL_PACKETS - lost
-        said = ping.ping(host.address, address, bytes_ - 28, _SMALL_PACKETS, received, way, chance.uniform(0.1, 0.9))
+        said = ping.ping(host.address, address, bytes_ - 28, _SMALL_PACKETS, received, way, rng.uniform(0.1, 0.9))
         text += said.replace(f"### {address}", f"### {address} small", 1) if number else said
         if received:
             break
     return text
 
 
-def _small(world: World, host: Host, source: str, peer: str, chance: random.Random) -> str:
+def _small(world: World, host: Host, source: str, peer: str, rng: random.Random) -> str:
     way = world.pings(host, source, peer, 84)
     # The dice are thrown for every pair, so that one that is lossy changes no other.
-    dice = chance.random()
+    dice = rng.random()
     lost = _lost(dice) if _is_lossy(world, host, way) else int((host.name, peer) in world.fleet.lone_lost)
     received = 0 if way.fate != "arrives" else _SMALL_PACKETS - lost
-    return ping.ping(source, peer, 56, _SMALL_PACKETS, received, way, chance.uniform(0.1, 0.9))
+    return ping.ping(source, peer, 56, _SMALL_PACKETS, received, way, rng.uniform(0.1, 0.9))
 
 
 def _lost(dice: float) -> int:
@@ -593,11 +593,11 @@ def _is_lossy(world: World, host: Host, way: Way) -> bool:
     return host.lossy or (way.to in world.fleet.hosts and world.fleet.hosts[way.to].lossy)
 
 
-def _all_full(world: World, host: Host, source: str, peers: list[str], usual: int, chance: random.Random) -> str:
+def _all_full(world: World, host: Host, source: str, peers: list[str], usual: int, rng: random.Random) -> str:
     """Full-size pings to all peers, then tracepath to each one that did not answer."""
     ways = {peer: world.pings(host, source, peer, usual) for peer in peers}
     text = "".join(
-        ping.ping(source, peer, usual - 28, 2, 2 if way.fate == "arrives" else 0, way, chance.uniform(0.1, 0.9), quiet=False)
+        ping.ping(source, peer, usual - 28, 2, 2 if way.fate == "arrives" else 0, way, rng.uniform(0.1, 0.9), quiet=False)
         for peer, way in ways.items()
     )
     return text + "".join(ping.tracepath(source, peer, usual, way) for peer, way in ways.items() if way.fate != "arrives")

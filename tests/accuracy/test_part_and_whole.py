@@ -43,15 +43,15 @@ def limit_of_a_part(whole: Topology) -> set[str]:
     return {*chains, *(group for rule in whole.rules_reached(chains) for group in rule.condition.groups)}
 
 
-def damaged_tree(chance: random.Random) -> nsdb.Tree:
+def damaged_tree(rng: random.Random) -> nsdb.Tree:
     """Objects are cut, deleted, or deleted and unlisted as the API would do it. Some entries of tables and states are gone too."""
     tree = dict(healthy_tree())
     spared = limit_of_a_part(read(tree))
     unlisted = []
     for kind, count in DAMAGED.items():
-        for path in chance.sample([path for path in tree if path.startswith(f"{MODELS}/{kind}/") and path[-36:] not in spared], count):
+        for path in rng.sample([path for path in tree if path.startswith(f"{MODELS}/{kind}/") and path[-36:] not in spared], count):
             node = tree.pop(path)
-            damage = chance.choice(["cut", "deleted", "unlisted", "unlisted"])
+            damage = rng.choice(["cut", "deleted", "unlisted", "unlisted"])
             if damage == "cut":
                 tree[path] = {**node, "text": "id {\n  msb"}
             elif damage == "unlisted":
@@ -60,7 +60,7 @@ def damaged_tree(chance: random.Random) -> nsdb.Tree:
     for path, node in tree.items():
         if path.startswith(MODELS) and "text" not in node:
             tree[path] = {**node, "text": reference.sub("", base64.b64decode(node["base64"]).decode())}
-    for path in chance.sample([path for path in tree if "," in path or path.endswith("/active")], 40):
+    for path in rng.sample([path for path in tree if "," in path or path.endswith("/active")], 40):
         del tree[path]
     return tree
 
@@ -69,35 +69,35 @@ def names_of(vm: ResolvedEndpoint) -> list[str]:
     return list(filter(None, [vm["port"], vm["mac"], vm["interface"], *vm["names"], *vm["addresses"], *vm["floating"]]))
 
 
-def questions(whole: Topology, chance: random.Random) -> tuple[list[Inquiry], list[Inquiry]]:
+def questions(whole: Topology, rng: random.Random) -> tuple[list[Inquiry], list[Inquiry]]:
     """Those that get an answer, and some that are refused."""
     ends = all_port_endpoints(whole)
     uses = Counter(name for end in ends for name in names_of(end))
     vms = [end for end in ends if end["kind"] == "vm" and whole.ports[end["port"]].server]
 
     def name(candidates: list[ResolvedEndpoint]) -> str:
-        return chance.choice([name for name in names_of(chance.choice(candidates)) if uses[name] == 1])
+        return rng.choice([name for name in names_of(rng.choice(candidates)) if uses[name] == 1])
 
     def pair() -> tuple[str, ...]:
-        vm = chance.choice(vms)
+        vm = rng.choice(vms)
         others = [other for other in vms if other is not vm]
         colleagues = [other for other in others if whole.ports[other["port"]].project == whole.ports[vm["port"]].project]
         public = [other for other in others if other["floating"]]
-        goals = [name(others), name(colleagues or others), name(public), chance.choice(["external", "8.8.8.8", "dhcp", "metadata"])]
-        return chance.choice([*((name([vm]), goal) for goal in goals), ("external", name([vm])), (name([vm]),)])
+        goals = [name(others), name(colleagues or others), name(public), rng.choice(["external", "8.8.8.8", "dhcp", "metadata"])]
+        return rng.choice([*((name([vm]), goal) for goal in goals), ("external", name([vm])), (name([vm]),)])
 
-    refused = [*chance.sample([name for name, count in uses.items() if count > 1], 8), "nobody", "172.20.255.200"]
-    answered = [Inquiry(pair(), chance.choice(SERVICES)) for _number in range(QUESTIONS)]
+    refused = [*rng.sample([name for name, count in uses.items() if count > 1], 8), "nobody", "172.20.255.200"]
+    answered = [Inquiry(pair(), rng.choice(SERVICES)) for _number in range(QUESTIONS)]
     return answered, [Inquiry((name(vms), goal), SERVICES[0]) for goal in refused]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("state", "most_read_whole"), [("healthy", 10), ("damaged", 100)])
 def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int) -> None:
-    chance = random.Random(1)
-    tree = healthy_tree() if state == "healthy" else damaged_tree(chance)
+    rng = random.Random(1)
+    tree = healthy_tree() if state == "healthy" else damaged_tree(rng)
     whole = read(tree)
-    answered, refused = questions(whole, chance)
+    answered, refused = questions(whole, rng)
     read_whole = 0
     for inquiry in answered + refused:
         part = read(tree, inquiry.names)

@@ -112,9 +112,9 @@ def _generate(path: Path, fault: str, generation: str) -> list[str]:
 def _simulate(path: Path, changes: list[dict[str, Any]]) -> None:
     """Write the record of a plain fleet of 14 hosts, after these changes to its model."""
     fleet = layout.build(14, "v5", 1)
-    chance = random.Random(1)
+    rng = random.Random(1)
     for change in changes:
-        inject.apply(fleet, change, fleet.hosts, chance)
+        inject.apply(fleet, change, fleet.hosts, rng)
     write.write(simulate.world(fleet), path)
 
 

@@ -79,8 +79,8 @@ class TraceRecorder:
         self._calls += 1
         for variant in range(self._variants + 1):
             name = f"{self._name} call {self._calls} variant {variant}"
-            chance = random.Random(name)
-            measured = (_varied_facts(facts, chance), _varied_tools(tools or {}, chance)) if variant else (facts, tools)
+            rng = random.Random(name)
+            measured = (_varied_facts(facts, rng), _varied_tools(tools or {}, rng)) if variant else (facts, tools)
             self.results[name] = self._worded(topology, measured[0], start, goal, service, measured[1], link_rule)
         return self._diagnose(topology, facts, start, goal, service, tools, link_rule)
 
@@ -94,18 +94,18 @@ class TraceRecorder:
         return mock.patch.object(diagnose, "diagnose_trace", self)
 
 
-def _varied_facts(facts: Mapping[str, Any], chance: random.Random) -> dict[str, Any]:
+def _varied_facts(facts: Mapping[str, Any], rng: random.Random) -> dict[str, Any]:
     """A copy with a few values changed, mostly in flows and counters."""
     varied = {name: {**host, **{part: copy.deepcopy(host.get(part)) for part in _MEASURED}} for name, host in facts.items()}
-    for _change in range(chance.randint(0, 4) if varied else 0):
-        host = varied[chance.choice(sorted(varied))]
-        [part] = chance.choices(_MEASURED, weights=(12, 1, 1, 1))
+    for _change in range(rng.randint(0, 4) if varied else 0):
+        host = varied[rng.choice(sorted(varied))]
+        [part] = rng.choices(_MEASURED, weights=(12, 1, 1, 1))
         slots = list(_slots(host[part]))
-        if not slots or chance.random() < 0.05:
+        if not slots or rng.random() < 0.05:
             host[part] = None
             continue
-        container, key = chance.choice(slots)
-        container[key] = _varied_value(container[key], chance)
+        container, key = rng.choice(slots)
+        container[key] = _varied_value(container[key], rng)
     return varied
 
 
@@ -119,24 +119,24 @@ def _slots(value: Any) -> Iterator[tuple[Any, Any]]:
         yield from _slots(value[key])
 
 
-def _varied_value(value: int | list[Any], chance: random.Random) -> Any:
+def _varied_value(value: int | list[Any], rng: random.Random) -> Any:
     if isinstance(value, list):
-        return [item for item in value if chance.random() < 0.5]
+        return [item for item in value if rng.random() < 0.5]
     if isinstance(value, bool):
         return not value
-    return chance.choice([0, 1, 6, 17, 54, 74, 1400, value // 2, value + 28, value * 10])
+    return rng.choice([0, 1, 6, 17, 54, 74, 1400, value // 2, value + 28, value * 10])
 
 
-def _varied_tools(tools: Mapping[str, Any], chance: random.Random) -> dict[str, Any]:
+def _varied_tools(tools: Mapping[str, Any], rng: random.Random) -> dict[str, Any]:
     """A copy in which some captures are missing, have stopped early or lack packets."""
     varied = {}
     for host, results in sorted(tools.items()):
         captures = {}
         for point, capture in sorted(results.captures.items()):
-            kept_share = chance.choice([1, 1, 1, 1, 0.9, 0.5, 0])
-            packets = [packet for packet in capture.packets if chance.random() < kept_share]
-            if chance.random() < 0.9:
-                captures[point] = dataclasses.replace(capture, packets=packets, hit_limit=capture.hit_limit or chance.random() < 0.05)
+            kept_share = rng.choice([1, 1, 1, 1, 0.9, 0.5, 0])
+            packets = [packet for packet in capture.packets if rng.random() < kept_share]
+            if rng.random() < 0.9:
+                captures[point] = dataclasses.replace(capture, packets=packets, hit_limit=capture.hit_limit or rng.random() < 0.05)
         varied[host] = dataclasses.replace(results, captures=captures)
     return varied
 

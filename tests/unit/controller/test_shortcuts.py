@@ -17,11 +17,11 @@ EVIDENCE = [path.read_text("utf-8", "surrogateescape") for path in sorted(ROOT.g
 
 
 def with_damage(texts: list[str]) -> Iterator[str]:
-    chance = random.Random(1)
+    rng = random.Random(1)
     for one in texts:
         yield one
         for damage in ("", "\n", " ", "\r", "9", "\n==== stderr\n"):
-            at = chance.randint(0, len(one))
+            at = rng.randint(0, len(one))
             yield one[:at] + damage + one[at + 1 :]
 
 

@@ -16,29 +16,29 @@ NUMBERS = ("\u00b2", "1e999", "-1", "9" * 23, "NaN", "0x", "", "\u0663", "1_000"
 ADDRESSES = ("999.1.1.1", "10.0.0.1/33", "fe80::1%eth0", "::1", "10.0.0.01", "10.0.0.0/0", "host.", "-", "1.1", "ff02::1", "10.0.0.1;2")
 
 
-def odd(line: str, chance: random.Random) -> str:
+def odd(line: str, rng: random.Random) -> str:
     """The line as no program prints it."""
-    return chance.choice(
+    return rng.choice(
         (
             lambda: line.replace(",", ";"),
-            lambda: re.sub(r"[0-9]+", lambda _: chance.choice(NUMBERS), line),
-            lambda: re.sub(r"(?:[0-9]+\.){3}[0-9]+", lambda _: chance.choice(ADDRESSES), line),
-            lambda: re.sub(r"(?<=[=: ])[0-9]+", lambda _: chance.choice(NUMBERS), line, count=1),
-            lambda: line[: chance.randrange(len(line) + 1)],
+            lambda: re.sub(r"[0-9]+", lambda _: rng.choice(NUMBERS), line),
+            lambda: re.sub(r"(?:[0-9]+\.){3}[0-9]+", lambda _: rng.choice(ADDRESSES), line),
+            lambda: re.sub(r"(?<=[=: ])[0-9]+", lambda _: rng.choice(NUMBERS), line, count=1),
+            lambda: line[: rng.randrange(len(line) + 1)],
             lambda: line.replace('"', "").replace("{", "["),
-            lambda: re.sub(r"[A-Za-z]{3,}", lambda word: chance.choice(("", "None", "\u202e", "x" * 300, word[0].upper())), line, count=1),
+            lambda: re.sub(r"[A-Za-z]{3,}", lambda word: rng.choice(("", "None", "\u202e", "x" * 300, word[0].upper())), line, count=1),
         )
     )()
 
 
 @pytest.mark.parametrize("seed", range(4))
 def test_nothing_breaks(seed: int, tmp_path: Path) -> None:
-    chance = random.Random(seed)
+    rng = random.Random(seed)
     made, _expected = fleet(7, ("legacy", "v5")[seed % 2], seed, ())
     record = write(made, tmp_path / "record", heavy=True)
     for path in record.path.rglob("*.evidence"):
         lines = path.read_text(errors="surrogateescape").split("\n")
-        changed = [odd(line, chance) if line[:4] != "====" and chance.random() < 0.1 else line for line in lines]
+        changed = [odd(line, rng) if line[:4] != "====" and rng.random() < 0.1 else line for line in lines]
         path.write_text("\n".join(changed), errors="surrogateescape")
     told = pipeline.diagnose(record)
     assert told["tool_errors"] + pipeline.render(record, told) == []

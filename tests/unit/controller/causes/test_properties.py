@@ -76,7 +76,7 @@ def test_what_was_not_checked_changes_no_root(findings: list[Finding], more: lis
 
 
 @given(some_findings, st.randoms(use_true_random=False))
-def test_the_order_of_findings_does_not_matter(findings: list[Finding], chance: random.Random) -> None:
+def test_the_order_of_findings_does_not_matter(findings: list[Finding], rng: random.Random) -> None:
     shuffled = list(findings)
-    chance.shuffle(shuffled)
+    rng.shuffle(shuffled)
     assert find(findings, EDGES, LABELS) == find(shuffled, EDGES, LABELS)

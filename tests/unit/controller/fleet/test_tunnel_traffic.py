@@ -34,13 +34,13 @@ class Packet(NamedTuple):
     connection: int
 
 
-def downloads(chance: Random) -> list[Packet]:
+def downloads(rng: Random) -> list[Packet]:
     """Short transfers, and in some runs a slow stream of small packets beside them."""
-    packets = stream(98, chance.uniform(0.5, 4)) if chance.random() < 0.5 else []
-    for connection in range(1, chance.randint(10, 60)):
-        start = chance.uniform(600, 1100)
-        size = chance.choice((70, 1400))
-        packets += [Packet(start + number / 500, size, connection) for number in range(chance.choice((5, 25, 150)))]
+    packets = stream(98, rng.uniform(0.5, 4)) if rng.random() < 0.5 else []
+    for connection in range(1, rng.randint(10, 60)):
+        start = rng.uniform(600, 1100)
+        size = rng.choice((70, 1400))
+        packets += [Packet(start + number / 500, size, connection) for number in range(rng.choice((5, 25, 150)))]
     return sorted(packets)
 
 
@@ -50,7 +50,7 @@ def stream(size: int, pause_s: float, connection: int = 0) -> list[Packet]:
 
 def flows_at(now: float, packets: list[Packet], is_sender: bool, seed: int) -> list[read_datapath.Flow]:
     """The sender has a flow for each connection, the receiver one for each of three ports. A flow does not count its first packet."""
-    chance = Random(seed)
+    rng = Random(seed)
     ends: dict[int, float] = {}
     counted: dict[int, list[Packet]] = {}
     for packet in packets:
@@ -58,7 +58,7 @@ def flows_at(now: float, packets: list[Packet], is_sender: bool, seed: int) -> l
         if packet.time < ends.get(key, 0):
             counted[key].append(packet)
         else:
-            ends[key] = packet.time + chance.uniform(5, 60 if is_sender else 300)
+            ends[key] = packet.time + rng.uniform(5, 60 if is_sender else 300)
             counted[key] = []
     return [flow(counted[key], is_sender) for key in counted if ends[key] > now]
 
@@ -82,9 +82,9 @@ def sampled(name: str, packets: list[Packet], times: tuple[float, float], seed: 
     return CollectedHost(evidence, healthy.host(name))
 
 
-def period(chance: Random, apart_s: float) -> tuple[float, float]:
-    start = 1000 + chance.uniform(0, apart_s)
-    return start, start + chance.uniform(17, 21)
+def period(rng: Random, apart_s: float) -> tuple[float, float]:
+    start = 1000 + rng.uniform(0, apart_s)
+    return start, start + rng.uniform(17, 21)
 
 
 def statuses(*hosts: dict) -> dict[str, str]:
@@ -96,10 +96,10 @@ def statuses(*hosts: dict) -> dict[str, str]:
 def test_without_loss_nothing_fails_and_only_arrivals_pass(apart_s: float) -> None:
     seen: Counter[str] = Counter()
     for seed in (*range(RUNS), *RARE_SEEDS):
-        chance = Random(seed)
-        packets = downloads(chance)
-        start, end = period(chance, apart_s)
-        found = statuses(sampled("c1", packets, period(chance, apart_s), seed), sampled("c2", packets, (start, end), seed))
+        rng = Random(seed)
+        packets = downloads(rng)
+        start, end = period(rng, apart_s)
+        found = statuses(sampled("c1", packets, period(rng, apart_s), seed), sampled("c2", packets, (start, end), seed))
         assert not {"fail", "error"} & set(found.values()), seed
         assert found[DELIVERY] != "pass" or any(start < packet.time <= end for packet in packets), seed
         seen[found[DELIVERY]] += 1
@@ -111,8 +111,8 @@ def test_a_dead_tunnel_is_found_although_flows_end() -> None:
     arrived = [packet for packet in packets if packet.time < 990]
     seen: Counter[str] = Counter()
     for seed in range(RUNS // 2):
-        chance = Random(seed)
-        seen[statuses(sampled("c1", packets, period(chance, 3), seed), sampled("c2", arrived, period(chance, 3), seed))[DELIVERY]] += 1
+        rng = Random(seed)
+        seen[statuses(sampled("c1", packets, period(rng, 3), seed), sampled("c2", arrived, period(rng, 3), seed))[DELIVERY]] += 1
     # A flow that ends can cancel out what the others sent.
     assert set(seen) <= {"fail", "skipped"}
     assert seen["skipped"] <= seen["fail"] / 10

@@ -118,44 +118,44 @@ def _add_duplicate_vm(bodies: Listings, name: str, host: int) -> None:
     bodies.update({f"/chains/{swaps[chain]}/rules": duplicate(bodies[f"/chains/{chain}/rules"]) for chain in chains})
 
 
-def _some_list(bodies: Listings, chance: random.Random, *endings: str) -> list[Any]:
-    return bodies[chance.choice([path for path in sorted(bodies) if path.endswith(endings) and bodies[path] and "neutron" not in path])]
+def _some_list(bodies: Listings, rng: random.Random, *endings: str) -> list[Any]:
+    return bodies[rng.choice([path for path in sorted(bodies) if path.endswith(endings) and bodies[path] and "neutron" not in path])]
 
 
 def _delete(*endings: str) -> Callable[[Listings, random.Random], None]:
-    def change(bodies: Listings, chance: random.Random) -> None:
-        listed = _some_list(bodies, chance, *endings)
-        listed.remove(chance.choice(listed))
+    def change(bodies: Listings, rng: random.Random) -> None:
+        listed = _some_list(bodies, rng, *endings)
+        listed.remove(rng.choice(listed))
 
     return change
 
 
-def _delete_group_rule(bodies: Listings, chance: random.Random) -> None:
+def _delete_group_rule(bodies: Listings, rng: random.Random) -> None:
     chains = [rules(bodies, chain["name"]) for chain in bodies["/chains"] if chain["name"].startswith("OS_SG_")]
-    listed = chance.choice([listed for listed in chains if listed])
-    listed.remove(chance.choice([rule for rule in listed if rule["fragmentPolicy"] != "nonheader"]))
+    listed = rng.choice([listed for listed in chains if listed])
+    listed.remove(rng.choice([rule for rule in listed if rule["fragmentPolicy"] != "nonheader"]))
 
 
-def _add_rule(bodies: Listings, chance: random.Random) -> None:
-    rule: dict[str, Any] = {"id": f"added-{chance.random()}", "position": 0, "type": chance.choice(["accept", "drop"]), "dlType": 2048}
-    protocol, port, *_rest = chance.choice(SERVICES)
-    rule.update(chance.choice([{}, {"nwProto": protocol}, {"nwProto": protocol, "tpDst": port and {"start": port, "end": port + 100}}]))
-    side = chance.choice(["nwSrc", "nwDst"])
-    address, length = chance.choice(
+def _add_rule(bodies: Listings, rng: random.Random) -> None:
+    rule: dict[str, Any] = {"id": f"added-{rng.random()}", "position": 0, "type": rng.choice(["accept", "drop"]), "dlType": 2048}
+    protocol, port, *_rest = rng.choice(SERVICES)
+    rule.update(rng.choice([{}, {"nwProto": protocol}, {"nwProto": protocol, "tpDst": port and {"start": port, "end": port + 100}}]))
+    side = rng.choice(["nwSrc", "nwDst"])
+    address, length = rng.choice(
         [("10.0.1.32", 32), ("10.0.1.12", 30), ("192.0.2.0", 24), ("203.0.113.8", 30), ("203.0.113.21", 32), ("0.0.0.0", 0)]
     )
     rule.update({f"{side}Address": address, f"{side}Length": length})
-    chain = chance.choice([chain for chain in bodies["/chains"] if chain["name"].startswith(("OS_SG_", "OS_PRE_", "OS_POST_", "OS_FW_"))])
+    chain = rng.choice([chain for chain in bodies["/chains"] if chain["name"].startswith(("OS_SG_", "OS_PRE_", "OS_POST_", "OS_FW_"))])
     rules(bodies, chain["name"]).insert(0, {**rule, "chainId": chain["id"]})
 
 
-def _disable(bodies: Listings, chance: random.Random) -> None:
-    chance.choice(bodies[chance.choice(["/ports", "/routers", "/bridges"])])["adminStateUp"] = False
+def _disable(bodies: Listings, rng: random.Random) -> None:
+    rng.choice(bodies[rng.choice(["/ports", "/routers", "/bridges"])])["adminStateUp"] = False
 
 
-def _move_floating_ip(bodies: Listings, chance: random.Random) -> None:
+def _move_floating_ip(bodies: Listings, rng: random.Random) -> None:
     """From web1 to another VM of its network."""
-    port = chance.choice([port for port in bodies["/neutron/ports"] if port["name"].startswith(("web2", "tool1"))])
+    port = rng.choice([port for port in bodies["/neutron/ports"] if port["name"].startswith(("web2", "tool1"))])
     address = port["fixed_ips"][0]["ip_address"]
     next(one for one in bodies["/neutron/floating_ips"] if one["port_id"] == uuid("port:web1")).update(
         port_id=port["id"], fixed_ip_address=address
@@ -209,10 +209,10 @@ def expected_kind(before: str, after: str) -> list[str]:
 @pytest.mark.parametrize("seed", range(len(CHANGES)))
 def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
     """A change that alters no connection proves little, so changes are added until one does."""
-    chance, bodies = random.Random(seed), with_duplicate_vms(recorded_cloud.listings())
+    rng, bodies = random.Random(seed), with_duplicate_vms(recorded_cloud.listings())
     found = diff.Changes([], [], [], [], {}, 0, 0)
     while not found.changes:
-        CHANGES[seed % len(CHANGES) if chance.random() < 0.7 else chance.randrange(len(CHANGES) - 1)](bodies, chance)
+        CHANGES[seed % len(CHANGES) if rng.random() < 0.7 else rng.randrange(len(CHANGES) - 1)](bodies, rng)
         changed = recorded_cloud.topology_of(bodies)
         found = diff.changes(unchanged(), changed)
     floating = floating_ips(unchanged(), changed)

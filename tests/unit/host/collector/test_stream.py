@@ -104,11 +104,11 @@ def test_busybox_date_tells_no_fraction():
 
 
 def test_nothing_raises():
-    chance = random.Random(7)
+    rng = random.Random(7)
     pieces = [mark(kind, *args) for kind in ("hello", "out", "err", "end", "skip", "bye", "x") for args in ((), (0,), (1, 2, 3))]
     pieces += ["\udcff\x00\r", "\ud800", NONCE, "==", "9" * 30, mark("out", 10**20), mark("out", -1), mark("hello", 1, "9" * 12, "v5")]
     for _ in range(500):
-        text = "".join(chance.choice(pieces) for _ in range(chance.randrange(30)))
+        text = "".join(rng.choice(pieces) for _ in range(rng.randrange(30)))
         collected = decode(text, NONCE, ITEMS)
         assert len(collected.outputs) == 3
     for text in (b"\xff\xfe\x00", b"", "x"):

@@ -144,14 +144,14 @@ def test_dump_of_5(flows: list[dict[str, Any]]) -> None:
 
 
 @given(st.lists(old_flow, max_size=4), st.randoms(use_true_random=False), st.booleans())
-def test_dump_with_lines_left_out(flows: list[dict[str, Any]], chance: random.Random, masks: bool) -> None:
+def test_dump_with_lines_left_out(flows: list[dict[str, Any]], rng: random.Random, masks: bool) -> None:
     """2014.11 has no masks; it and 2015.01 leave out what they do not know."""
     for flow in flows:
-        if chance.random() < 0.5:
+        if rng.random() < 0.5:
             flow["packets"] = flow["bytes"] = None
-        if chance.random() < 0.5:
+        if rng.random() < 0.5:
             flow["tcp_flag_names"] = None
-        if chance.random() < 0.5:
+        if rng.random() < 0.5:
             flow["last_used_ms"] = None
     if flows:
         flows[-1]["last_used_ms"] = None if all(flow["last_used_ms"] is None for flow in flows[:-1]) else 7

@@ -218,11 +218,11 @@ def _fisher_exact(own: _Results, others: _Results) -> float:
     failures = own.failures + others.failures
     size = sum(own)
     all_deals = _log_combinations(successes + failures, size)
-    chance = sum(
+    probability = sum(
         exp(_log_combinations(failures, dealt) + _log_combinations(successes, size - dealt) - all_deals)
         for dealt in range(own.failures, min(size, failures) + 1)
     )
-    return round(chance, 9)  # or rounding errors would put an exact 1/20 above 0.05
+    return round(probability, 9)  # or rounding errors would put an exact 1/20 above 0.05
 
 
 def _log_combinations(total: int, chosen: int) -> float:

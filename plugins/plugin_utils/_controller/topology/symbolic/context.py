@@ -97,7 +97,7 @@ class Context:
             return [(option, flow) for option in options]
         used = flow.state.choices
         if used == len(self.space.choices):
-            raise NotSimulated("too many choices on the path are left to chance")
+            raise NotSimulated("the path has too many random choices")
         return flow.rewrite(choices=used + 1).split_by(self.space.choices[used], options)
 
     def unannounced(self, edge: str, address: Address) -> Connections:

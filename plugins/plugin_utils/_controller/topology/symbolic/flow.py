@@ -112,12 +112,12 @@ class Flow(Struct, frozen=True):
     def rewrite(self, **fields: Any) -> Flow:
         return Flow(self.connections, replace(self.state, **fields))
 
-    def split_by(self, chance: Variable, options: Sequence[T]) -> list[tuple[T, Flow]]:
+    def split_by(self, choice: Variable, options: Sequence[T]) -> list[tuple[T, Flow]]:
         """Each option, with the part in which the variable has its index. The last gets all further values. Raises NotSimulated."""
-        if len(options) > chance.size:
-            raise NotSimulated(f"chance picks one of more than {chance.size} options")
+        if len(options) > choice.size:
+            raise NotSimulated(f"MidoNet picks at random from more than {choice.size} options")
         last = len(options) - 1
-        picks = [*map(chance.equal_to, range(last)), chance.within(range(last, chance.size))]
+        picks = [*map(choice.equal_to, range(last)), choice.within(range(last, choice.size))]
         return list(zip(options, map(self.only, picks), strict=False))
 
 

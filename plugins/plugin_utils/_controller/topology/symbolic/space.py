@@ -104,7 +104,7 @@ class Space:
         self.return_path = Variable(manager, manager.add_vars(_CHOICE_BITS))
         self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _choice in range(_MAX_CHOICES)]
         self.agent_restarted = Variable(manager, manager.add_vars(1)).equal_to(1)
-        self._chance = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
+        self._random_choices = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
         self.client_block = Variable(manager, self.client.levels[:8])
         self._below_client = Variable(manager, range(self.client.levels.stop, manager.num_vars()))
 
@@ -139,7 +139,7 @@ class Space:
 
     def possibly(self, connections: Connections) -> Connections:
         """The connections that are in the set for at least one uplink, route, pool member or other value of chance."""
-        return self._chance.forget(connections)
+        return self._random_choices.forget(connections)
 
     def certainly(self, connections: Connections) -> Connections:
         """Those that are in the set whatever the chance. Forget the receiver first, unless it must be the same each time."""
