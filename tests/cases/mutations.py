@@ -106,7 +106,7 @@ class MutatedCloud:
             word in _all_of(reported[0]) for word in self._names_of(owner, entry | mutation.fields, entry)
         )
         change = f"{self._label(owner)} {mutation.path.rpartition('/')[2]}[{mutation.index}] {mutation.fields or 'deleted'}"
-        loss = f"{lost.source.label} > {lost.destination.dialled or lost.destination.label} {lost.service}"
+        loss = f"{lost.source.label} > {lost.destination.target_address or lost.destination.label} {lost.service}"
         return Result(f"{change} loses {loss}", self._is_tenants(owner, entry), reported, names_it)
 
     def _is_tenants(self, owner: str, entry: dict[str, Any]) -> bool:

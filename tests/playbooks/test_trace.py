@@ -185,11 +185,11 @@ def test_a_printed_command_traces_its_question(in_process: InProcess, monkeypatc
     record = record_of("healthy", in_process.path)
     web1, web2 = (traceroute.vm(topology, uuid(f"port:{name}")) for name in ("web1", "web2"))
     for source, destination, service in (
-        (web2, replace(web1, dialled="10.0.1.11"), Service(6, 80, client_port=7)),  # another tenant has this address too
+        (web2, replace(web1, target_address="10.0.1.11"), Service(6, 80, client_port=7)),  # another tenant has this address too
         (web2, address("10.0.1.11"), Service(1, icmp=(3, 4))),
-        (web2, replace(web1, dialled="10.0.1.50"), Service(6, 80)),  # a VIP
-        (web1, replace(web1, dialled="203.0.113.21"), Service(6, 80)),
-        (outside("10.0.2.11"), replace(web1, dialled="203.0.113.21"), Service(132, 9)),
+        (web2, replace(web1, target_address="10.0.1.50"), Service(6, 80)),  # a VIP
+        (web1, replace(web1, target_address="203.0.113.21"), Service(6, 80)),
+        (outside("10.0.2.11"), replace(web1, target_address="203.0.113.21"), Service(132, 9)),
         (web1, outside(), Service(17, fragment="later")),
     ):
         asked = traceroute.Question(source, destination, service)

@@ -37,8 +37,8 @@ class PartialSnapshot(object):
         self.objects = Objects(journal, tree)
         self.question = {name.strip().lower() for name in names}
         self.names = set(map(name_to_search, self.question))
-        dialled = (name.partition("@")[0] for name in self.question)
-        self.addresses = set(filter(IPV4.match, dialled)) | {METADATA_ADDRESS}  # where packets may be going
+        targets = (name.partition("@")[0] for name in self.question)
+        self.addresses = set(filter(IPV4.match, targets)) | {METADATA_ADDRESS}  # where packets may be going
         self.bridges = {}  # that packets may enter, by UUID
         self.routers = {}
         self.opened = set()

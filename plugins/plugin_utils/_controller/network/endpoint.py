@@ -41,7 +41,7 @@ class Endpoint:
     address: str | None = None
     port: str | None = None
     mac: str | None = None
-    dialled: str | None = None
+    target_address: str | None = None
 
 
 DHCP = Endpoint("dhcp", "DHCP")

@@ -22,9 +22,9 @@ class Guest(NamedTuple):
     mac: str
     address: str
 
-    def endpoint(self, dialled: str | None = None) -> Endpoint:
+    def endpoint(self, target_address: str | None = None) -> Endpoint:
         """dialled: the address that others send to; None: the fixed one."""
-        return Endpoint("vm", self.name, self.address, self.port_id, self.mac, dialled or self.address)
+        return Endpoint("vm", self.name, self.address, self.port_id, self.mac, target_address or self.address)
 
 
 def has_running_vm(topology: Topology, port: Port) -> bool:

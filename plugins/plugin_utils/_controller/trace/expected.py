@@ -28,7 +28,7 @@ class Traffic(NamedTuple):
 
     service: Service
     outside: str = ""  # the address of an endpoint that stands for any outside
-    dialled: str = ""  # the receiver's address that the sender sends to
+    target_address: str = ""  # the receiver's address that the sender sends to
 
     @property
     def simulated(self) -> Service:
@@ -109,12 +109,12 @@ class PathSimulator:
 
 def build_question(topology: Topology, source: ResolvedEndpoint, destination: ResolvedEndpoint, traffic: Traffic) -> Question:
     """The question for the simulation: does this traffic get from the source to the destination, and back?"""
-    sender = _to_endpoint(topology, source, traffic.outside, dialled="")
+    sender = _to_endpoint(topology, source, traffic.outside, target_address="")
     if sender.kind == "vm" and source["kind"] == "address":  # it sends from an address that it may not use
-        sender = replace(sender, address=sender.dialled)
-    receiver = _to_endpoint(topology, destination, traffic.outside, traffic.dialled)
-    if receiver.kind == "vm" and not receiver.dialled:
-        receiver = replace(receiver, dialled=_address_unknown_to_neutron(topology, source, destination))
+        sender = replace(sender, address=sender.target_address)
+    receiver = _to_endpoint(topology, destination, traffic.outside, traffic.target_address)
+    if receiver.kind == "vm" and not receiver.target_address:
+        receiver = replace(receiver, target_address=_address_unknown_to_neutron(topology, source, destination))
     return Question(sender, receiver, traffic.simulated)
 
 
@@ -126,7 +126,7 @@ def _address_unknown_to_neutron(topology: Topology, source: ResolvedEndpoint, vm
     return next(iter(vm["addresses"] if is_near else vm["floating"] + vm["addresses"]), None)
 
 
-def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, any_outside: str, dialled: str) -> Endpoint:
+def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, any_outside: str, target_address: str) -> Endpoint:
     """The part of a resolved endpoint that the simulation needs.
 
     any_outside  the address to use for an outside that has none
@@ -139,7 +139,7 @@ def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, any_outside: st
     if endpoint["kind"] == "outside":
         return outside(next(iter(endpoint["addresses"]), any_outside))
     own = [*endpoint["addresses"], *endpoint["floating"]]
-    named = next((candidate for candidate in (dialled, endpoint["asked"]) if candidate in own), None)
+    named = next((candidate for candidate in (target_address, endpoint["asked"]) if candidate in own), None)
     if endpoint["kind"] == "vm":
         return _to_vm(topology, endpoint, named)
     port = topology.ports.get(endpoint["port"])

@@ -63,7 +63,7 @@ def simulate_needs(topology: Topology, vm: ResolvedEndpoint, service: Service, d
         return build_question(topology, vm, resolve_endpoint(topology, name), Traffic(sent))
 
     def from_outside(address: str, sent: Service) -> Question:
-        return build_question(topology, outside, vm, Traffic(sent, dialled=address))
+        return build_question(topology, outside, vm, Traffic(sent, target_address=address))
 
     def answer(question: Question) -> Answer:
         return ask(topology, question, decider=decider)

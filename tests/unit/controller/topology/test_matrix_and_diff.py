@@ -47,7 +47,7 @@ def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Walk, st
     verdicts = {}
     for (source, destination), service in product(pairs, SERVICES):
         possible = traceroute.round_trips(listed, Question(source, destination, service), decider)
-        walk = source.port or source.address, destination.port or "", destination.dialled or destination.address, service
+        walk = source.port or source.address, destination.port or "", destination.target_address or destination.address, service
         verdicts[walk] = traceroute.verdict_of(possible).value
     return verdicts
 

@@ -54,8 +54,8 @@ def test_a_block_is_of_the_request_or_of_the_reply():
 def test_the_address_that_was_seen_is_preferred_to_the_one_that_was_asked_for():
     assert (receiver(kind="dhcp"), receiver(kind="metadata")) == (DHCP, METADATA)
     assert [receiver(Traffic(ANY, outside=REMOTE), kind="outside", addresses=named).address for named in ([], [C3])] == [REMOTE, C3]
-    for kind, field in (("vm", "dialled"), ("address", "address")):
-        found = [receiver(Traffic(ANY, dialled=seen), kind=kind, asked=FLOATING, floating=[FLOATING]) for seen in (B, REMOTE)]
+    for kind, field in (("vm", "target_address"), ("address", "address")):
+        found = [receiver(Traffic(ANY, target_address=seen), kind=kind, asked=FLOATING, floating=[FLOATING]) for seen in (B, REMOTE)]
         assert [getattr(one, field) for one in found] == [B, FLOATING]
     assert [receiver(kind="address", asked=REMOTE, addresses=own).address for own in ([B], [])] == [B, REMOTE]
 
@@ -64,8 +64,8 @@ def test_a_vm_is_known_by_neutron_or_else_by_the_trace():
     assert receiver(addresses=["2001:db8::1", B]) == Endpoint("vm", "b", B, "port-b", MAC_B)
     cloud = Cloud()
     cloud.add_neutron_port("port-b", B)
-    question = build_question(cloud.topology(), end(), end(), Traffic(Service(TCP), dialled=B))
-    assert (question.source.label, question.source.dialled, question.destination.dialled, question.service) == (B, None, B, HTTP)
+    question = build_question(cloud.topology(), end(), end(), Traffic(Service(TCP), target_address=B))
+    assert (question.source.label, question.source.target_address, question.destination.target_address, question.service) == (B, None, B, HTTP)
     assert build_question(cloud.topology(), end(kind="outside", addresses=[]), end(), Traffic(ANY, outside=REMOTE)).source.address == REMOTE
 
 

@@ -62,7 +62,7 @@ def test_a_shared_address_is_where_the_tables_lead_it(name, before, after):
     assert ends[1]["troubles"] == []
 
 
-def test_the_reserving_port_is_dialled_at_its_own_addresses():
+def test_the_reserving_port_is_reached_at_its_own_addresses():
     requests = [ask(edge_cloud.topology(True), source, "vip-pair", "tcp/80").round_trip.request for source in ("srv", "external")]
     assert [request.steps[0].packet.destination for request in requests] == ["10.20.1.210", "203.0.113.75"]
 

@@ -313,8 +313,8 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[R
         raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")
     if source["outside"] and destination["kind"] in ("dhcp", "metadata"):
         raise UserError(f"only a VM can reach {names[1]}")
-    dials_floating_ip = destination["asked"] in destination["floating"]
-    if (source["kind"], source["port"]) == (destination["kind"], destination["port"]) and not dials_floating_ip:
+    targets_floating_ip = destination["asked"] in destination["floating"]
+    if (source["kind"], source["port"]) == (destination["kind"], destination["port"]) and not targets_floating_ip:
         problem = "both outside the cloud" if source["outside"] else "the same VM"
         raise UserError(f"{' and '.join(names)} are {problem}")
     return [source, destination], choices

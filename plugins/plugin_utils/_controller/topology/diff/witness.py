@@ -139,13 +139,13 @@ def _question(cloud: SymbolicCloud, guest: Guest | None, witness: Witness) -> Qu
 
 
 def _destination(cloud: SymbolicCloud, witness: Witness) -> Endpoint:
-    dialled = witness.example.server
+    target_address = witness.example.server
     if witness.receiver == OUTSIDE:
-        return outside(dialled)
+        return outside(target_address)
     guests = cloud.guests.by_port.get(witness.receiver)
     if guests:
-        return next((guest for guest in guests if guest.address == dialled), guests[0]).endpoint(dialled)
-    return address(dialled) if witness.receiver in cloud.topology.routers else vm(cloud.topology, witness.receiver, dialled)
+        return next((guest for guest in guests if guest.address == target_address), guests[0]).endpoint(target_address)
+    return address(target_address) if witness.receiver in cloud.topology.routers else vm(cloud.topology, witness.receiver, target_address)
 
 
 def _walk(cloud: SymbolicCloud, guest: Guest | None, witness: Witness) -> list[RoundTrip]:

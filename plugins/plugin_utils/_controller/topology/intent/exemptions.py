@@ -41,8 +41,8 @@ class Loss:
             return "some connections to the outside fail: their replies return by a gateway that has no flow state for them"
         source, destination, service = self.question
         verb = "gets no reply from" if self.round_trip.reply else "cannot reach"
-        dialled = "" if destination.dialled in (None, destination.address) else f" at {destination.dialled}"
-        return f"{source.label} {verb} {destination.label}{dialled} on {service}"
+        target_address = "" if destination.target_address in (None, destination.address) else f" at {destination.target_address}"
+        return f"{source.label} {verb} {destination.label}{target_address} on {service}"
 
     @property
     def detour(self) -> Route | None:
@@ -124,7 +124,7 @@ class Loss:
         subnet = subnet_of(self._topology, device_of(self._topology, sender), sender.address)
         if subnet is None:
             return False
-        far_end = self._last.steps[0].packet.destination if self.round_trip.reply else str(self._goal.dialled or self._goal.address)
+        far_end = self._last.steps[0].packet.destination if self.round_trip.reply else str(self._goal.target_address or self._goal.address)
         return next_hop(self._topology, sender, far_end) not in (far_end, subnet.gateway)
 
     def _is_denied_by_unknown_groups(self, grants: Grants) -> bool:

@@ -120,7 +120,7 @@ class Filters:
         else:
             remote, way = client, "in from"
             packet = first_packet(REMOTE_MAC, guest.mac, client, guest.address, service)
-            question = Question(self._sender(part.port, client), replace(guest.endpoint(), dialled=None), service)
+            question = Question(self._sender(part.port, client), replace(guest.endpoint(), target_address=None), service)
         if deciding_rule(self._topology, part.port, packet, is_inbound=part.direction == "egress") is not part.rule:
             raise Disagreement(question)
         services = self._wording.services(space.server.given(space.client.given(part.connections, client), server))

@@ -203,7 +203,7 @@ class Paths:
         """The connections that one lost example explains: all to its destination. With the outside, those of its detour, or else all."""
         if not intent.is_with_outside:
             endpoint = loss.question.destination
-            return self._space.server.equal_to(endpoint.dialled or endpoint.address)
+            return self._space.server.equal_to(endpoint.target_address or endpoint.address)
         far_end = self._space.server if intent.source else self._space.client
         return far_end.within(Prefix(loss.detour.destination)) if loss.detour else self._space.everything
 

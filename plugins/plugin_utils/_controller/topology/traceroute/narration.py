@@ -83,10 +83,10 @@ def _step_line(topology: Topology, step: Step, device: Named) -> Iterator[Line]:
 def _nat(topology: Topology, step: Step, rule: Rule) -> str:
     packet = step.packet
     floating = {ip.address for ip in topology.neutron.floating_ips.values()}
-    dialled = (rule.condition.destination or "the destination").removesuffix("/32")
+    target_address = (rule.condition.destination or "the destination").removesuffix("/32")
     if rule.type == "dnat":
-        kind = "floating IP" if dialled in floating else "DNAT of"
-        return f"{kind} {dialled} becomes {packet.destination}"
+        kind = "floating IP" if target_address in floating else "DNAT of"
+        return f"{kind} {target_address} becomes {packet.destination}"
     if rule.type == "snat" and is_static(rule) and packet.source in floating:
         return f"the source becomes floating IP {packet.source}"
     if rule.type == "snat":

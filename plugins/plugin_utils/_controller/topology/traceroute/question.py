@@ -27,16 +27,16 @@ class Question(NamedTuple):
     service: Service = PING
 
 
-def vm(topology: Topology, port_id: str, dialled: str | None = None, mac: str | None = None, fixed: str | None = None) -> Endpoint:
+def vm(topology: Topology, port_id: str, target_address: str | None = None, mac: str | None = None, fixed: str | None = None) -> Endpoint:
     """The VM on a port. dialled: its fixed or floating address, if it was named by one. mac and fixed are needed only without Neutron."""
     neutron_port = topology.neutron.ports.get(port_id)
     addresses = [fixed] if fixed else []
     if neutron_port:
         mac = neutron_port.mac
         addresses = [own for own in neutron_port.addresses or () if is_ipv4(own)]
-    behind_floating = [floating.fixed_address for floating in floating_ips(topology, port_id) if floating.address == dialled]
-    own_address = next((own for own in addresses if own in (dialled, *behind_floating)), next(iter(addresses), None))
-    return Endpoint("vm", names.port(topology, port_id).name, own_address, port_id, mac, dialled)
+    behind_floating = [floating.fixed_address for floating in floating_ips(topology, port_id) if floating.address == target_address]
+    own_address = next((own for own in addresses if own in (target_address, *behind_floating)), next(iter(addresses), None))
+    return Endpoint("vm", names.port(topology, port_id).name, own_address, port_id, mac, target_address)
 
 
 def destination_address(topology: Topology, question: Question) -> str | None:
@@ -45,8 +45,8 @@ def destination_address(topology: Topology, question: Question) -> str | None:
     Raises NotSimulated.
     """
     source, destination, _service = question
-    if destination.kind != "vm" or destination.dialled:
-        return destination.dialled or destination.address
+    if destination.kind != "vm" or destination.target_address:
+        return destination.target_address or destination.address
     floating = floating_ips(topology, destination.port)
     if not floating:
         return destination.address
@@ -69,7 +69,7 @@ def trace_command(question: Question, snat_port: int | None = None) -> str:
     Tenants share names and private addresses, so each end is written as ADDRESS@PLACE (docs/reference/names.md).
     """
     source, destination, service = question
-    options = {"from": _spelled(source, source.address), "to": _spelled(destination, destination.dialled)}
+    options = {"from": _spelled(source, source.address), "to": _spelled(destination, destination.target_address)}
     is_implied = destination.kind in ("dhcp", "metadata") and service.client_port in (None, CLIENT_PORT)
     if service.protocol is not None and not is_implied:
         options["service"] = str(service._replace(snat_port=snat_port or service.snat_port))

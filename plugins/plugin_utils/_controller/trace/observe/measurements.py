@@ -265,7 +265,7 @@ class Measurements:
         if self.receiver.outside:
             return Traffic(service, outside=next(iter(destinations), ""))
         floating = [address for address in destinations if address in self.receiver.endpoint["floating"]]
-        return Traffic(service, dialled=next(iter(floating or destinations), "") if self.is_forward else "")
+        return Traffic(service, target_address=next(iter(floating or destinations), "") if self.is_forward else "")
 
     # Pings that leave no flow
 

@@ -23,7 +23,7 @@ def test_a_vm_has_the_address_by_which_it_was_named_or_else_its_first():
     cloud = NeutronCloud()
     cloud.neutron_ports[0]["addresses"] = ["2001:db8::1", WEB, "10.0.1.50"]
     cloud.add_floating_ip(fixed="10.0.1.50")
-    assert [vm(cloud.topology(), "web", dialled).address for dialled in (None, "10.0.1.50", FLOATING)] == [WEB, "10.0.1.50", "10.0.1.50"]
+    assert [vm(cloud.topology(), "web", target).address for target in (None, "10.0.1.50", FLOATING)] == [WEB, "10.0.1.50", "10.0.1.50"]
     ends = [vm(cloud.topology(), port, mac="given", fixed=DB) for port in ("web", "unknown")]
     assert [(end.mac, end.address) for end in ends] == [(MAC["web"], WEB), ("given", DB)]
 
@@ -31,21 +31,21 @@ def test_a_vm_has_the_address_by_which_it_was_named_or_else_its_first():
 def test_a_floating_address_is_used_from_beyond_the_vms_own_router():
     cloud = NeutronCloud()
 
-    def dialled(source, named=None):
+    def target(source, named=None):
         topology = cloud.topology()
         return destination_address(topology, Question(vm(topology, source) if source else OUTSIDE, vm(topology, "web", named)))
 
-    assert dialled(None) == WEB
+    assert target(None) == WEB
     cloud.add_floating_ip()
     cloud.add_bridge("far")
     cloud.add_port("stranger", "far")
-    assert [dialled(source) for source in ("web2", "db", "stranger", None)] == [WEB, WEB, FLOATING, FLOATING]
-    assert (dialled(None, WEB), dialled("web2", FLOATING)) == (WEB, FLOATING)
+    assert [target(source) for source in ("web2", "db", "stranger", None)] == [WEB, WEB, FLOATING, FLOATING]
+    assert (target(None, WEB), target("web2", FLOATING)) == (WEB, FLOATING)
     gateways = [("other", "r-front-peer"), ("r", None), ("r", "r-back-peer")]
     cloud.neutron["routers"] = [{"id": router, "gateway_port": port} for router, port in gateways]
-    assert (dialled("web2"), dialled("db")) == (WEB, FLOATING)
+    assert (target("web2"), target("db")) == (WEB, FLOATING)
     cloud.neutron["floating_ips"][0]["router"] = None
-    assert dialled("web2") == WEB
+    assert target("web2") == WEB
 
 
 def test_the_lease_comes_before_the_dhcp_subnet_neutron_and_the_router():

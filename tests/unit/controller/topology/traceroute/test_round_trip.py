@@ -99,7 +99,7 @@ def test_a_flooded_arp_request_is_answered_by_whoever_has_the_address():
     cloud = without_entries("web2")
     assert cloud.verdict("web", "web2") == cloud.verdict("web", address(WEB2)) == "reaches"
     assert cloud.why("web", address("10.0.1.99")) == "no active port of network front has the address 10.0.1.99"
-    assert cloud.verdict("web", Endpoint("vm", "web2", WEB2, "web2", MAC["web2"], dialled="10.0.1.99")) == "blocked"
+    assert cloud.verdict("web", Endpoint("vm", "web2", WEB2, "web2", MAC["web2"], target_address="10.0.1.99")) == "blocked"
     cloud.add_problem("audited", "10.0.1.99/32")
     assert cloud.why("web", address("10.0.1.99")) == "audited"
     del cloud.neutron_ports[1]
@@ -155,7 +155,7 @@ def test_a_router_answers_for_its_own_address_but_not_for_a_vm():
     cloud = NeutronCloud()
     assert story(cloud, "web", address(FRONT_GATEWAY), PING)[0][-1] == "MidoNet answers it itself"
     assert cloud.verdict("web", address(FRONT_GATEWAY), PING) == "reaches"
-    assert cloud.verdict("web", Endpoint("vm", "db", DB, "db", MAC["db"], dialled=FRONT_GATEWAY), PING) == "blocked"
+    assert cloud.verdict("web", Endpoint("vm", "db", DB, "db", MAC["db"], target_address=FRONT_GATEWAY), PING) == "blocked"
     cloud.add_router("far")
     cloud.add_router_port("far-port", "far", "192.0.2.77")
     assert "instead" in cloud.why("web", address("192.0.2.77"))
@@ -220,7 +220,7 @@ def test_the_reply_takes_the_receivers_own_next_hop():
     assert cloud.why("web", "db") == "router other has no route to 10.0.1.0/24"
 
 
-def test_a_reply_must_come_from_the_address_that_was_dialled():
+def test_a_reply_must_come_from_the_target_address():
     cloud = NeutronCloud()
     cloud.filter_out("r", nat("snat", "10.0.2.50", source=f"{DB}/32"))
     assert cloud.why("web", "db").startswith(f"router r translates {DB} to 10.0.2.50 in traffic that must keep its addresses")

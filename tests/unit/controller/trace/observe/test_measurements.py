@@ -133,7 +133,7 @@ def test_only_the_forward_path_has_a_tracer():
 def test_the_busiest_request_is_simulated():
     web, ssh = sent(5, protocol=TCP, from_port=40000, to_port=80), sent(2, protocol=TCP, from_port=40000, to_port=22)
     serving = sent(50, protocol=TCP, from_port=443, to_port=50000)
-    assert forward(ssh, web, serving, sent(99, **DROP)).expected.traffic == Traffic(HTTP, dialled=B)
+    assert forward(ssh, web, serving, sent(99, **DROP)).expected.traffic == Traffic(HTTP, target_address=B)
     assert forward(serving, service=Service(None, 50000)).expected.traffic.service == Service(TCP, 50000)
     assert forward(sent(protocol=UDP, from_port=123, to_port=123)).expected.traffic.service == Service(UDP, 123)
     assert forward(sent(**DROP)).expected.traffic.service == PING
@@ -144,8 +144,8 @@ def test_the_busiest_request_is_simulated():
 def test_the_simulation_uses_the_addresses_that_were_seen():
     assert forward(sent(), a_outside=True).expected.traffic == Traffic(PING, outside=A)
     assert forward(sent(), b_outside=True).expected.traffic == Traffic(PING, outside=B)
-    assert forward(sent(destinations=[B, FLOATING]), b_floating=[FLOATING]).expected.traffic.dialled == FLOATING
-    assert forward(sent(), lost_packets=pings(1, destination=FLOATING)).expected.traffic.dialled == FLOATING
+    assert forward(sent(destinations=[B, FLOATING]), b_floating=[FLOATING]).expected.traffic.target_address == FLOATING
+    assert forward(sent(), lost_packets=pings(1, destination=FLOATING)).expected.traffic.target_address == FLOATING
     assert forward(lost_packets=pings(1, source=REMOTE), a_outside=True).expected.traffic.outside == REMOTE
 
 
