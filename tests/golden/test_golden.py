@@ -116,7 +116,7 @@ def flows_of(text: str) -> list[dict[str, Any]]:
 def test_show(path: Path) -> None:
     truth = truth_of(path) or {}
     parsed = mm_dpctl.parse_show(read(path))
-    assert (parsed.state, parsed.unread, parsed.error) == ("ok", [], None)
+    assert (parsed.state, parsed.unparsed, parsed.error) == ("ok", [], None)
     assert set(truth) - ABOUT <= SHOW
     assert all(set(port) == PORT for port in truth["ports"])
     # 2015.06 sorts ports by number; 5.x prints them in the kernel's order.
@@ -168,7 +168,7 @@ def reader(path: Path) -> Any:
 @pytest.mark.parametrize("path", params([path for path in TEXTS if reader(path) and not set(KINDS.values()) & set(truth_of(path) or {})]))
 def test_text_without_a_truth_is_understood_to_the_last_line(path: Path) -> None:
     parsed = reader(path)(read(path))
-    assert (parsed.state, parsed.unread, parsed.error) == ("ok", [], None)
+    assert (parsed.state, parsed.unparsed, parsed.error) == ("ok", [], None)
 
 
 CATALOGUES = [

@@ -32,6 +32,6 @@ def test_the_bgp_status_is_what_bgpd_said(path: Path) -> None:
     body = json.loads((CLI / "rest" / f"ports__{identifier}.json").read_text(encoding="utf-8"))
     assert text.rstrip("\n") == body["bgpStatus"].rstrip("\n")
     parsed = vtysh_neighbors.parse(text)
-    assert parsed.unread == []
+    assert parsed.unparsed == []
     [address] = [one["address"] for one in parsed.data]
     assert f"BGP neighbor is {address}," in text

@@ -34,7 +34,7 @@ def test_there_is_something_to_read() -> None:
 @pytest.mark.parametrize("piece", PIECES, ids=str)
 def test_recorded_text(piece: Piece) -> None:
     parsed = piece.parse(piece.text)
-    assert parsed.unread == []
+    assert parsed.unparsed == []
     assert parsed.state in ("ok", "empty", "tool_error")
     truth = truth_of(piece.path.parent).get(piece.key)
     if truth is not None:

@@ -73,7 +73,7 @@ class Evidence:
         self._outputs = outputs
         self.host = host
         self.command_ids: set[str] = set()
-        self.unread = 0
+        self.unparsed = 0
         self.gaps: list[str] = []
         self.truncated: set[str] = set()
 
@@ -214,17 +214,17 @@ class Evidence:
         empty_is_known   an empty answer means "there are none"; when it is False, an empty answer means unknown
         """
         self.command_ids.add(command_id)
-        self.unread += len(parsed.unread)
+        self.unparsed += len(parsed.unparsed)
         if parsed.state == OK:
             return parsed.data
         if parsed.state == TOOL_ERROR:
             raise Missing(f"{command_id}: {parsed.error or 'the command printed an error'}")
         if parsed.state == NOT_UNDERSTOOD:
-            raise Missing(f"{command_id} was not understood{_first_unread(parsed)}")
+            raise Missing(f"{command_id} was not understood{_first_unparsed(parsed)}")
         if parsed.state == EMPTY and not empty_is_known:
             raise Missing(with_detail(f"{command_id} printed nothing", self.error_line(command_id)))
         if parsed.state == PARTIAL:
-            self.note_gap(f"{command_id} was only partly understood{_first_unread(parsed)}")
+            self.note_gap(f"{command_id} was only partly understood{_first_unparsed(parsed)}")
             self.truncated.add(command_id)
         return parsed.data
 
@@ -490,9 +490,9 @@ def _printable(line: str) -> str:
     return "".join(char if char.isprintable() else "?" for char in line)
 
 
-def _first_unread(parsed: Parsed[Any]) -> str:
+def _first_unparsed(parsed: Parsed[Any]) -> str:
     """The first line that was not understood and its position, to append to a message."""
-    if not parsed.unread:
+    if not parsed.unparsed:
         return ""
-    first = parsed.unread[0]
+    first = parsed.unparsed[0]
     return f" (line {first.line}, column {first.column}: {first_line(first.text)[:60]!r})"

@@ -177,7 +177,7 @@ def build_subsystem(name: str, outputs: Outputs, host: Mapping[str, Any]) -> tup
         return None, _about(evidence, "unknown", _collection_failure(host) or str(reason))
     except Exception as crash:  # our bug: don't blame the host or lose the other subsystems
         return None, _about(evidence, "unknown", "internal error", _describe_crash(crash))
-    if evidence.gaps or evidence.unread:
+    if evidence.gaps or evidence.unparsed:
         return facts, _about(evidence, "partial", evidence.describe_gaps())
     return facts, _about(evidence, "known", "")
 
@@ -194,15 +194,15 @@ def _applies(builder: Subsystem, outputs: Outputs, host: Mapping[str, Any]) -> b
 
 
 def _about(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> About:
-    return _shared_about(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unread, crash)
+    return _shared_about(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unparsed, crash)
 
 
 @lru_cache(maxsize=512)
 def _shared_about(
-    state: State, reason: str, command_ids: frozenset[str], truncated: frozenset[str], unread: int, crash: str | None
+    state: State, reason: str, command_ids: frozenset[str], truncated: frozenset[str], unparsed: int, crash: str | None
 ) -> About:
     """A cached About. It is the same on most hosts, so they share one object: do not change it."""
-    return About(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unread, crash=crash)
+    return About(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unparsed, crash=crash)
 
 
 def _collection_failure(host: Mapping[str, Any]) -> str:

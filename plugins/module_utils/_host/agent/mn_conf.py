@@ -26,7 +26,7 @@ from typing import Any, NamedTuple
 from ..parsing.errors import error_message
 from ..parsing.lines import outcome, strip_ansi
 from ..parsing.memo import memoised
-from ..parsing.parsed import Parsed, Unread
+from ..parsing.parsed import Parsed, UnparsedLine
 
 # Real configurations nest five levels deep.
 _MAX_DEPTH = 32
@@ -82,13 +82,13 @@ def parse(text: str) -> Parsed[dict[str, Any]]:
     if error:
         return outcome(text, {}, False, [], error)
     reader = _Reader(text)
-    not_read: list[Unread] = []
+    unparsed: list[UnparsedLine] = []
     try:
         reader.read()
     except _SyntaxError as problem:
-        not_read.append(_position(text, problem.offset))
+        unparsed.append(_position(text, problem.offset))
     complete = text.endswith("\n") or reader.ends_with_brace
-    return outcome(text, reader.values, bool(reader.values) or reader.has_object, not_read, truncated=not complete)
+    return outcome(text, reader.values, bool(reader.values) or reader.has_object, unparsed, truncated=not complete)
 
 
 class _Reader:
@@ -248,7 +248,7 @@ def _unescape(escape: re.Match[str]) -> str:
     return _ESCAPES[code]
 
 
-def _position(text: str, offset: int) -> Unread:
+def _position(text: str, offset: int) -> UnparsedLine:
     line = text.count("\n", 0, offset) + 1
     column = offset - text.rfind("\n", 0, offset)
-    return Unread(line, column, text[offset : offset + 80].partition("\n")[0])
+    return UnparsedLine(line, column, text[offset : offset + 80].partition("\n")[0])

@@ -10,7 +10,7 @@ from typing import TypedDict
 
 from ..parsing import json_text
 from ..parsing.lines import Line, Scan, lines
-from ..parsing.parsed import Parsed, Unread
+from ..parsing.parsed import Parsed, UnparsedLine
 
 
 class Response(TypedDict):
@@ -92,8 +92,8 @@ def _read_body(body_lines: list[Line], headers: dict[str, str], scan: Scan) -> s
         return "none"
     content_type = headers.get("content-type", "").lower()
     if body[0] in "{[" and ("json" in content_type or json_text.is_json(body)):
-        not_read = json_text.unreadable(body)
+        unparsed = json_text.unreadable(body)
         lines_before = _skip_blank_lines(body_lines)[0].number - 1
-        scan.unread += [Unread(lines_before + position.line, position.column, position.text) for position in not_read]
+        scan.unparsed += [UnparsedLine(lines_before + position.line, position.column, position.text) for position in unparsed]
         return "json"
     return "html" if "html" in content_type or body.startswith("<") else "text"

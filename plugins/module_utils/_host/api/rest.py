@@ -25,7 +25,7 @@ from ..connectivity.probe_resources import has_test_id
 from ..evidence import Evidence, Parser
 from ..parsing import json_text
 from ..parsing.json_text import get_int, get_str
-from ..parsing.lines import first_unread, list_outcome, outcome
+from ..parsing.lines import first_unparsed, list_outcome, outcome
 from ..parsing.parsed import NOT_UNDERSTOOD, PARTIAL, TOOL_ERROR, Parsed
 from ..parsing.parsed import OK as UNDERSTOOD
 from ..parsing.sections import Section, placed, spans, without_codes
@@ -153,17 +153,17 @@ def read_objects(text: str, convert: Callable[[Record], T | None]) -> Parsed[lis
             reader.reject()
         else:
             converted.append(result)
-    return list_outcome(text, converted, reader.unread)
+    return list_outcome(text, converted, reader.unparsed)
 
 
 def _read_one(text: str, convert: Callable[[Record], T | None], default: T) -> Parsed[T]:
     """Convert a body that holds a single object."""
     parsed = read_objects(text, convert)
     if parsed.state not in (UNDERSTOOD, PARTIAL):
-        return Parsed(parsed.state, default, parsed.unread, parsed.error)
+        return Parsed(parsed.state, default, parsed.unparsed, parsed.error)
     if len(parsed.data) != 1:
-        return Parsed(NOT_UNDERSTOOD, default, parsed.unread or first_unread(text), parsed.error)
-    return Parsed(parsed.state, parsed.data[0], parsed.unread, parsed.error)
+        return Parsed(NOT_UNDERSTOOD, default, parsed.unparsed or first_unparsed(text), parsed.error)
+    return Parsed(parsed.state, parsed.data[0], parsed.unparsed, parsed.error)
 
 
 def _api_error(record: Record) -> str | None:

@@ -90,7 +90,7 @@ def parse_vtysh_rib_summary(text: str) -> Parsed[Routes]:
         default=[path for path in paths if path["network"] in _DEFAULTS],
         own=[path for path in paths if path["weight"] == OWN_WEIGHT],
     )
-    return Parsed(parsed.state, routes, parsed.unread, parsed.error)
+    return Parsed(parsed.state, routes, parsed.unparsed, parsed.error)
 
 
 def _network(text: str) -> str | None:

@@ -16,7 +16,7 @@ from typing import NamedTuple, TypedDict
 
 from ..annotated import Annotated
 from ..parsing.lines import MAX_ERROR_LENGTH, outcome
-from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, Unread
+from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, UnparsedLine
 from ..parsing.strings import sent_bytes
 
 
@@ -48,7 +48,7 @@ def parse_frame(text: str) -> Parsed[Handshake]:
     raw = sent_bytes(text, "replace")
     header = _header(raw)
     if header is None:
-        return outcome(text, handshake, False, [Unread(1, 1, text[:80].split("\n", 1)[0])])
+        return outcome(text, handshake, False, [UnparsedLine(1, 1, text[:80].split("\n", 1)[0])])
     body = raw[header.length : header.length + header.body_length]
     handshake["native_answers"] = True
     complete = len(body) == header.body_length

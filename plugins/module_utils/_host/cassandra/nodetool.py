@@ -188,7 +188,7 @@ def parse_nodetool_info(text: str) -> Parsed[Info]:
             scan.reject(line)
     understood = not fields.keys().isdisjoint(("ID", "Token", "Gossip active"))
     if scan.error and not understood:
-        scan.unread.clear()
+        scan.unparsed.clear()
     return scan.result(_info(fields), understood, incomplete="Exceptions" not in fields)
 
 

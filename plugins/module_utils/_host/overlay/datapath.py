@@ -203,7 +203,7 @@ def build_upcalls(evidence: Evidence) -> Upcalls:
     for entry in entries:
         if entry["name"] == _DATAPATH_NAME:
             return _upcalls(entry)
-    if evidence.gaps or evidence.unread:
+    if evidence.gaps or evidence.unparsed:
         raise Missing(f"{_UPCALLS} is incomplete")
     if any(entry["missing"] == "module" for entry in entries):
         raise NotApplicable("the openvswitch module is not loaded")

@@ -15,7 +15,7 @@ import math
 import re
 from typing import Any, Iterator
 
-from .parsed import Unread
+from .parsed import UnparsedLine
 from .sections import without_codes
 
 _BLANK = re.compile(r"[ \t\r\n\ufeff]*")
@@ -61,7 +61,7 @@ class Reader:
     """Reads a text once, in linear time. `unread` grows as it goes."""
 
     def __init__(self, text: str) -> None:
-        self.unread: list[Unread] = []
+        self.unparsed: list[UnparsedLine] = []
         self.is_in_list = False  # whether the last value is an element, and not a whole document
         self._text = without_codes(text)
         self._positions = _Positions(self._text)
@@ -77,11 +77,11 @@ class Reader:
                 yield from self._elements() if self.is_in_list else [self._decode()]
                 self._skip_between_documents()
         except (ValueError, RecursionError):
-            self.unread.append(self._positions.at(self._offset))
+            self.unparsed.append(self._positions.at(self._offset))
 
     def reject(self) -> None:
         """Count the last value as unread."""
-        self.unread.append(self._positions.at(self._value_start))
+        self.unparsed.append(self._positions.at(self._value_start))
 
     def _elements(self) -> Iterator[Any]:
         if self._take("]"):
@@ -119,10 +119,10 @@ class Reader:
         next_character = _after_blanks(self._text, self._offset)
         self._offset = document.end() if document else len(self._text)
         if next_character < self._offset:
-            self.unread.append(self._positions.at(next_character))
+            self.unparsed.append(self._positions.at(next_character))
 
 
-def records(text: str) -> tuple[list[dict[str, Any]], list[Unread]]:
+def records(text: str) -> tuple[list[dict[str, Any]], list[UnparsedLine]]:
     """Every complete object in the text's lists, in order, and the positions of everything else. Empty objects are dropped."""
     reader = Reader(text)
     objects = []
@@ -131,7 +131,7 @@ def records(text: str) -> tuple[list[dict[str, Any]], list[Unread]]:
             reader.reject()
         elif value:
             objects.append(value)
-    return objects, reader.unread
+    return objects, reader.unparsed
 
 
 def _is_too_deep(record: dict[str, Any]) -> bool:
@@ -145,12 +145,12 @@ def _is_too_deep(record: dict[str, Any]) -> bool:
     return True
 
 
-def unreadable(text: str) -> list[Unread]:
+def unreadable(text: str) -> list[UnparsedLine]:
     """The positions at which a text is not JSON."""
     reader = Reader(text)
     for _value in reader.values():
         pass
-    return reader.unread
+    return reader.unparsed
 
 
 def get_int(record: dict[str, Any], name: str) -> int | None:
@@ -195,14 +195,14 @@ class _Positions:
         self._line_start = 0
         self._previous = 0
 
-    def at(self, offset: int) -> Unread:
+    def at(self, offset: int) -> UnparsedLine:
         """The position of an offset, which may be the end of the text."""
         offset = max(min(offset, len(self._text) - 1), 0)
         self._line += self._text.count("\n", self._previous, offset)
         self._line_start = max(self._line_start, self._text.rfind("\n", self._previous, offset) + 1)
         self._previous = offset
         excerpt = self._text[offset : offset + 80].partition("\n")[0]
-        return Unread(self._line, offset - self._line_start + 1, excerpt)
+        return UnparsedLine(self._line, offset - self._line_start + 1, excerpt)
 
 
 def _after_blanks(text: str, offset: int) -> int:

@@ -9,7 +9,7 @@ from itertools import count, islice, repeat
 from typing import Callable, Iterator, NamedTuple, TypeVar
 
 from .errors import TRACEBACK, error_message
-from .parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed, Unread
+from .parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed, UnparsedLine
 
 T = TypeVar("T")
 
@@ -58,16 +58,16 @@ def nonblank(text: str) -> Iterator[tuple[Line, str]]:
             yield line, stripped
 
 
-def unread(line: Line, column: int | None = None) -> Unread:
+def unparsed_line(line: Line, column: int | None = None) -> UnparsedLine:
     """An unparsed line. The column defaults to its first non-blank character."""
     if column is None:
         column = len(line.text) - len(line.text.lstrip()) + 1
-    return Unread(line.number, column, line.text[:_MAX_QUOTE_LENGTH])
+    return UnparsedLine(line.number, column, line.text[:_MAX_QUOTE_LENGTH])
 
 
-def first_unread(text: str, limit: int = 1) -> list[Unread]:
+def first_unparsed(text: str, limit: int = 1) -> list[UnparsedLine]:
     """The first non-blank lines, marked as unparsed."""
-    return [unread(line) for line, _stripped in islice(nonblank(text), limit)]
+    return [unparsed_line(line) for line, _stripped in islice(nonblank(text), limit)]
 
 
 class Scan:
@@ -75,7 +75,7 @@ class Scan:
 
     def __init__(self, text: str) -> None:
         self.text = text
-        self.unread: list[Unread] = []
+        self.unparsed: list[UnparsedLine] = []
         self.error: str | None = None
         self.truncated = False
 
@@ -97,11 +97,11 @@ class Scan:
 
     def reject(self, line: Line, column: int | None = None) -> None:
         """Count a line as unread."""
-        self.unread.append(unread(line, column))
+        self.unparsed.append(unparsed_line(line, column))
 
     def reject_all(self) -> None:
         """Count the text as unread from its start, because it turned out not to be this tool's."""
-        self.unread = first_unread(self.text, _MAX_FOREIGN_LINES)
+        self.unparsed = first_unparsed(self.text, _MAX_FOREIGN_LINES)
 
     def note_error(self, message: str) -> None:
         """Keep the tool's first error message."""
@@ -110,11 +110,11 @@ class Scan:
 
     def result(self, data: T, understood: bool, incomplete: bool = False) -> Parsed[T]:
         """The parser's result. `incomplete` says that something is missing which the tool always prints."""
-        return outcome(self.text, data, understood, self.unread, self.error, self.truncated or incomplete)
+        return outcome(self.text, data, understood, self.unparsed, self.error, self.truncated or incomplete)
 
     def table_result(self, rows: list[T], has_heading: bool) -> Parsed[list[T]]:
         """The result for a table. A heading with nothing below it is a valid empty table."""
-        is_empty_table = has_heading and not self.unread
+        is_empty_table = has_heading and not self.unparsed
         return self.result(rows, understood=bool(rows) or is_empty_table)
 
 
@@ -131,12 +131,12 @@ def each_line(text: str, read: Callable[[str], T | None]) -> Parsed[list[T]]:
     return scan.result(records, understood=bool(records))
 
 
-def list_outcome(text: str, records: list[T], not_read: list[Unread]) -> Parsed[list[T]]:
+def list_outcome(text: str, records: list[T], unparsed: list[UnparsedLine]) -> Parsed[list[T]]:
     """The result for a JSON list. An empty list is valid if nothing was left unread."""
-    return outcome(text, records, understood=bool(records) or not not_read, not_read=not_read)
+    return outcome(text, records, understood=bool(records) or not unparsed, unparsed=unparsed)
 
 
-def outcome(text: str, data: T, understood: bool, not_read: list[Unread], error: str | None = None, truncated: bool = False) -> Parsed[T]:
+def outcome(text: str, data: T, understood: bool, unparsed: list[UnparsedLine], error: str | None = None, truncated: bool = False) -> Parsed[T]:
     """Build a parser's result and determine its state.
 
     understood  something other than an error message was understood
@@ -144,24 +144,24 @@ def outcome(text: str, data: T, understood: bool, not_read: list[Unread], error:
     truncated   the text ends inside a record, which data therefore does not hold
     """
     if not understood:
-        return _failure(text, data, not_read, error)
+        return _failure(text, data, unparsed, error)
     if _is_blank(text):
-        return Parsed(EMPTY, data, not_read, error)
-    is_partial = not_read or truncated or error is not None
-    return Parsed(PARTIAL if is_partial else OK, data, not_read, error)
+        return Parsed(EMPTY, data, unparsed, error)
+    is_partial = unparsed or truncated or error is not None
+    return Parsed(PARTIAL if is_partial else OK, data, unparsed, error)
 
 
-def _failure(text: str, data: T, not_read: list[Unread], error: str | None) -> Parsed[T]:
+def _failure(text: str, data: T, unparsed: list[UnparsedLine], error: str | None) -> Parsed[T]:
     """The result for a text of which nothing was understood. If it is a common error message, its lines do not count as unread."""
     if error in (None, TRACEBACK):
         error = error_message(strip_ansi(text)) or error
         if error:
-            not_read = []
+            unparsed = []
     if _is_blank(text):
-        return Parsed(EMPTY, data, not_read, error)
+        return Parsed(EMPTY, data, unparsed, error)
     if error is not None:
-        return Parsed(TOOL_ERROR, data, not_read, error)
-    return Parsed(NOT_UNDERSTOOD, data, not_read or first_unread(text))
+        return Parsed(TOOL_ERROR, data, unparsed, error)
+    return Parsed(NOT_UNDERSTOOD, data, unparsed or first_unparsed(text))
 
 
 def _is_blank(text: str) -> bool:

@@ -22,7 +22,7 @@ def blank(record: type[T]) -> T:
 
 
 @dataclass(frozen=True)
-class Unread:
+class UnparsedLine:
     """A line that the parser did not understand, with its place in the text (both counted from 1)."""
 
     line: int
@@ -44,5 +44,5 @@ class Parsed(Generic[T]):
 
     state: str
     data: T
-    unread: list[Unread] = field(default_factory=list)
+    unparsed: list[UnparsedLine] = field(default_factory=list)
     error: str | None = None

@@ -13,7 +13,7 @@ import re
 from typing import Callable, Iterable, Iterator, NamedTuple, TypeVar
 
 from .lines import lines
-from .parsed import Parsed, Unread
+from .parsed import Parsed, UnparsedLine
 
 T = TypeVar("T")
 
@@ -72,7 +72,7 @@ def without_codes(text: str) -> str:
 
 def placed(parsed: Parsed[T], part: Section) -> Parsed[T]:
     """A section's parse result, with its unread lines renumbered from the start of the whole text."""
-    if not parsed.unread:
+    if not parsed.unparsed:
         return parsed
-    moved = [Unread(line.line + part.first_line - 1, line.column, line.text) for line in parsed.unread]
+    moved = [UnparsedLine(line.line + part.first_line - 1, line.column, line.text) for line in parsed.unparsed]
     return Parsed(parsed.state, parsed.data, moved, parsed.error)

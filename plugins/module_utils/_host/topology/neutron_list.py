@@ -22,10 +22,10 @@ def parse(text: str) -> Parsed[list[Fields]]:
     """Each object that has an ID. A truncated list gives its complete entries."""
     if not text.strip():
         return outcome(text, [], False, [])
-    records, not_read = json_text.records(text)
+    records, unparsed = json_text.records(text)
     entries = [_with_empty_lists(record) for record in records if json_text.get_str(record, "id")]
-    is_empty_list = not records and not not_read
-    return outcome(text, entries, json_text.is_json(text) and (bool(entries) or is_empty_list), not_read)
+    is_empty_list = not records and not unparsed
+    return outcome(text, entries, json_text.is_json(text) and (bool(entries) or is_empty_list), unparsed)
 
 
 def _with_empty_lists(record: Fields) -> Fields:

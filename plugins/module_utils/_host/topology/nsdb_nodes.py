@@ -20,7 +20,7 @@ from typing import Any, Dict, NamedTuple
 
 from ..parsing.json_text import get_int, get_object, get_objects, get_str, get_strings
 from ..parsing.lines import outcome
-from ..parsing.parsed import Parsed, Unread
+from ..parsing.parsed import Parsed, UnparsedLine
 from ..parsing.sections import Section, sections
 
 Node = Dict[str, Any]
@@ -59,7 +59,7 @@ def parse(text: str) -> Parsed[Tree]:
     about = _decode(parts.pop("reading").text) if "reading" in parts else None
     if not isinstance(about, dict):
         return outcome(text, _NOTHING, False, [])
-    unread: list[Unread] = []
+    unparsed: list[UnparsedLine] = []
     counts = get_object(about, "listed")
     tree = Tree(
         server=get_str(about, "host"),
@@ -68,12 +68,12 @@ def parse(text: str) -> Parsed[Tree]:
         time_s=get_int(about, "time"),
         listed={kind: count for kind, count in counts.items() if isinstance(count, int)},
         changing=get_strings(about, "changing"),
-        nodes={kind: _nodes(section, unread) for kind, section in parts.items()},
+        nodes={kind: _nodes(section, unparsed) for kind, section in parts.items()},
         part=_part(get_object(about, "part")) if "part" in about else None,
         overlaps_writes=about.get("overlaps_writes") is True,
         history=get_object(about, "history") or None,
     )
-    return outcome(text, tree, True, unread)
+    return outcome(text, tree, True, unparsed)
 
 
 def _part(about: Node) -> Part:
@@ -86,14 +86,14 @@ def _part(about: Node) -> Part:
     return Part(words("whole", "type"), absent, opened, words("question", "name"))
 
 
-def _nodes(section: Section, unread: list[Unread]) -> list[Node]:
+def _nodes(section: Section, unparsed: list[UnparsedLine]) -> list[Node]:
     nodes: list[Node] = []
     for number, line in enumerate(section.text.split("\n"), section.first_line):
         listed = _decode(line)
         if isinstance(listed, list) and all(map(_is_node, listed)):
             nodes += listed
         elif line.strip():
-            unread.append(Unread(number, 1, line[:200]))
+            unparsed.append(UnparsedLine(number, 1, line[:200]))
     return nodes
 
 

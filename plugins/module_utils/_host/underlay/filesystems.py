@@ -10,7 +10,7 @@ from typing import NamedTuple, TypedDict
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, sections_by_name, subsystem
 from ..parsing.errors import error_message
-from ..parsing.lines import Line, Scan, unread
+from ..parsing.lines import Line, Scan, unparsed_line
 from ..parsing.memo import memoised
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
@@ -121,7 +121,7 @@ def parse_df(text: str) -> Parsed[list[DfRow]]:
         else:
             scan.reject(line)
     if not filesystems and heading is not None and not _is_certainly_heading(heading.text):
-        scan.unread.insert(0, unread(heading))
+        scan.unparsed.insert(0, unparsed_line(heading))
     return scan.result(filesystems, understood=bool(filesystems))
 
 

@@ -60,7 +60,7 @@ def parse_system(text: str) -> Parsed[System]:
         else:
             scan.reject(line)
     system = reader.system()
-    if scan.unread and not reader.has_distinctive_part():
+    if scan.unparsed and not reader.has_distinctive_part():
         # Any word alone on a line could be a host's name.
         system["hostname"] = None
         understood = False

@@ -88,7 +88,7 @@ def parse_ethtool(text: str) -> Parsed[list[LinkSettings]]:
     for line, stripped in nonblank(text):
         if not reader.read(line, stripped):
             scan.reject(line)
-    if reader.notes and not reader.devices and not scan.unread:
+    if reader.notes and not reader.devices and not scan.unparsed:
         return Parsed(TOOL_ERROR, [], [], reader.notes[0][:200])
     return scan.result(reader.devices, understood=bool(reader.devices))
 

@@ -291,7 +291,7 @@ def parse_nstat(text: str) -> Parsed[dict[str, int]]:
             scan.reject(line)
     for heading in headings.values():
         scan.reject(heading.line)
-    scan.unread.sort(key=lambda position: position.line)
+    scan.unparsed.sort(key=lambda position: position.line)
     return scan.result(counters, understood=bool(counters))
 
 

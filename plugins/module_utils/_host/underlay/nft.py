@@ -101,7 +101,7 @@ def parse(text: str) -> Parsed[Ruleset]:
         stripped = line.text.strip()
         if not line.terminated or len(stripped) > _MAX_LENGTH or not reader.read(stripped):
             scan.reject(line)
-    return scan.result(reader.ruleset, understood=bool(reader.ruleset["tables"]) or not scan.unread)
+    return scan.result(reader.ruleset, understood=bool(reader.ruleset["tables"]) or not scan.unparsed)
 
 
 class _RulesetReader:

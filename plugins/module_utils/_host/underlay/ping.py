@@ -18,7 +18,7 @@ from typing import Literal, TypedDict
 
 from ..annotated import Annotated
 from ..parsing.lines import Scan
-from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, Unread, blank
+from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, UnparsedLine, blank
 from ..parsing.sections import placed, sections
 
 PingError = Literal["frag_needed", "message_too_long", "unreachable", "failed"]
@@ -80,13 +80,13 @@ def parse(text: str) -> Parsed[list[PingRun]]:
     if not text.strip():
         return Parsed(EMPTY, [])
     pings: list[PingRun] = []
-    not_read: list[Unread] = []
+    unparsed: list[UnparsedLine] = []
     has_stray_text = False
     for section in sections(text):
         if " " in section.name:
             continue
         parsed = placed(parse_one(section.text), section)
-        not_read.extend(parsed.unread)
+        unparsed.extend(parsed.unparsed)
         if section.name:
             pings.append({**parsed.data, "peer": section.name})
         elif section.text.strip():
@@ -94,13 +94,13 @@ def parse(text: str) -> Parsed[list[PingRun]]:
             has_stray_text = True
     if not pings:
         return _parse_without_sections(text)
-    return Parsed(PARTIAL if not_read or has_stray_text else OK, pings, not_read)
+    return Parsed(PARTIAL if unparsed or has_stray_text else OK, pings, unparsed)
 
 
 def _parse_without_sections(text: str) -> Parsed[list[PingRun]]:
     parsed = parse_one(text)
     pings = [parsed.data] if parsed.state in (OK, PARTIAL) else []
-    return Parsed(parsed.state, pings, parsed.unread, parsed.error)
+    return Parsed(parsed.state, pings, parsed.unparsed, parsed.error)
 
 
 def parse_one(text: str) -> Parsed[PingRun]:

@@ -8,7 +8,7 @@ import re
 from typing import TypedDict
 
 from ..annotated import Annotated
-from ..parsing.lines import Scan, lines, nonblank, outcome, strip_ansi, unread
+from ..parsing.lines import Scan, lines, nonblank, outcome, strip_ansi, unparsed_line
 from ..parsing.numbers import maybe_integer, optional_int
 from ..parsing.parsed import Parsed
 
@@ -67,7 +67,7 @@ def parse_my_id(text: str) -> Parsed[int | None]:
     """The file myid: this server's own number."""
     number = maybe_integer(strip_ansi(text).strip())
     if number is None:
-        return outcome(text, None, False, [unread(line) for line, _stripped in nonblank(text)])
+        return outcome(text, None, False, [unparsed_line(line) for line, _stripped in nonblank(text)])
     return outcome(text, number, True, [])
 
 

@@ -45,7 +45,7 @@ def parse(text: str) -> Parsed[list[Node]]:
     # The first message grants the session.
     replies = {_int_at(reply, 0): reply for reply in messages[1:]}
     nodes = [_node(path, replies[request]) for request, path in enumerate(paths, 1) if request in replies]
-    if paths and not messages and not scan.unread:
+    if paths and not messages and not scan.unparsed:
         scan.note_error("the server granted no session")
     return scan.result(nodes, understood=bool(nodes), incomplete=bool(rest) or len(nodes) < len(paths))
 

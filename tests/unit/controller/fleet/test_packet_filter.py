@@ -19,14 +19,14 @@ def iptables(rules: str, policy: str = "ACCEPT") -> dict[str, Any]:
     """Rules of the table filter; a line that begins with * opens another table."""
     text = f"*filter\n:INPUT {policy} [9:900]\n:FORWARD DROP [9:900]\n:OUTPUT ACCEPT [9:900]\n{rules}\nCOMMIT\n"
     parsed = parse_iptables_save(text)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     return {**parsed.data, "nftables": None}
 
 
 def nftables(rules: str, hook: str = "input", policy: str = "accept", objects: str = "") -> dict[str, Any]:
     chain = f"chain {hook} {{\n type filter hook {hook} priority filter; policy {policy};\n{rules}\n}}"
     parsed = nft.parse(f"table inet site {{\n{objects}\n{chain}\n}}\n")
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     return {"loaded": False, "chains": [], "rules": [], "nftables": parsed.data}
 
 
@@ -163,7 +163,7 @@ def test_many_marks_take_no_time() -> None:
 
 def listed(rule: str) -> dict[str, Any]:
     parsed = parse_iptables_list(f"Chain INPUT (policy ACCEPT)\ntarget prot opt in out source destination\n{rule}\n")
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     return {**parsed.data, "nftables": None}
 
 

@@ -38,7 +38,7 @@ def test_the_same_paths_as_in_the_whole_table(path: Path) -> None:
         found = paths(path, network)
         assert [one for one in found.data["routes"] if one["network"] == network] == [one for one in routes if one["network"] == network]
         assert {one["network"].split("/")[0] for one in found.data["routes"]} == {network.split("/")[0]}
-        assert (found.state, found.unread) == ("ok", [])
+        assert (found.state, found.unparsed) == ("ok", [])
 
 
 @pytest.mark.parametrize("shell", available_shells())

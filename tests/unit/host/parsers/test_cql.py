@@ -18,7 +18,7 @@ def text_of(case: str) -> str:
 
 def test_supported() -> None:
     parsed = cql.parse_frame(text_of("supported_3.11"))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data == {"native_answers": True, "native_versions": [3, 4, 5]}
 
 

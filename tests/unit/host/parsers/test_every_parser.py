@@ -61,15 +61,15 @@ def _check(parsed: Parsed[Any], text: str, name: tuple[str, str]) -> None:
     assert parsed.state in STATES
     json.dumps(parsed.data)
     lines = text.split("\n")
-    for line in parsed.unread:
+    for line in parsed.unparsed:
         assert 1 <= line.line <= len(lines)
         assert line.column >= 1
     if not text.strip():
         assert parsed.state == EMPTY or (text and name in BINARY)
     if parsed.state == OK:
-        assert parsed.unread == []
+        assert parsed.unparsed == []
     if parsed.state == NOT_UNDERSTOOD:
-        assert parsed.unread, "where?"
+        assert parsed.unparsed, "where?"
     if parsed.state == TOOL_ERROR:
         assert parsed.error
 
@@ -86,7 +86,7 @@ def test_every_parser_has_a_function_and_a_fixture(tool: str) -> None:
 def test_fixture_is_read_as_a_person_reads_it(path: Path) -> None:
     wanted = json.loads(path.read_text())
     parsed = _main(path.parent.name)(TEXTS[path.with_suffix(".txt")])
-    assert (parsed.state, parsed.unread if wanted["state"] == OK else []) == (wanted["state"], [])
+    assert (parsed.state, parsed.unparsed if wanted["state"] == OK else []) == (wanted["state"], [])
     agrees(wanted["data"], parsed.data)
 
 
@@ -94,12 +94,12 @@ GENUINE = [path for path in TEXTS if path.parent.name in tools() and f"| {path.s
 
 
 @pytest.mark.parametrize("path", GENUINE, ids=lambda path: f"{path.parent.name}/{path.stem}")
-def test_no_line_of_a_genuine_text_is_left_unread(path: Path) -> None:
+def test_no_line_of_a_genuine_text_is_left_unparsed(path: Path) -> None:
     parsed = _main(path.parent.name)(TEXTS[path])
     if "cut" in path.stem:
         assert parsed.state == PARTIAL
     else:
-        assert parsed.unread == []
+        assert parsed.unparsed == []
         assert parsed.state in (OK, TOOL_ERROR)
 
 
@@ -211,8 +211,8 @@ def test_a_line_that_nobody_knows_is_reported_wherever_it_stands(path: Path) -> 
     lines = text.split("\n")[:-1]
     for number, line in enumerate(lines, 1):
         stranger = line[: len(line) - len(line.lstrip())] + "zzqx Wbbl ~ vvrk"
-        found = parse("\n".join([*lines[:number], stranger, *lines[number:]]) + "\n").unread
-        assert number + 1 in {one.line for one in found} or len(found) > len(before.unread), f"below line {number}"
+        found = parse("\n".join([*lines[:number], stranger, *lines[number:]]) + "\n").unparsed
+        assert number + 1 in {one.line for one in found} or len(found) > len(before.unparsed), f"below line {number}"
 
 
 AWKWARD = [

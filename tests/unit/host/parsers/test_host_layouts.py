@@ -34,7 +34,7 @@ table_name = st.sampled_from(["main", "local", "default"]) | st.integers(1, 2**3
 def holds(parse: Callable[[str], Parsed[Any]], text: str, wanted: list[Model], fields: list[str] | None = None) -> None:
     """The whole text parses to the expected data, and a truncated one to a prefix of it."""
     parsed = parse(text)
-    assert (parsed.state, parsed.unread) == ("ok" if wanted else "empty", [])
+    assert (parsed.state, parsed.unparsed) == ("ok" if wanted else "empty", [])
     read = [{field: one[field] for field in fields or one} for one in parsed.data]
     assert read == wanted
     if not text.startswith("["):
@@ -126,7 +126,7 @@ def addresses_new(many: list[Model]) -> str:
 def test_addresses(layout: Print, many: list[Model]) -> None:
     wanted = [{"link": one["name"], **each} for one in many for each in one["addresses"]]
     parsed = ip_addr.parse(layout(many))
-    assert (parsed.unread, parsed.data) == ([], wanted)
+    assert (parsed.unparsed, parsed.data) == ([], wanted)
 
 
 def links_old(many: list[Model]) -> str:
@@ -341,7 +341,7 @@ FILTERS = {"1.4.7": lambda many: saved(many, "1.4.7", "state"), "1.8.9": saved, 
 def test_filters(layout: str, many: list[Model]) -> None:
     text = FILTERS[layout](many)
     parsed = iptables.parse_iptables_save(text)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert [(chain["name"], chain["policy"]) for chain in parsed.data["chains"]] == [
         *((chain, "ACCEPT") for chain in CHAINS),
         ("mine", None),
@@ -396,7 +396,7 @@ def tracking_csv(one: Model) -> str:
 @given(one=tracking)
 def test_tracking(layout: Callable[[Model], str], one: Model) -> None:
     parsed = time_daemons.parse_chronyc(layout(one))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert (parsed.data["source"], parsed.data["stratum"]) == (one["source"], one["stratum"])
     assert parsed.data["offset_s"] == pytest.approx(one["offset_ns"] / 1e9, abs=1e-9)
     assert parsed.data["synced"] == (one["leap_status"] != "Not synchronised")
@@ -438,7 +438,7 @@ def sources_csv(many: list[Model]) -> str:
 @given(many=st.lists(source, min_size=1, max_size=5))
 def test_sources(layout: Print, many: list[Model]) -> None:
     parsed = time_daemons.parse_chronyc_sources(layout(many))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     read = [(one["name"], one["stratum"], one["reach"]) for one in parsed.data]
     assert read == [(one["name"], one["stratum"], one["reach"]) for one in many]
     assert [one["offset_s"] for one in parsed.data] == pytest.approx([one["offset_us"] / 1e6 for one in many])
@@ -476,6 +476,6 @@ PEERS = {"4.2.6": lambda many: peers_printed(many, 16, 3), "ntpsec": lambda many
 @given(many=st.lists(peer, min_size=1, max_size=5))
 def test_peers(layout: str, many: list[Model]) -> None:
     parsed = time_daemons.parse_ntpq(PEERS[layout](many))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     read = [(one["daemon_state"], one["name"], one["stratum"], one["reach"], one["offset_s"]) for one in parsed.data]
     assert read == [(one["tally"], one["remote"], one["stratum"], one["reach"], -one["offset_us"] / 1e6) for one in many]

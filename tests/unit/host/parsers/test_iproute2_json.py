@@ -138,7 +138,7 @@ def test_recorded_text_says_what_the_json_says(parser: Any, convert: Any, name: 
 def test_the_ip_of_this_machine(parser: Any, convert: Any, arguments: str) -> None:
     text, document = (subprocess.check_output(["ip", *option, *arguments.split()], text=True) for option in ([], ["-j"]))
     parsed = parser(text)
-    assert parsed.unread == []
+    assert parsed.unparsed == []
     agrees(expected(convert, document), parsed.data)
 
 
@@ -184,7 +184,7 @@ def test_a_line_that_was_cut_is_not_believed() -> None:
     text = "1: lo: <UP> mtu 65536\n    inet 10.0.0.1/8 scope global lo\n    inet 10.0.0.2/2"
     parsed = ip_addr.parse(text)
     assert [address["address"] for address in parsed.data] == ["10.0.0.1"]
-    assert [(line.line, line.column) for line in parsed.unread] == [(3, 5)]
+    assert [(line.line, line.column) for line in parsed.unparsed] == [(3, 5)]
 
 
 def test_names_that_look_like_words_of_the_tool() -> None:

@@ -145,7 +145,7 @@ def test_what_stands_before_a_cut(name: str, path: Path) -> None:
         assert number >= shorter
         shorter = number
         if parsed.state == "partial":
-            line, column = parsed.unread[-1].line, parsed.unread[-1].column
+            line, column = parsed.unparsed[-1].line, parsed.unparsed[-1].column
             place = sum(len(one) + 1 for one in text.split("\n")[: line - 1]) + column - 1
             # Everything up to there was read, and nothing from there on.
             assert 0 < place <= at
@@ -171,7 +171,7 @@ def test_reading_ends_at_the_first_damage(damaged: str, names: list[str]) -> Non
     assert damaged != LINKS3
     parsed = parse_links(damaged)
     assert [one["name"] for one in parsed.data] == names
-    assert parsed.unread
+    assert parsed.unparsed
 
 
 LINKS = '[{"ifindex":1, "name":"lo","status":["UP"],"mtu":65536},{"ifindex":2, "name":"eth0","status":["UP"],"mtu":1500}]\n'
@@ -180,7 +180,7 @@ NAMES = ["lo", "eth0"]
 
 def _names(text: str) -> tuple[str, list[str], list[tuple[int, int]]]:
     parsed = parse_links(text)
-    return parsed.state, [one["name"] for one in parsed.data], [(one.line, one.column) for one in parsed.unread]
+    return parsed.state, [one["name"] for one in parsed.data], [(one.line, one.column) for one in parsed.unparsed]
 
 
 @pytest.mark.parametrize(
@@ -272,9 +272,9 @@ def test_documents_take_linear_work(piece: str) -> None:
         assert work(read, large) < 8.5 * work(read, small) + 100
 
 
-def test_a_record_that_is_nested_absurdly_is_unread() -> None:
-    records, unread = json_text.records('[{"a":' + "[" * 50 + "]" * 50 + '},{"a":[[]]}]')
-    assert (records, len(unread)) == ([{"a": [[]]}], 1)
+def test_a_record_that_is_nested_absurdly_is_unparsed() -> None:
+    records, unparsed = json_text.records('[{"a":' + "[" * 50 + "]" * 50 + '},{"a":[[]]}]')
+    assert (records, len(unparsed)) == ([{"a": [[]]}], 1)
 
 
 def test_other_documents_are_not_understood() -> None:

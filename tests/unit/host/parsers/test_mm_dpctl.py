@@ -167,7 +167,7 @@ def test_show(truth: dict[str, Any], layout: str, data: st.DataObject) -> None:
         for one in truth["ports"]:
             one["stats"] = data.draw(st.none() | st.just(one["stats"]))
     parsed = mm_dpctl.parse_show(SHOW[layout](truth))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data == printer.as_parsed(truth)
 
 
@@ -213,7 +213,7 @@ Port #0 'midonet' Internal Stats{rxPackets=0, txPackets=0, rxBytes=0, txBytes=0,
 
 def test_the_printed_guide() -> None:
     parsed = mm_dpctl.parse_show(GUIDE)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data.items() >= {"flows": 1340149, "hits": 17074, "lost": 0, "misses": 17}.items()
     assert [(one["number"], one["name"], one["kind"]) for one in parsed.data["ports"]] == [
         (0, "midonet", "internal"),
@@ -226,7 +226,7 @@ def test_the_printed_guide() -> None:
 
 def test_the_mixture_of_the_guide_of_5() -> None:
     parsed = mm_dpctl.parse_show(MIXTURE)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data.items() >= {"flows": 10, "hits": 20, "lost": 0, "misses": 30}.items()
     assert len(parsed.data["ports"]) == 1
 

@@ -48,7 +48,7 @@ def test_mm_ctl(hosts: list[dict[str, Any]], resolved: bool) -> None:
         bindings = [(one["port"], one["interface"]) for one in host["bindings"]]
         text += mm_tools.list_hosts([{**host, "bindings": bindings}], host["local"] and host["id"])
     parsed = tools.parse_mm_ctl(text.replace(" /", " host.example/" if resolved else " /") + "Command succeeded\n")
-    assert (parsed.state, parsed.unread, parsed.data) == ("ok", [], hosts)
+    assert (parsed.state, parsed.unparsed, parsed.data) == ("ok", [], hosts)
 
 
 # --- mm-trace list
@@ -75,7 +75,7 @@ def _print_tracer(tracer: dict[str, Any]) -> str:
 @given(tracers)
 def test_mm_trace(made: list[dict[str, Any]]) -> None:
     parsed = tools.parse_mm_trace("".join(map(_print_tracer, made)))
-    assert (parsed.state, parsed.unread, parsed.data) == ("ok" if made else "empty", [], made)
+    assert (parsed.state, parsed.unparsed, parsed.data) == ("ok" if made else "empty", [], made)
 
 
 # --- mn-conf get and dump
@@ -145,7 +145,7 @@ def _flat(tree: dict[str, Any], prefix: str = "") -> list[tuple[str, Any]]:
 @given(trees, st.booleans())
 def test_mn_conf_dump(tree: dict[str, Any], comments: bool) -> None:
     parsed = mn_conf.parse(_render(tree, "", comments))
-    assert (parsed.state, parsed.unread) == ("ok" if tree else "empty", [])
+    assert (parsed.state, parsed.unparsed) == ("ok" if tree else "empty", [])
     assert parsed.data == dict(_flat(tree))
     assert {name: type(value) for name, value in parsed.data.items()} == {name: type(value) for name, value in _flat(tree)}
 
@@ -153,4 +153,4 @@ def test_mn_conf_dump(tree: dict[str, Any], comments: bool) -> None:
 @given(st.lists(plain_names, min_size=1, max_size=4).map(".".join), values | st.lists(st.integers(0, 9), max_size=3))
 def test_mn_conf_get(name: str, value: Any) -> None:
     parsed = mn_conf.parse(f"{name} = {_render_value(value, '')}\n")
-    assert (parsed.state, parsed.unread, parsed.data) == ("ok", [], {name: value})
+    assert (parsed.state, parsed.unparsed, parsed.data) == ("ok", [], {name: value})

@@ -35,13 +35,13 @@ def test_what_was_cut_gives_what_stands_before_the_cut() -> None:
         parsed = rest.parse_rest_hosts(text[:at])
         assert parsed.data == whole[: len(parsed.data)]
         assert parsed.state == ("partial" if parsed.data else "not_understood") or text[:at].strip() == "["
-        assert len(parsed.unread) == 1
+        assert len(parsed.unparsed) == 1
 
 
 def test_an_object_of_another_kind_is_told() -> None:
     parsed = rest.parse_rest_hosts('[\n {"id": "x"},\n {"id":"y","alive":true}]')
     assert (parsed.state, parsed.data) == ("partial", ["y"])
-    assert [(one.line, one.column) for one in parsed.unread] == [(2, 2)]
+    assert [(one.line, one.column) for one in parsed.unparsed] == [(2, 2)]
 
 
 def test_a_long_list_on_one_line_takes_linear_work() -> None:

@@ -25,8 +25,8 @@ def test_a_comment_in_a_file_is_no_header() -> None:
     assert sections(text, is_name=lambda name: name.startswith("/")) == [Section("/etc/a.conf", 2, "### a comment\nx = 1\n")]
 
 
-def test_unread_lines_are_counted_from_the_start_of_the_whole_text() -> None:
+def test_unparsed_lines_are_counted_from_the_start_of_the_whole_text() -> None:
     text = "x\n### inodes\nFilesystem Inodes IUsed IFree IUse% Mounted on\nnonsense\nnonsense too\n"
     part = sections(text)[-1]
     assert part is not None
-    assert [line.line for line in placed(filesystems.parse_df(part.text), part).unread] == [5]
+    assert [line.line for line in placed(filesystems.parse_df(part.text), part).unparsed] == [5]

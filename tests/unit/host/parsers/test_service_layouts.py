@@ -99,7 +99,7 @@ def mntr(one: Model) -> str:
 def test_srvr_and_stat_of_every_release(one: Model) -> None:
     for text in (srvr(one), stat(one)):
         parsed = four_letter_words.parse_srvr(text)
-        assert (parsed.state, parsed.unread) == ("ok", [])
+        assert (parsed.state, parsed.unparsed) == ("ok", [])
         same = ("version", "mode", "zxid", "connections", "outstanding", "nodes")
         assert {name: parsed.data[name] for name in same} == {name: one[name] for name in same}
         assert parsed.data["latency_ms"] == {name: one[name] for name in ("min", "avg", "max")}
@@ -109,7 +109,7 @@ def test_srvr_and_stat_of_every_release(one: Model) -> None:
 @given(one=server)
 def test_mntr_of_every_release(one: Model) -> None:
     parsed = four_letter_words.parse_mntr(mntr(one))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert (parsed.data["version"], parsed.data["mode"]) == (one["version"], one["mode"])
     assert (parsed.data["connections"], parsed.data["outstanding"]) == (one["connections"], one["outstanding"])
 
@@ -117,7 +117,7 @@ def test_mntr_of_every_release(one: Model) -> None:
 @given(many=st.lists(client, min_size=1, max_size=5))
 def test_cons(many: list[Model]) -> None:
     parsed = four_letter_words.parse_zookeeper_cons("".join(map(client_line, many)) + "\n")
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     for read, one in zip(parsed.data, many, strict=True):
         latency = one["latency_max_ms"] if one["session"] else None
         assert read.pop("latency_last_ms") == (0 if one["session"] else None)
@@ -155,10 +155,10 @@ def test_an_ensemble_out_of_conf_and_out_of_its_file(dynamic: bool, members: lis
         f"membership: \n{listed}version=100000000" if dynamic else ""
     )
     parsed = four_letter_words.parse_conf(response)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data == {"max_client_connections": 60, "min_session_timeout_ms": 4000, "max_session_timeout_ms": 40000}
     file = zoo_cfg.parse_config(f"# our own\ntickTime = {tick}\ndataDir=/d\nclientPort={port}\n{listed}")
-    assert (file.state, file.unread) == ("ok", [])
+    assert (file.state, file.unparsed) == ("ok", [])
     wanted = [{"id": number, **one} for number, one in enumerate(members, 1)]
     assert (file.data["client_port"], file.data["servers"]) == (port, wanted)
 
@@ -212,7 +212,7 @@ RINGS: dict[str, Callable[[dict[str, list[Model]]], str]] = {
 def test_a_ring(release: str, datacenters: dict[str, list[Model]]) -> None:
     text = RINGS[release](datacenters)
     parsed = nodetool.parse_nodetool_status(text)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     wanted = [(name, one) for name, nodes in datacenters.items() for one in nodes]
     fields = ("address", "up", "state", "host_id", "rack")
     assert [{field: read[field] for field in fields} for read in parsed.data] == [

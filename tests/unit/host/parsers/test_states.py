@@ -111,14 +111,14 @@ def test_what_is_neither_output_nor_complaint_is_pointed_at(name: tuple[str, str
     for what, text in FOREIGN.items():
         parsed = FUNCTIONS[name](text)
         assert (parsed.state, parsed.error) == (NOT_UNDERSTOOD, None), what
-        assert parsed.unread[0].line == 1, what
+        assert parsed.unparsed[0].line == 1, what
 
 
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 def test_white_space_is_an_empty_answer(name: tuple[str, str]) -> None:
     for text in ("", "\n", " \n\t\n", "\r\n"):
         parsed = FUNCTIONS[name](text)
-        assert (parsed.state, parsed.unread, parsed.error) == (EMPTY, [], None)
+        assert (parsed.state, parsed.unparsed, parsed.error) == (EMPTY, [], None)
 
 
 def test_the_line_that_tells() -> None:

@@ -65,7 +65,7 @@ def test_the_same_table_in_every_layout(peers: list[dict[str, Any]]) -> None:
     wanted = [{**one, "prefixes_received": one["prefixes_received"] if one["state"] == "established" else None} for one in peers]
     for text, software in ((quagga(peers), "quagga"), (frr(peers), "frr")):
         parsed = vtysh.parse_summary(text)
-        assert (parsed.state, parsed.unread, parsed.data["software"]) == ("ok", [], software)
+        assert (parsed.state, parsed.unparsed, parsed.data["software"]) == ("ok", [], software)
         assert (parsed.data["router_id"], parsed.data["local_as"]) == ("10.0.0.1", 64512)
         assert [{name: row[name] for name in peer.wrapped_strategy.mapping} for row in parsed.data["peers"]] == wanted
 
@@ -96,7 +96,7 @@ def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
         "MRAI (interval 30) timer expires in 7 seconds\n"
     )
     parsed = vtysh_neighbors.parse(text)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert [(one["address"], one["local_as"], one["state"]) for one in parsed.data] == [
         ("eth0", 64513, "idle"),
         ("203.0.113.9", 64513, "active"),
@@ -114,7 +114,7 @@ def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
 )
 def test_that_there_is_no_neighbour_is_an_answer(text: str) -> None:
     parsed = vtysh.parse_summary(text)
-    assert (parsed.state, parsed.unread, parsed.data["peers"]) == ("ok", [], [])
+    assert (parsed.state, parsed.unparsed, parsed.data["peers"]) == ("ok", [], [])
 
 
 def test_neighbours_inherit_from_their_peer_group() -> None:

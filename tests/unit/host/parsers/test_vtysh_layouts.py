@@ -104,7 +104,7 @@ def test_a_table_is_the_same_in_every_layout(layout: str, networks: dict[str, li
     text = TABLES[layout](networks)
     wanted = routes_of(networks)
     parsed = vtysh_rib.parse(text)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data["routes"] == wanted
     summary = vtysh_rib.parse_vtysh_rib_summary(text).data
     assert (summary["networks"], summary["paths"], summary["complete"]) == (len(networks), len(wanted), True)
@@ -253,7 +253,7 @@ SESSIONS = {
 def test_sessions_are_the_same_in_every_layout(layout: str, many: list[dict[str, Any]]) -> None:
     text = SESSIONS[layout](many)
     parsed = vtysh_neighbors.parse(text)
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     # Quagga does not tell its timer for the next attempt.
     left_out = {"connect_retry_s"} if layout == "quagga" else set()
     wanted = [{name: value for name, value in wanted_session(one).items() if name not in left_out} for one in many]

@@ -19,7 +19,7 @@ def text_of(case: str, tool: str = "four_letter_words") -> str:
 
 def test_srvr_of_3_4() -> None:
     parsed = four_letter_words.parse_srvr(text_of("srvr_3.4_leader"))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert {field: value for field, value in parsed.data.items() if value is not None} == {
         "serving": True,
         "version": "3.4.5",
@@ -36,13 +36,13 @@ def test_srvr_of_3_4() -> None:
 
 def test_stat_is_read_like_srvr() -> None:
     parsed = four_letter_words.parse_srvr(text_of("stat_3.4"))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data["mode"] == "observer"
 
 
 def test_mntr_of_3_4() -> None:
     parsed = four_letter_words.parse_mntr(text_of("mntr_3.4"))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert parsed.data["mode"] == "leader"
     assert parsed.data["followers_synced"] == 2
 
@@ -58,7 +58,7 @@ def test_a_word_that_is_not_allowed_says_nothing_about_serving(parse: Any) -> No
 
 def test_zoo_cfg() -> None:
     parsed = zoo_cfg.parse_config(text_of("zoo_cfg", tool="zoo_cfg"))
-    assert (parsed.state, parsed.unread) == ("ok", [])
+    assert (parsed.state, parsed.unparsed) == ("ok", [])
     assert [(one["id"], one["host"], one["peer_port"], one["election_port"], one["observer"]) for one in parsed.data["servers"]] == [
         (1, "zk1", 2888, 3888, False),
         (2, "10.0.0.32", 2888, 3888, False),
@@ -71,7 +71,7 @@ def test_zoo_cfg() -> None:
 def test_a_server_line_that_makes_no_sense_is_not_dropped_silently() -> None:
     parsed = zoo_cfg.parse_config("dataDir=/x\nserver.1=zk1:2888:3888### myid\n")
     assert parsed.state == "partial"
-    assert parsed.unread[0].line == 2
+    assert parsed.unparsed[0].line == 2
 
 
 @pytest.mark.parametrize(("text", "number"), [("1\n", 1), (" 12 \n", 12), ("three\n", None), ("", None)])
