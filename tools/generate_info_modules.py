@@ -84,7 +84,7 @@ def shared_records() -> dict[tuple[str, str], dict[str, Any]]:
     zookeeper = described(schema_of(host_facts.HostFacts)["properties"]["zookeeper"])
     return {
         ("zookeeper_info", "zookeeper.log"): zookeeper["contains"]["log"]["contains"],
-        ("nsdb_info", "about"): described(schema_of(host_facts.About))["contains"],
+        ("nsdb_info", "about"): described(schema_of(host_facts.CollectionStatus))["contains"],
     }
 
 
@@ -160,7 +160,7 @@ def _listed(value: Any) -> list[str]:
 
 def about(names: tuple[str, ...]) -> dict[str, Any]:
     """The return value `about`."""
-    schema = schema_of(host_facts.About)
+    schema = schema_of(host_facts.CollectionStatus)
     one = {**described(schema, _HOST_RESPONDED), "description": "How complete the data is, and where it came from."}
     if len(names) == 1:
         return one

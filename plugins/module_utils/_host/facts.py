@@ -61,7 +61,7 @@ from .zookeeper.facts import Zookeeper
 State = Literal["known", "partial", "unknown", "not_applicable"]
 
 
-class About(TypedDict):
+class CollectionStatus(TypedDict):
     """How complete this subsystem's facts are, and where they came from."""
 
     state: Annotated[
@@ -82,7 +82,7 @@ class About(TypedDict):
 class HostFacts(TypedDict):
     """Facts of one host. A subsystem is null if it is unknown; `about` says why."""
 
-    about: Annotated[dict[str, About], "By subsystem: how well it is known."]
+    about: Annotated[dict[str, CollectionStatus], "By subsystem: how well it is known."]
     host: Host | None
     links: Annotated[list[Link] | None, "Interfaces of the host's own network namespace."]
     addresses: Annotated[list[Address] | None, "Addresses of all interfaces."]
@@ -163,7 +163,7 @@ def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[st
     return {**host, "groups": groups, "without_agent": without_agent}
 
 
-def build_subsystem(name: str, outputs: Outputs, host: Mapping[str, Any]) -> tuple[Any, About]:
+def build_subsystem(name: str, outputs: Outputs, host: Mapping[str, Any]) -> tuple[Any, CollectionStatus]:
     """The facts of one subsystem, or None, and how complete they are."""
     builder = DECLARED_SUBSYSTEMS[name]
     evidence = Evidence(outputs, host)
@@ -193,16 +193,16 @@ def _applies(builder: Subsystem, outputs: Outputs, host: Mapping[str, Any]) -> b
     return any((command_id, 1) in outputs or (command_id, 2) in outputs for command_id in builder.commands)
 
 
-def _about(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> About:
+def _about(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> CollectionStatus:
     return _shared_about(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unparsed, crash)
 
 
 @lru_cache(maxsize=512)
 def _shared_about(
     state: State, reason: str, command_ids: frozenset[str], truncated: frozenset[str], unparsed: int, crash: str | None
-) -> About:
+) -> CollectionStatus:
     """A cached About. It is the same on most hosts, so they share one object: do not change it."""
-    return About(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unparsed, crash=crash)
+    return CollectionStatus(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unparsed, crash=crash)
 
 
 def _collection_failure(host: Mapping[str, Any]) -> str:

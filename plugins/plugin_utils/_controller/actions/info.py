@@ -20,7 +20,7 @@ from ansible.errors import AnsibleError
 from ....module_utils._host import facts as host_facts
 from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS, Missing, not_collected
-from ....module_utils._host.facts import About, HostFacts
+from ....module_utils._host.facts import CollectionStatus, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..fleet.underlay.routing import PrefixTable
 from ..model import UUID
@@ -437,7 +437,7 @@ def commands_of(query: InfoQuery) -> set[str]:
     return command_ids - set(query.leaves_out)
 
 
-def _ignore_left_out(about: About, left_out: tuple[str, ...]) -> About:
+def _ignore_left_out(about: CollectionStatus, left_out: tuple[str, ...]) -> CollectionStatus:
     """`about` as if these commands did not exist: the module left them out on purpose."""
     expected_reasons = {not_collected(command_id) for command_id in left_out}
     reasons = [reason for reason in about["reason"].split("; ") if reason not in expected_reasons]

@@ -21,7 +21,7 @@ from ..schema import Schema, schema_of_fields
 from ..topology.model import Topology
 from . import round_two_plan, watch
 from .builders import BUILDERS, FleetFacts
-from .entry import About
+from .entry import Provenance
 from .hosts import Host
 from .index import Fleet, index_hosts
 from .overlay import tunnels
@@ -43,7 +43,7 @@ _FACT_NAMES = sorted(name for name, builder in BUILDERS.items() if builder.is_fa
 def schema() -> Schema:
     """The JSON Schema of what build() returns."""
     types = {name: BUILDERS[name].declared_type for name in _FACT_NAMES}
-    types["about"] = Annotated[dict[str, About], "Where each list came from."]
+    types["about"] = Annotated[dict[str, Provenance], "Where each list came from."]
     return schema_of_fields(types, required=types)
 
 

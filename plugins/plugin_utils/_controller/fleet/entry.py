@@ -45,7 +45,7 @@ class SharedEvidence(TypedDict):
     item: Annotated[str, "Id of the item."]
 
 
-class About(TypedDict):
+class Provenance(TypedDict):
     """Where a list came from."""
 
     state: Annotated[Literal["known", "unknown", "not_applicable"], "known, unknown or not_applicable."]

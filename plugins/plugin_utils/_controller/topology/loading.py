@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from ....module_utils._host.api.rest import RULES
 from ....module_utils._host.evidence import Output, Outputs, first_line
-from ....module_utils._host.facts import About, build_subsystem
+from ....module_utils._host.facts import CollectionStatus, build_subsystem
 from . import sources
 from .model import Topology
 from .sources.nsdb import COMMAND as NSDB_COMMAND
@@ -26,7 +26,7 @@ class _Attempt(NamedTuple):
     host: str
     is_api_host: bool
     topology: Topology | None
-    about: About
+    about: CollectionStatus
     nsdb_failure: str
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Annotated, Literal
 
-from .....module_utils._host.facts import About
+from .....module_utils._host.facts import CollectionStatus
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class Origin:
     reading: Annotated[SnapshotInfo | None, "How ZooKeeper was read; null if it was not."] = None
     host: str = ""
     reason: str = ""
-    readers: dict[str, About] = field(default_factory=dict)
+    readers: dict[str, CollectionStatus] = field(default_factory=dict)
     nsdb_failure: str = ""  # if the API stands in: what the first host that tried NSDB has met
     vteps_host: str = ""  # if another host's API has listed the VTEPs
     is_legacy_nsdb: bool = False  # read from the tree of 2015.06 or older
