@@ -221,7 +221,7 @@ def arguments() -> argparse.Namespace:
     add("--faults", type=words, default=[*planted.FAULTS, *HOST_FAULTS], help=f"IDs of testbed/faults, or {', '.join(planted.FAULTS)}")
     add("--repeat", type=int, default=5, help="how many turns each build gets on the still cloud")
     add("--seed", type=int, default=1)
-    add("--lag", type=float, default=1, help="seconds from a host's list of links to its datapath and its guests")
+    add("--lag", type=float, default=1, help="seconds from a host's list of links to its datapath and its VMs")
     add("--no-leftovers", dest="leftovers", action="store_false", help="unlike in MidoNet, groups forget a deleted port's address")
     add("--no-neutron", dest="neutron", action="store_false", help="there are no credentials for Neutron")
     add("--keep", type=Path, metavar="DIRECTORY", help="keep the record and the screen of each miss there")

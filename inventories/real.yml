@@ -1,6 +1,6 @@
 ---
 # A recording of a real cloud (tests/recorded/demo), so no host is contacted. `make setup` unpacks it.
-# The server db2 has moved to gw1, and its port is still bound to compute1. The uplink of gw1 is down.
+# The VM db2 has moved to gw1, and its port is still bound to compute1. The uplink of gw1 is down.
 all:
   vars:
     ansible_connection: local

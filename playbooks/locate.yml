@@ -1,5 +1,5 @@
 ---
-# Where is a server, does it work, and if not, who has to act: the operator, the tenant, or someone inside the VM?
+# Where is a VM, does it work, and if not, who has to act: the operator, the tenant, or someone inside the VM?
 #
 #   ansible-playbook midonet.diagnostics.locate -i INVENTORY -e midonet_vm=acme/shop-1 -e midonet_probe=true
 #

@@ -4,14 +4,14 @@ release_summary: >-
 major_changes:
   - The playbooks ``troubleshoot`` and ``smoke`` check a cloud of MidoNet 2015.06 or 5.x without changing it, and name each root cause with
     whom it affects, a proof and a fix.
-  - A disagreement between hosts, NSDB and Neutron counts only if a confirmation round shows it again. Servers that boot, stop or migrate are no fault
+  - A disagreement between hosts, NSDB and Neutron counts only if a confirmation round shows it again. VMs that boot, stop or migrate are no fault
     until they are stuck.
   - Each run saves a redacted record. ``analyse`` and ``compare`` work on records, without access to the hosts.
   - The virtual topology is read from ZooKeeper, with paced requests and progress on the screen. The API stands in if no host can read it.
     A malformed object is a finding about that object.
   - A simulation of the virtual topology says who can reach whom, and where MidoNet differs from Neutron's intent.
-  - The playbook ``trace`` finds where packets between two VMs, or a VM and the outside, are lost. ``locate`` tells whether a server
-    works, and who has to act. Both take a project's and a server's name. On MidoNet 5.x
+  - The playbook ``trace`` finds where packets between two VMs, or a VM and the outside, are lost. ``locate`` tells whether a VM
+    works, and who has to act. Both take a project's and a VM's name. On MidoNet 5.x
     they read only the part of the topology that the question needs.
   - The playbook ``connectivity`` sends real packets through the tunnels, over a test network that it removes again.
 minor_changes:

@@ -24,8 +24,8 @@ options:
     suboptions:
       from:
         description:
-          - A VM, as V(PROJECT/NAME), by the name or UUID of its server or port, or by its address, floating IP, MAC address or tap.
-          - Names of servers come from the record in the variable C(midonet_record), or else from Nova with the controller's credentials.
+          - A VM, as V(PROJECT/NAME), by its own or its port's name or UUID, or by its address, floating IP, MAC address or tap.
+          - Names of VMs come from the record in the variable C(midonet_record), or else from Nova with the controller's credentials.
           - V(external) or an address outside the cloud for traffic that enters by the uplinks, or V(all) for each running VM.
         type: str
         required: true
@@ -112,8 +112,8 @@ questions:
       elements: dict
       contains:
         source: {description: The name of the source's port or else its address., type: str}
-        server: {description: UUID of its server; null if unknown., type: str}
-        server_name: {description: The server's name; null if unknown., type: str}
+        server: {description: UUID of its VM; null if unknown., type: str}
+        server_name: {description: The VM's name; null if unknown., type: str}
         project: {description: ID of its project; null if unknown., type: str}
         project_name: {description: The project's name; null if unknown., type: str}
         port: {description: UUID of that port; null for the outside., type: str}
@@ -156,8 +156,8 @@ matrix:
         address: {description: The fixed address., type: str}
         network: {description: The name of its network., type: str}
         routers: &routers {description: 'Its own routers among RV(matrix.private_networks).', type: list, elements: str}
-        server: &server {description: 'UUID of its server, or null.', type: str}
-        server_name: &server_name {description: "The server's name, or null if it is not known.", type: str}
+        server: &server {description: 'UUID of its VM, or null.', type: str}
+        server_name: &server_name {description: "The VM's name, or null if it is not known.", type: str}
         project: &project {description: 'ID of its project, or null.', type: str}
         project_name: &project_name {description: "The project's name, or null if it is not known.", type: str}
     destinations:

@@ -15,7 +15,7 @@ description:
   - Also reads other virtual ports, bridges, chains and rules, routes, BGP, DHCP, bridge tables and trace requests.
   - Reads all of this from NSDB. Only if that fails does it ask the REST API, which takes hundreds of requests and may leave
     objects out. That requires a configured C(midonet-cli) on the host. All requests are read-only and use its credentials.
-  - Each object has its project where MidoNet stores one, and the port of a VM has its server. Malformed objects are only named.
+  - Each object has its project where MidoNet stores one, and a VM's port has the VM's UUID. Malformed objects are only named.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 options:
@@ -132,7 +132,7 @@ topology:
         interface: {description: Interface that it is bound to., type: str}
         vif: {description: UUID of the Neutron port., type: str}
         project: {description: 'The project of its Neutron port, or else of its device.', type: str}
-        server: {description: UUID of the server that Neutron has attached it to., type: str}
+        server: {description: UUID of the VM that Neutron has attached it to., type: str}
         admin_up: {description: Whether it is enabled., type: bool}
         active: {description: Whether its agent has plugged it in; null if not reported., type: bool}
         mac: {description: MAC address of a router's port., type: str}
@@ -489,7 +489,7 @@ topology:
             kind: {description: 'Its device_owner, such as compute:nova.', type: str}
             host: {description: The host that it is bound to., type: str}
             admin_up: {description: Whether it is administratively up., type: bool}
-            device_id: {description: UUID of the server or router that it belongs to., type: str}
+            device_id: {description: UUID of the VM or router that it belongs to., type: str}
             port_security: {description: Whether port security is enabled., type: bool}
             address_pairs: {description: Other addresses or networks it may use., type: list, elements: str}
         floating_ips:

@@ -131,7 +131,7 @@ messages:
     refuted_by: bgp_sessions
     remedy: Check that bgpd is installed and starts, and read its log
 
-  # These decide nothing: a check measures the function, or a single guest can provoke them.
+  # These decide nothing: a check measures the function, or a single VM can provoke them.
   - id: tunnel_peer_unknown
     pattern: Unable to tunnel to peer
     remedy: Check that the host which the message names still exists, and shares a tunnel zone with this one (midonet-cli -e list tunnel-zone)
@@ -185,7 +185,7 @@ messages:
   - id: port_unplugged
     pattern: [['Port ', ' is unplugged']]
     routine: true
-  # Any guest or neighbour on the uplink can send these.
+  # Any VM or neighbour on the uplink can send these.
   - id: stray_packet
     pattern:
       - is neither broadcast nor

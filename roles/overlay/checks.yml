@@ -787,7 +787,7 @@ checks:
     unknown_when: dropped >= limit('overlay_tunnel_delivery_least') and for_stopped_guest
     message:
       - when: for_stopped_guest
-        text: "{to_address} drops tunnel packets from {host}; they may be for a server that is stopped there"
+        text: "{to_address} drops tunnel packets from {host}; they may be for a VM that is stopped there"
       - when: peer == ''
         text: "{host} sends tunnel packets to {to_address}, which is not in any tunnel zone"
       - "{host} sends tunnel packets to {to_address}, which drops them because it does not have the destination port"

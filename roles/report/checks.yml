@@ -130,7 +130,7 @@ checks:
       unknown: NSDB shows a live agent on {name}, which is not in the inventory
     remedy:
       fail: Add {name} to the inventory and run again to see why. If it was scrapped, evacuate or delete its VMs.
-      warn: If {name} was scrapped, evacuate or delete its servers. Otherwise add it to the inventory.
+      warn: If {name} was scrapped, evacuate or delete its VMs. Otherwise add it to the inventory.
       unknown: Add {name} to the inventory and run again.
     unknown_reason: NSDB does not show whether the agent is alive
     report:

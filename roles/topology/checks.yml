@@ -154,7 +154,7 @@ checks:
       - the VM of port {key} runs on {host}, but its port is not bound{changed:aside}
     remedy: >-
       Check first that the VM is not starting, stopping or migrating (openstack server show). If Nova then has it on {host}, run
-      `mm-ctl --bind-port {key} {interface}` there; a guest that booted without a network may have given up DHCP. If Nova has it elsewhere, stop
+      `mm-ctl --bind-port {key} {interface}` there; a VM that booted without a network may have given up DHCP. If Nova has it elsewhere, stop
       the leftover VM.
     report:
       label: wrong VM bindings

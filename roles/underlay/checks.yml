@@ -521,7 +521,7 @@ checks:
     subjects: fleet.uplinks
     subject: {kind: link, name: name}
     none_reason: the run has no gateway with an uplink
-    # Nobody between machine and uplink tells the sender that its packet is too long: the datapath throws it away.
+    # Nobody between VM and uplink tells the sender that its packet is too long: the datapath throws it away.
     fails_when: mtu < limit('underlay_vm_mtu') or (mtu < common_mtu and mtu < limit('underlay_outside_mtu'))
     message:
       - when: mtu < limit('underlay_vm_mtu')

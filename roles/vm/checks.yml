@@ -2,11 +2,11 @@
 # What ties a VM or a container to the virtual network: its interface, whatever that is called.
 checks:
   - id: vm.transit
-    asserts: A server that starts, stops or moves is done within five minutes.
+    asserts: A VM that starts, stops or moves is done within five minutes.
     subjects: fleet.transits
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, transit]
-    none_reason: no server is in a transitional state
+    none_reason: no VM is in a transitional state
     fails_when: is_stuck
     info_when: not is_stuck
     keeps: [server_id, is_presumed]
@@ -24,15 +24,15 @@ checks:
         - when: transit == 'migrating' and known(server_id)
           text: >-
             Leave its port as it is. `nova server-migration-list {server_id}` shows the migration and its ID. If that is still running, pause
-            the guest until the copy is done: `nova live-migration-force-complete {server_id} ID`. Aborting it would leave the port unbound.
-        - Leave its port as it is while Nova works on it. Search nova-compute's log for the server to see what it is waiting for.
+            the VM until the copy is done: `nova live-migration-force-complete {server_id} ID`. Aborting it would leave the port unbound.
+        - Leave its port as it is while Nova works on it. Search nova-compute's log for the VM to see what it is waiting for.
       info: Leave its port as it is, and check again in a few minutes.
     report:
       label: servers stuck in a transitional state
       breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [connections]
       volatile: [seconds]
-      proof: {run: 'virsh list --all; ip link show {name}', look_for: 'a paused or missing guest', output: vm.libvirt, line: '"{name}"'}
+      proof: {run: 'virsh list --all; ip link show {name}', look_for: 'a paused or missing VM', output: vm.libvirt, line: '"{name}"'}
     causes:
       split_by: transit
     explains:
@@ -41,11 +41,11 @@ checks:
         because: The destination host drops packets for a VM that cannot receive them.
 
   - id: vm.guest.state
-    asserts: The guest of each bound port runs and holds its tap, unless it was stopped or paused.
+    asserts: The VM of each bound port runs and holds its tap, unless it was stopped or paused.
     subjects: fleet.guests
     subject: {kind: port, name: interface, key: key}
     rests_on: [key, condition]
-    none_reason: no bound port has a libvirt guest
+    none_reason: no bound port has a libvirt domain
     fails_when: outcome == 'fail'
     warns_when: outcome == 'warn'
     unknown_when: condition == 'unknown'
@@ -59,7 +59,7 @@ checks:
       - "{server} {text}"
     remedy: "{fix:remedy}"
     report:
-      label: servers down or cut off
+      label: VMs down or cut off
       volatile: [outcome, party, server, text, fix]
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
@@ -97,7 +97,7 @@ checks:
     rests_on: [key, interface]
     none_reason: no virtual port is bound to a host of the run
     skip_when: guest_explains
-    skip_reason: its guest is not running here, or has lost the tap
+    skip_reason: its VM is not running here, or has lost the tap
     fails_when: not link_exists
     info_when: startswith(interface, 'tap') and interface != expected_tap
     message:
@@ -151,7 +151,7 @@ checks:
     where: purpose != 'uplink'
     none_reason: no tap is bound to a virtual port
     skip_when: not link_exists or (known(guest_explains) and guest_explains)
-    skip_reason: the tap does not exist, or its guest does not use it
+    skip_reason: the tap does not exist, or its VM does not use it
     # A VM that is shut off may leave its tap behind, but a container that stops takes its veth pair with it.
     fails_when: not admin_up or (is_veth and not carrier)
     warns_when: not carrier and not guest_explains

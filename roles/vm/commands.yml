@@ -3,8 +3,8 @@
 # each arms its own undo on the host before it changes anything.
 commands:
   - id: vm.libvirt
-    label: the list of libvirt's guests
-    describes: Server, project, state and interfaces of each guest, from libvirt's files. Needs root, and does not ask the daemon.
+    label: the list of libvirt's VMs
+    describes: Name, project, state and interfaces of each VM, from libvirt's files. Needs root, and does not ask the daemon.
     groups: [compute]
     script: libvirt.sh
     lane: slow
@@ -59,9 +59,9 @@ commands:
     redact: table
 
   - id: vm.ask
-    label: the probe of the guest
+    label: the probe of the VM
     describes: >-
-      With midonet_probe only. Writes ARP probes, pings and TCP SYNs into the tap of a guest, each at most six times, and reads its
+      With midonet_probe only. Writes ARP probes, pings and TCP SYNs into the tap of a VM, each at most six times, and reads its
       answers there. Needs Python on the host.
     groups: [compute, gateway]
     effect: changes

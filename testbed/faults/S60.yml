@@ -5,4 +5,4 @@ hosts: {A: compute, B: compute near A}
 expect: {causes: [overlay.tunnel.large@*], never: [underlay.mtu.path, overlay.tunnel.delivery], cards: 1}
 simulator:
   - {host: A, drop_large_tunnels: rack}
-lab: {impossible: large and small packets between two machines share a flow there}
+lab: {impossible: large and small packets between two VMs share a flow there}

@@ -166,7 +166,7 @@ def _service(host: Host) -> str:
 
 def _described(host: Host) -> dict[str, object]:
     """The fleet's topology and this host's place in it, for the stand-ins."""
-    machines = [
+    vms = [
         {"name": f"{other.name}-vm{vm}", "host": other.name, "number": vm, "port": other.port_id(f"vm{vm}"), "mac": other.vm_mac(vm), "address": other.vm_address(vm)}
         for other in host.fleet.of_role("compute") for vm in range(other.vms)
     ]  # fmt: skip
@@ -174,7 +174,7 @@ def _described(host: Host) -> dict[str, object]:
     return {
         **host.fleet.topology(), "name": host.name, "role": host.role, "number": host.number, "host_id": host.host_id,
         "underlay": host.underlay_address, "vni": VNI, "tunnels": host.fleet.tunnels, "ports": taps + (["eth2"] if host.role == "gateway" else []),
-        **({"machines": machines} if host.role == "neutron" else {}),
+        **({"vms": vms} if host.role == "neutron" else {}),
         "router_macs": [other.vm_mac(0) for other in host.fleet.of_role("gateway")],
         # From which host the packets of each machine come, whatever a bridge believes.
         "senders": {other.vm_mac(vm): other.underlay_address for other in host.fleet.of_role("compute") for vm in range(other.vms) if other is not host}

@@ -54,7 +54,7 @@ def boot(cloud: Cloud, example: Row, port: Row | None = None) -> Change:
     yield Stage("port made")
     _update_port(cloud, port, host, "ACTIVE")
     yield Stage("scheduled", _UNTIL_PLUGGED_S)
-    vm = _add_tap(cloud, port, host, replace(sibling, server=port["device_id"], server_name=f"new-{port['device_id'][:4]}"))
+    vm = _add_tap(cloud, port, host, replace(sibling, uuid=port["device_id"], name=f"new-{port['device_id'][:4]}"))
     yield Stage("tap made")
     with cloud.on_host(port):
         vm.bound = True
@@ -63,11 +63,11 @@ def boot(cloud: Cloud, example: Row, port: Row | None = None) -> Change:
     cloud.taken.remove(port["id"])
 
 
-def stop(cloud: Cloud, port: Row, guest: str = "stopped") -> Change:
+def stop(cloud: Cloud, port: Row, state: str = "stopped") -> Change:
     """End a server's QEMU. The tap goes with it, and the port stays bound."""
     _host, vm = cloud.place_of(port)
     with cloud.on_host(port):
-        vm.guest = guest
+        vm.guest = state
         vm.exists = vm.carrier = vm.in_datapath = False
         vm.active = True
     yield Stage("tap gone", _UNTIL_AGENT_REPORTS_S)
@@ -132,10 +132,10 @@ def migrate(cloud: Cloud, port: Row, fails: bool = False) -> Change:
     _update_port(cloud, port, target, "DOWN")
 
 
-def start_qemu(cloud: Cloud, port: Row, vm: Vm, guest: str) -> None:
+def start_qemu(cloud: Cloud, port: Row, vm: Vm, state: str) -> None:
     """QEMU opens the tap, which gives it a carrier."""
     with cloud.on_host(port):
-        vm.guest = guest
+        vm.guest = state
         vm.carrier = True
 
 
@@ -148,9 +148,9 @@ def _plug_and_run(cloud: Cloud, port: Row, vm: Vm) -> Change:
     vm.guest = "running"
 
 
-def _add_tap(cloud: Cloud, port: Row, host: Host, server: Vm) -> Vm:
+def _add_tap(cloud: Cloud, port: Row, host: Host, template: Vm) -> Vm:
     """A tap without a binding or a domain."""
-    vm = replace(server, port=port["id"], tap=f"tap{port['id'][:11]}", address=tenants.address_of(port), guest="")
+    vm = replace(template, port=port["id"], tap=f"tap{port['id'][:11]}", address=tenants.address_of(port), guest="")
     vm.number = next(cloud.tap_numbers)
     vm.rx, vm.tx = Counters(), Counters()
     vm.carrier = vm.bound = vm.in_datapath = False

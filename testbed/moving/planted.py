@@ -80,7 +80,7 @@ def _broken_boot(cloud: Cloud, last_stage: str) -> Planted:
     return _about(port)
 
 
-def _crashed_guest(cloud: Cloud) -> Planted:
+def _crashed_vm(cloud: Cloud) -> Planted:
     port = cloud.take()
     advance(changes.stop(cloud, port, "crashed"))
     return _about(port)
@@ -146,7 +146,7 @@ FAULTS: dict[str, tuple[Callable[[Cloud], Planted], int]] = {
     "failed-plug": (partial(_broken_boot, last_stage="tap made"), _OLD_S),
     "new-failed-plug": (partial(_broken_boot, last_stage="tap made"), _YOUNG_S),
     "new-vm-outside-datapath": (partial(_broken_boot, last_stage="bound"), _YOUNG_S),
-    "crashed-guest": (_crashed_guest, _YOUNG_S),
+    "crashed-vm": (_crashed_vm, _YOUNG_S),
     "inactive-after-restart": (_inactive_after_restart, _YOUNG_S),
     "wrong-rule-in-busy-group": (_wrong_rule_in_busy_group, _OLD_S),
     "floating-ip-without-nat": (_floating_ip_without_nat, _OLD_S),

@@ -41,7 +41,7 @@ def fleet(
     built: Fleet = layout.build(hosts, generation, seed)
     if ports:
         tenants.populate(built, ports)
-        tenants.delete_servers(built, deleted)
+        tenants.delete_vms(built, deleted)
         if nameless:
             tenants.drop_port_names(built)
     traps.lay(built, traps.TRAPS if laid is None else laid)

@@ -270,8 +270,8 @@ class Vm:
     number: int = 0  # of its tap: see Link
     is_of_tenant: bool = False  # its port is in Fleet.neutron, and not in the fleet's one network
     guest: str = ""  # its state (printers/libvirt.py); empty: running if its tap has a carrier, else unknown to libvirt
-    server: str = ""  # Nova's ID
-    server_name: str | None = None
+    uuid: str = ""  # Nova's ID
+    name: str | None = None
     project: str | None = None
     project_name: str | None = None
 

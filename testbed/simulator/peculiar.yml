@@ -693,7 +693,7 @@ bridged-underlay:
     - {hosts: all, item: 'underlay.ip_*', regex: [['^(\d+: ens1f0: .* qdisc \S+) state', '\1 master br-vxlan state']]}
 
 quiet:
-  title: Machines do not talk to those on other hosts
+  title: VMs do not talk to those on other hosts
   changes:
     - {hosts: fleet, set: quiet_tunnels, to: true}
 
@@ -840,7 +840,7 @@ snaps-and-volumes:
         /dev/mapper/vg0-srv  6553600   81234  6472366    2% /srv
 
 huge-pages:
-  title: Nearly all memory of compute hosts is set aside for machines as huge pages
+  title: Nearly all memory of compute hosts is set aside for VMs as huge pages
   changes:
     - {hosts: compute, set: machine.available_ratio, to: 0.04}
     - {hosts: compute, item: underlay.resources, regex: [['HugePages_Total: +0', "HugePages_Total:    7168\n/proc/meminfo:HugePages_Free:       512"], ['AnonPages:( +)\d+', 'AnonPages:\g<1>1203312']]}

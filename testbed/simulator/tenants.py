@@ -102,7 +102,7 @@ def drop_port_names(fleet: Fleet) -> None:
         port["name"] = ""
 
 
-def delete_servers(fleet: Fleet, count: int) -> None:
+def delete_vms(fleet: Fleet, count: int) -> None:
     """Delete so many of the tenants' VMs, drawn by the seed. Raises ValueError if there are fewer."""
     for port in random.Random(f"deleted {fleet.seed}").sample(vm_ports(fleet), count):
         delete_port(fleet, port)
@@ -143,8 +143,8 @@ def _place_vms(fleet: Fleet) -> None:
         example = examples[host.name]
         tap = f"tap{port['id'][:11]}"
         vm = Vm(port["id"], tap, address_of(port), rx=replace(example.rx), tx=replace(example.tx), is_of_tenant=True)
-        vm.server, vm.project = port["device_id"], port["tenant_id"]
-        vm.project_name, vm.server_name = port["name"].split("-", 1)
+        vm.uuid, vm.project = port["device_id"], port["tenant_id"]
+        vm.project_name, vm.name = port["name"].split("-", 1)
         host.vms.append(vm)
 
 
@@ -266,8 +266,8 @@ class _Cloud:
         return port
 
     def _add_vm(self, tenant: _Tenant, name: str, network: _Network, groups: list[Row]) -> None:
-        server = layout.identity(self._rng)
-        port = self._add_port(tenant.project, network, VM_OWNER, server)
+        vm_id = layout.identity(self._rng)
+        port = self._add_port(tenant.project, network, VM_OWNER, vm_id)
         port.update(name=name, port_security_enabled=True, security_groups=[group["id"] for group in groups])
         if self._happens(_WITH_ADDRESS_PAIR):
             port["allowed_address_pairs"] = [{"ip_address": f"{next(network.free_addresses)}/32", "mac_address": port["mac_address"]}]

@@ -23,7 +23,7 @@ def api(world: World) -> rest.Api:
     fleet = world.fleet
     links = {host.agent.host_id: list(_interfaces(host)) for host in _registered(fleet) if host.agent and world.alive(host)}
     subnet = {"bridgeId": fleet.bridge_id, "subnetPrefix": "10.9.0.0", "subnetLength": 16}
-    machines = [vm for _host, vm in _vms(fleet)]
+    vms = [vm for _host, vm in _vms(fleet)]
     things: dict[str, list[Row]] = {
         "hosts": list(_hosts(world, links)),
         "interfaces": [row for rows in links.values() for row in rows],
@@ -41,9 +41,9 @@ def api(world: World) -> rest.Api:
             **subnet, "defaultGateway": "10.9.0.1", "serverAddr": "10.9.0.2", "dnsServerAddrs": ["10.64.0.1"],
             **({"interfaceMTU": fleet.dhcp_mtu} if fleet.dhcp_mtu else {}),
         }],
-        "dhcp_hosts": [{**subnet, "macAddr": vm.mac, "ipAddr": vm.address} for vm in machines],
+        "dhcp_hosts": [{**subnet, "macAddr": vm.mac, "ipAddr": vm.address} for vm in vms],
         "mac_ports": [{"bridgeId": fleet.bridge_id, "macAddr": vm.mac, "portId": vm.port} for host, vm in _vms(fleet) if _is_learned(world, host, vm)],
-        "ip_macs": [{"bridgeId": fleet.bridge_id, "ip": vm.address, "mac": vm.mac, "macAddr": vm.mac} for vm in machines],
+        "ip_macs": [{"bridgeId": fleet.bridge_id, "ip": vm.address, "mac": vm.mac, "macAddr": vm.mac} for vm in vms],
         "chains": list(_chains(fleet)),
         "rules": list(_rules(fleet)),
     }  # fmt: skip

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability, RoundTrip
 from recorded_cloud import Listings
@@ -132,9 +132,9 @@ class MutatedCloud:
     @cached_property
     def _working(self) -> dict[Question, set[str]]:
         """The connections of the healthy cloud, each with the devices and chains that it meets."""
-        guests = Guests(self._healthy).running
-        sources = [outside(), *(guest.endpoint() for guest in guests)]
-        destinations = [*sources, *(guest.endpoint(public) for guest in guests for public in _PUBLIC)]
+        vms = RunningVms(self._healthy).running
+        sources = [outside(), *(vm.endpoint() for vm in vms)]
+        destinations = [*sources, *(vm.endpoint(public) for vm in vms for public in _PUBLIC)]
         destinations += [endpoint.address(str(vip.address)) for vip in self._healthy.vips.values()]
         working = {}
         for question in map(Question._make, product(sources, destinations, _SERVICES)):

@@ -14,8 +14,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_needs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import GuestProbe
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_guest_probes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import VmProbe
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_vm_probes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.faults import Faults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.network import Network
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.replies import reply_stage
@@ -30,7 +30,7 @@ from simulator import generate, simulate
 
 pytestmark = pytest.mark.newest_only
 
-OPERATOR, TENANT, GUEST = "operator", "tenant", "inside the VM"
+OPERATOR, TENANT, INSIDE_VM = "operator", "tenant", "inside the VM"
 
 
 def locate(in_process, record, vm: str) -> tuple[int, str, str]:
@@ -44,8 +44,8 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
     ("name", "vm", "code", "action", "stage"),
     [
         ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- egress no egress rule"),
-        ("cloud-guest-without-address", "db1", 2, f"probably {GUEST}", "! address 19 frames went to the guest in 23 s, and none came back"),
-        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding the server runs on gw1"),
+        ("cloud-guest-without-address", "db1", 2, f"probably {INSIDE_VM}", "! address 19 frames went to the VM in 23 s, and none came back"),
+        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding the VM runs on gw1"),
         ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent the agent on compute1 handles no packets"),
         ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata compute1: the firewall"),
         ("cloud-metadata-rejected-by-firewall", "web2", 2, "not known yet; no fault", "ok metadata"),
@@ -113,19 +113,19 @@ def first_problem(topology, vm: str, service: str):
     ("state", "probe", "code", "action", "words"),
     [
         ("running", "sent 1 taken 1 answer {mac}", 0, "none", "has its address"),
-        ("running", "sent 6 taken 6 answer none", 2, GUEST, "does not have that address"),
-        ("running", "sent 6 taken 1 answer none", 2, GUEST, "does not read"),
-        ("running", "sent 1 taken 1 answer 02:00:00:00:00:01", 2, GUEST, "back to {mac}"),
+        ("running", "sent 6 taken 6 answer none", 2, INSIDE_VM, "does not have that address"),
+        ("running", "sent 6 taken 1 answer none", 2, INSIDE_VM, "does not read"),
+        ("running", "sent 1 taken 1 answer 02:00:00:00:00:01", 2, INSIDE_VM, "back to {mac}"),
         ("running", "sent 6 taken 6 answer no", 2, "not known yet", "midonet_probe=true"),
         ("paused", "sent 6 taken 1 answer none", 2, TENANT, "is paused"),
         ("link_down", "sent 6 taken 6 answer none", 2, OPERATOR, "domif-setlink"),
     ],
 )
-def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, action, words, in_process):
+def test_silence_is_the_vms_matter_only_if_it_runs(state, probe, code, action, words, in_process):
     world, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
     for host in world.fleet.of("compute"):
-        for guest in host.vms:
-            guest.guest = state
+        for simulated in host.vms:
+            simulated.guest = state
     generate.write(simulate.world(world.fleet), in_process.path / "record")
     record = Record.open(in_process.path / "record")
     vm = resolve_endpoint(topology_of(record), "t0/web1")
@@ -148,12 +148,12 @@ def test_silence_is_the_guests_matter_only_if_it_runs(state, probe, code, action
         (None, None, "10.0.1.1", (Status.SUSPECT, "operator", "MidoNet does not answer")),
     ],
 )
-def test_what_a_guests_replies_show(to_gateway, to_outside, sought, expected):
+def test_what_a_vms_replies_show(to_gateway, to_outside, sought, expected):
     topology = recorded_cloud.topology()
     vm = resolve_endpoint(topology, "web1")
     answers = {"10.0.1.1": to_gateway, "192.0.2.200": to_outside}
-    probes = [GuestProbe("tap", source, "10.0.1.11", "tcp/80", 6, 12, answer) for source, answer in answers.items()]
-    probes += [GuestProbe("tap", "10.0.1.11", sought, "arp", 3, 12, None)] if sought else []
+    probes = [VmProbe("tap", source, "10.0.1.11", "tcp/80", 6, 12, answer) for source, answer in answers.items()]
+    probes += [VmProbe("tap", "10.0.1.11", sought, "arp", 3, 12, None)] if sought else []
     stage = reply_stage(Network(topology, vm, None, simulate_needs(topology, vm, ANY, Decider(topology)), ANY), probes)
     assert (stage.status, stage.owner) == expected[:2]
     assert expected[2] in stage.text
@@ -175,10 +175,10 @@ def test_what_is_limited_or_unconfirmed_is_not_healthy(status):
 def test_an_inactive_port_is_not_probed(active):
     topology = recorded_cloud.topology()
     ports = find_attachments(topology, {}, {**resolve_endpoint(topology, "web1"), "active": active}, "compute1")
-    assert any(plan_guest_probes(topology, ports, ANY)) == active
+    assert any(plan_vm_probes(topology, ports, ANY)) == active
 
 
-def test_a_guest_without_an_egress_rule_still_has_its_replies_checked(in_process):
+def test_a_vm_without_an_egress_rule_still_has_its_replies_checked(in_process):
     record = Record.open(real_records()["cloud-healthy"].unpack(in_process.path / "record"))
     vm = resolve_endpoint(topology_of(record), "db2")
     answers = [("0.0.0.0", "arp", vm["mac"]), ("192.0.2.200", "icmp", "accepted")]

@@ -69,21 +69,21 @@ def text_of(directory: Path) -> str:
 
 
 @pytest.mark.slow
-def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_server_is_kept(cloud, ansible):
+def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_vm_is_kept(cloud, ansible):
     cloud.ansible = ansible
     shutil.copy(cloud.record.path / "hosts/compute01/vm.evidence", cloud.record.path / "hosts/compute02")
     screen, record = cloud.locate("t0/web1")
-    assert f'server "web1" ({cloud.vm["server"]}) of project "t0"' in screen, screen
+    assert f'VM "web1" ({cloud.vm["server"]}) of project "t0"' in screen, screen
     assert [host for host in record.hosts() if record.has_output(host, "vm.libvirt")] == ["compute01", "compute02"]
     assert topology_of(record).is_part
     assert "Callback dispatch" not in screen
 
 
 @pytest.mark.slow
-def test_a_server_on_a_dead_host_is_found_by_its_uuid_only(cloud):
+def test_a_vm_on_a_dead_host_is_found_by_its_uuid_only(cloud):
     shutil.rmtree(cloud.record.path / "hosts/compute01")
     screen, _record = cloud.locate("t0/web1")
-    assert "guests of compute01 could not be listed" in screen and "give the server's UUID" in screen, screen
+    assert "VMs of compute01 could not be listed" in screen and "give the VM's UUID" in screen, screen
     screen, record = cloud.locate(cloud.vm["server"])
     assert cloud.vm["port"] in screen and cloud.vm["project"] in screen and "could not be listed" not in screen, screen
     assert record.hosts() == ["compute01", "zk1"]
@@ -91,11 +91,11 @@ def test_a_server_on_a_dead_host_is_found_by_its_uuid_only(cloud):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("runs_elsewhere", "status"), [(False, "info"), (True, "fail")])
-def test_a_server_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsewhere, status):
+def test_a_vm_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsewhere, status):
     vm = resolve_endpoint(topology_of(cloud.record), "t1/web1")
     if runs_elsewhere:
-        guests = cloud.record.path / "hosts/compute01/vm.evidence"
-        guests.write_text(guests.read_text().replace(cloud.vm["server"], vm["server"]))
+        domains = cloud.record.path / "hosts/compute01/vm.evidence"
+        domains.write_text(domains.read_text().replace(cloud.vm["server"], vm["server"]))
     screen, record = cloud.locate(vm["server"])
     assert ("compute01" in record.hosts()) == runs_elsewhere, screen
     findings = [finding for finding in pipeline.evaluate(record, "vm") if finding.subject.key == vm["port"]]
@@ -108,7 +108,7 @@ def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, ansi
     shutil.rmtree(cloud.record.path / "hosts/compute03")  # a note would name it, if it were asked
     with openstack({vm["project"]: "Zenobia"}, [{"id": vm["server"], "name": "Quokka-1", "tenant_id": vm["project"]}]) as stand_in:
         screen, record = cloud.locate("zenobia/quokka-1", **stand_in.environment)
-        assert 'server "Quokka-1"' in screen and "guests of compute03" not in screen, screen
+        assert 'VM "Quokka-1"' in screen and "VMs of compute03" not in screen, screen
         questions = json.dumps({"questions": [{"from": "zenobia/quokka-1", "to": "dhcp"}]})
         module = ("-m", "midonet.diagnostics.reachability_info", "-a", questions)
         screen = replace(cloud, ansible=ansible).run("ansible", "zk1", *module, **stand_in.environment)

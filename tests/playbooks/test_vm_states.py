@@ -11,10 +11,10 @@ from nova_edits import (
     NO_CARRIER,
     NO_DOMAIN,
     ON_GW1,
-    SERVER,
+    VM_ID,
     STOPPED,
     UNBOUND,
-    guest,
+    in_libvirt,
     in_nova,
     no_tap,
     record_with,
@@ -34,7 +34,7 @@ STATES = {
     "stuck": ([*NOWHERE, in_nova("BUILD", "spawning", unchanged_s=900)], OPERATOR, "starting for 15 min"),
     "rescued": ([in_nova("RESCUE")], NO_FAULT, "RESCUE"),
     "resized": ([in_nova("VERIFY_RESIZE")], NO_FAULT, "VERIFY_RESIZE"),
-    "paused": ([guest('"status":"paused","reason":"user"'), in_nova("PAUSED")], TENANT, "server unpause"),
+    "paused": ([in_libvirt('"status":"paused","reason":"user"'), in_nova("PAUSED")], TENANT, "server unpause"),
     "stopped": ([STOPPED, no_tap(), INACTIVE, in_nova("SHUTOFF")], TENANT, "server start"),
     "stopped and plugged again": ([STOPPED, NO_CARRIER, written(100), in_nova("SHUTOFF")], TENANT, "server start"),
     "killed": ([CRASHED, no_tap(), INACTIVE, in_nova("SHUTOFF")], OPERATOR, "has crashed"),
@@ -56,18 +56,18 @@ def answer(in_process: InProcess, edits: list, playbook: str, **variables: str) 
 @pytest.mark.parametrize("state", STATES)
 def test_the_verdict_names_who_has_to_act(state: str, in_process: InProcess) -> None:
     edits, owner, words = STATES[state]
-    screen = answer(in_process, edits, "locate", midonet_vm=SERVER)
+    screen = answer(in_process, edits, "locate", midonet_vm=VM_ID)
     assert f"Action: {owner}" in screen and words in screen
     assert ("--bind-port" in screen) == (words == "--bind-port")
 
 
-def test_a_server_in_error_has_no_port(in_process: InProcess) -> None:
-    server = "f4711d87-a6e7-4955-82f7-1bed6bf90235"
-    screen = answer(in_process, [in_nova("ERROR", fault="No valid host was found", server=server)], "locate", midonet_vm=server)
+def test_a_vm_in_error_has_no_port(in_process: InProcess) -> None:
+    vm_id = "f4711d87-a6e7-4955-82f7-1bed6bf90235"
+    screen = answer(in_process, [in_nova("ERROR", fault="No valid host was found", vm_id=vm_id)], "locate", midonet_vm=vm_id)
     assert f"Action: {OPERATOR}" in screen and "No valid host" in screen
 
 
 @pytest.mark.parametrize(("edits", "binds"), [(MIGRATING, False), ([ON_GW1], True)])
 def test_a_trace_leaves_a_migrating_port_alone(edits: list, binds: bool, in_process: InProcess) -> None:
-    screen = answer(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=SERVER)
+    screen = answer(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
     assert ("--bind-port" in screen, "no network until it resumes" in screen) == (binds, not binds)

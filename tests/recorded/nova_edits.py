@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import ServerState
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Lookup
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
 from real_records import real_records
@@ -20,7 +20,7 @@ Edit = Callable[[Record], None]
 
 READER = "192.0.2.10"
 PORT = "ea60cddb-3f65-48ee-88a0-77fe7e407cdc"
-SERVER = "93a69c96-95e1-4694-b2df-8776033e6f4e"
+VM_ID = "93a69c96-95e1-4694-b2df-8776033e6f4e"
 TAP = "tapea60cddb-3f"
 GW1 = "23beae8b-1de1-42f1-81ff-51001d85cead"
 _READ_AT_S = 1798685523
@@ -63,7 +63,7 @@ def written(age_s: int, uuid: str = PORT, writer: int = _BY_BINDING) -> Edit:
     return nodes({"kind": "changes", "id": uuid, "set": {"mtime": _READ_AT_S - age_s, "owner": writer}})
 
 
-def guest(fields: str) -> Edit:
+def in_libvirt(fields: str) -> Edit:
     """fields: JSON that overrides those of its domain."""
     return replaced("compute1", "vm.libvirt", '"name":"web1"', f'{fields},"name":"web1"')
 
@@ -72,8 +72,8 @@ def no_tap(*rounds: int) -> Edit:
     return replaced("compute1", "underlay.ip_link", rf"\d+: {TAP}:.*\n( .*\n)*", "", rounds or (1, 2))
 
 
-def in_nova(status: str, task: str = "", fault: str = "", unchanged_s: int = 5, server: str = SERVER) -> Edit:
-    lookup = Lookup(states={server: ServerState(status, task, fault, "compute1", unchanged_s)})
+def in_nova(status: str, task: str = "", fault: str = "", unchanged_s: int = 5, vm_id: str = VM_ID) -> Edit:
+    lookup = Lookup(states={vm_id: NovaState(status, task, fault, "compute1", unchanged_s)})
     return lambda record: record.update_manifest({"lookup": lookup})
 
 
@@ -88,9 +88,9 @@ def silent(host: str) -> Edit:
 INACTIVE = nodes({"kind": "PortActive", "id": PORT, "remove": True})
 UNBOUND = nodes({"kind": "Port", "id": PORT, "set": {"host_id": None, "interface_name": None}})
 ON_GW1 = nodes({"kind": "Port", "id": PORT, "set": {"host_id": GW1}})
-NO_DOMAIN = replaced("compute1", "vm.libvirt", f".*{SERVER}.*\n", "")
+NO_DOMAIN = replaced("compute1", "vm.libvirt", f".*{VM_ID}.*\n", "")
 NO_CARRIER = replaced("compute1", "underlay.ip_link", f"{TAP}: <[^>]*>", f"{TAP}: <NO-CARRIER,BROADCAST,MULTICAST,UP>")
 OUT_OF_DATAPATH = replaced("compute1", "overlay.datapath", f".*{TAP}.*\n", "")
-ARRIVING = guest('"status":"paused","reason":"migration"')
-STOPPED = guest('"status":null,"process":"none","ended":"shutdown"')
-CRASHED = guest('"status":null,"process":"none","ended":"crashed"')
+ARRIVING = in_libvirt('"status":"paused","reason":"migration"')
+STOPPED = in_libvirt('"status":null,"process":"none","ended":"shutdown"')
+CRASHED = in_libvirt('"status":null,"process":"none","ended":"crashed"')

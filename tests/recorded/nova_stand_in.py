@@ -18,9 +18,9 @@ PASSWORD, TOKEN = "stand-in-password", "stand-in-token"
 class OpenStack(ThreadingHTTPServer):
     """projects: names by ID. servers: as Nova lists them. A path in `failing` gets an error that quotes the token."""
 
-    def __init__(self, projects: dict[str, str], servers: list[dict[str, str]]) -> None:
+    def __init__(self, projects: dict[str, str], vms: list[dict[str, str]]) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
-        self.projects, self.servers = projects, servers
+        self.projects, self.vms = projects, vms
         self.ports: list[dict[str, str]] = []
         self.services: list[dict] = []
         self.failing: dict[str, int] = {}
@@ -37,12 +37,12 @@ class OpenStack(ThreadingHTTPServer):
         if path == "/v2.1/os-services":
             return {"services": [service for service in self.services if service["binary"] == query["binary"]]}
         if path == "/v2.1/servers/detail" and "host" in query:
-            return {"servers": [server for server in self.servers if server.get("OS-EXT-SRV-ATTR:host") == query["host"]]}
+            return {"servers": [vm for vm in self.vms if vm.get("OS-EXT-SRV-ATTR:host") == query["host"]]}
         if path == "/v2.1/servers/detail":
-            visible = [server for server in self.servers if "all_tenants" in query and re.search(query.get("name", ""), server["name"])]
-            return {"servers": [server for server in visible if query.get("project_id") in (None, server["tenant_id"])]}
+            visible = [vm for vm in self.vms if "all_tenants" in query and re.search(query.get("name", ""), vm["name"])]
+            return {"servers": [vm for vm in visible if query.get("project_id") in (None, vm["tenant_id"])]}
         if path.startswith("/v2.1/servers/"):
-            return {"server": next(server for server in self.servers if path.endswith(server["id"]))}
+            return {"server": next(vm for vm in self.vms if path.endswith(vm["id"]))}
         if path.startswith("/v2.0/"):
             return {path.removeprefix("/v2.0/"): [], "ports": self.ports}
         return {"version": {"id": path[1:], "status": "CURRENT", "links": [{"rel": "self", "href": self.url + path}]}}
@@ -70,8 +70,8 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 @contextmanager
-def openstack(projects: dict[str, str], servers: list[dict[str, str]]) -> Iterator[OpenStack]:
-    with OpenStack(projects, servers) as server:
+def openstack(projects: dict[str, str], vms: list[dict[str, str]]) -> Iterator[OpenStack]:
+    with OpenStack(projects, vms) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         try:
             yield server

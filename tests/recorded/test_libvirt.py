@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import GuestPort, guest_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import PortOnHost, find_vm_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
@@ -33,7 +33,7 @@ from simulator.printers import flows
 RECORDED = Path(__file__).with_name("libvirt")
 COMMAND = next(command for command in commands.load_commands([COLLECTION / "roles/vm/commands.yml"]) if command.id == "vm.libvirt")
 TAP = "tap3f2a9c1e-7b"
-SERVER = "6c0f5e1a-2b3c-4d5e-8f90-a1b2c3d4e5f6"
+VM_ID = "6c0f5e1a-2b3c-4d5e-8f90-a1b2c3d4e5f6"
 NAME_IN_XML = "web-1 &lt;R&amp;D&gt; 東京"
 STATUS = "run/libvirt/qemu/instance-0000002a.xml"
 DEFINITION = "etc/libvirt/qemu/instance-0000002a.xml"
@@ -97,21 +97,21 @@ def facts_from(output):
     return facts.build_subsystem("libvirt", {(COMMAND.id, 1): clean}, {"groups": ["compute"]})
 
 
-def guest_in(root, files, tap=TAP, **known):
-    return guest_state(facts_from(collect(root, files))[0], GuestPort("c1", tap, **known))
+def state_in(root, files, tap=TAP, **known):
+    return find_vm_state(facts_from(collect(root, files))[0], PortOnHost("c1", tap, **known))
 
 
 @pytest.mark.parametrize("state", STATES)
 def test_every_recorded_state_is_named_and_no_secret_leaves_the_host(state, tmp_path):
     files = files_in(state)
     output = collect(tmp_path, files)
-    guest = guest_state(facts_from(output)[0], GuestPort("c1", TAP))
-    assert guest[:3] == VERDICTS.get(Path(state).name, ("running", "pass", None))
-    owner = [guest.domain[key] for key in ("uuid", "server_name", "project_id", "project_name")]
-    assert owner == [SERVER, "web-1 <R&D> 東京", "b" * 32, "shop-prod"]
+    found = find_vm_state(facts_from(output)[0], PortOnHost("c1", TAP))
+    assert found[:3] == VERDICTS.get(Path(state).name, ("running", "pass", None))
+    owner = [found.domain[key] for key in ("uuid", "server_name", "project_id", "project_name")]
+    assert owner == [VM_ID, "web-1 <R&D> 東京", "b" * 32, "shop-prod"]
     assert all(secret in files[DEFINITION] + recorded("7.0/status.xml") and secret not in output.stdout for secret in SECRETS)
     if state.startswith("9"):
-        assert not re.search(r"--hard|detach", guest.remedy)
+        assert not re.search(r"--hard|detach", found.remedy)
 
 
 @pytest.mark.parametrize(
@@ -124,10 +124,10 @@ def test_every_recorded_state_is_named_and_no_secret_leaves_the_host(state, tmp_
         ("7.0", "saved", "suspended", "openstack server resume"),
     ],
 )
-def test_the_log_says_how_a_guest_ended(release, log, condition, advice, tmp_path):
-    guest = guest_in(tmp_path, {**files_in(f"{release}/destroyed"), LOG: recorded(f"9.0/log-{log}.txt")})
-    assert guest.condition == condition
-    assert advice in guest.remedy
+def test_the_log_says_how_a_vm_ended(release, log, condition, advice, tmp_path):
+    state = state_in(tmp_path, {**files_in(f"{release}/destroyed"), LOG: recorded(f"9.0/log-{log}.txt")})
+    assert state.condition == condition
+    assert advice in state.remedy
 
 
 @pytest.mark.parametrize(
@@ -135,41 +135,41 @@ def test_the_log_says_how_a_guest_ended(release, log, condition, advice, tmp_pat
 )
 def test_the_end_after_a_start(end, condition, tmp_path):
     log = f"2015-07-01 10:00:00.000+0000: starting up\n2015-07-01 11:00:00.000+0000: {end}\n"
-    assert guest_in(tmp_path, {**files_in("9.0-unmanaged/destroyed"), LOG: log}).condition == condition
+    assert state_in(tmp_path, {**files_in("9.0-unmanaged/destroyed"), LOG: log}).condition == condition
 
 
 @pytest.mark.parametrize(("file", "length"), [(STATUS, 0), (STATUS, 5000), (STATUS, None), ("ps", 0)])
-def test_a_cut_or_missing_file_shows_neither_a_running_nor_a_stopped_guest(file, length, tmp_path):
+def test_a_cut_or_missing_file_shows_neither_a_running_nor_a_stopped_vm(file, length, tmp_path):
     files = files_in("7.0/configured")
     text = files.pop(file)
     if length is not None:
         files[file] = text[:length]
-    assert guest_in(tmp_path, files).outcome == "unknown"
+    assert state_in(tmp_path, files).outcome == "unknown"
 
 
-def test_a_reused_pid_is_no_guest(tmp_path):
+def test_a_reused_pid_is_no_vm(tmp_path):
     files = files_in("7.0/configured")
-    assert guest_in(tmp_path, {**files, "ps": files["ps"].replace("6c0f5e1a", "00000000")}).condition == "stale"
+    assert state_in(tmp_path, {**files, "ps": files["ps"].replace("6c0f5e1a", "00000000")}).condition == "stale"
 
 
 def test_the_carrier_decides_where_the_kernel_shows_no_holder(tmp_path):
     files = {**files_in("7.0/tap-made-anew"), "proc/518/fdinfo/30": "pos:\t0\n"}
-    assert guest_in(tmp_path, files, carrier=False).condition == "cut_off"
-    assert guest_in(tmp_path, files, tap_exists=True).condition == "running"
+    assert state_in(tmp_path, files, carrier=False).condition == "cut_off"
+    assert state_in(tmp_path, files, tap_exists=True).condition == "running"
 
 
 def test_a_hot_plugged_interface(tmp_path):
     files = files_in("7.0/hot-plugged")
-    port = {"tap": "tap8d41e6b0-52", "server_id": SERVER, "mac": "fa:16:3e:44:55:66"}
-    assert guest_in(tmp_path, files, **port).condition == "not_attached"
-    assert guest_in(tmp_path, {**files, STATUS: recorded("7.0/status-hot-plugged.xml")}, **port).condition == "running"
+    port = {"tap": "tap8d41e6b0-52", "vm_id": VM_ID, "mac": "fa:16:3e:44:55:66"}
+    assert state_in(tmp_path, files, **port).condition == "not_attached"
+    assert state_in(tmp_path, {**files, STATUS: recorded("7.0/status-hot-plugged.xml")}, **port).condition == "running"
 
 
 def test_the_later_of_novas_blocks_counts(tmp_path):
     files = files_in("7.0/configured")
     later = recorded("7.0/two-namespaces.txt").split("</nova:instance>", 1)[1]
     files[STATUS] = files[STATUS].replace("</metadata>", f"{later}<other:name>not Nova's</other:name></metadata>")
-    assert guest_in(tmp_path, files).domain["server_name"] == "web-renamed"
+    assert state_in(tmp_path, files).domain["server_name"] == "web-renamed"
 
 
 @pytest.mark.parametrize("awk", [awk for awk in ("mawk", "gawk", "busybox awk") if shutil.which(awk.split()[0])])
@@ -183,7 +183,7 @@ def test_a_name_cannot_change_other_fields(awk, name, tmp_path):
     assert (about["state"], found["domains"][0]["state"], found["domains"][0]["project_name"]) == ("known", "running", "shop-prod")
 
 
-def test_no_libvirt_no_guests_and_no_right_are_three_answers(tmp_path):
+def test_no_libvirt_no_vms_and_no_right_are_three_answers(tmp_path):
     assert facts_from(collect(tmp_path, {}))[1]["state"] == "not_applicable"
     empty = collect(tmp_path, {"etc/libvirt/qemu/networks/default.xml": ""})
     assert facts_from(empty)[0]["domains"] == []
@@ -195,7 +195,7 @@ def test_names_and_ids_are_anonymised(tmp_path):
     aliases = Aliases([])
     aliases.scan(text)
     anonymous = aliases.rewrite(text)
-    assert [word for word in ("web-1", "東京", "shop-prod", SERVER, "b" * 32, TAP) if word in anonymous] == []
+    assert [word for word in ("web-1", "東京", "shop-prod", VM_ID, "b" * 32, TAP) if word in anonymous] == []
     assert libvirt.parse(anonymous).data["domains"][0]["state"] == "paused"
 
 
@@ -203,14 +203,14 @@ def test_names_and_ids_are_anonymised(tmp_path):
 
 
 @pytest.fixture(name="fleet")
-def fleet_with_a_stopped_server():
+def fleet_with_a_stopped_vm():
     fleet = generate.fleet(12, "v5", 1, laid=(), ports=12, nameless=True)[0].fleet
     put(fleet.of("compute")[0].vms[0], "stopped", exists=False)
     return fleet
 
 
-def put(vm, guest, exists=True, carrier=False):
-    vm.guest, vm.exists, vm.carrier = guest, exists, carrier
+def put(vm, state, exists=True, carrier=False):
+    vm.guest, vm.exists, vm.carrier = state, exists, carrier
     vm.rx, vm.tx = Counters(), Counters()
 
 
@@ -227,7 +227,7 @@ def statuses_of(record, vm):
     return {found.check: found.status for found in findings if found.subject.key == vm.port}
 
 
-def test_servers_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secret(fleet, tmp_path, monkeypatch):
+def test_vms_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secret(fleet, tmp_path, monkeypatch):
     """Every server is stopped or paused, apart from those of one host, which have halted. All taps drop what they get."""
     states = dict(zip((host.name for host in fleet.of("compute")), ("powered-off", "paused", "halted"), strict=True))
     for name, state in states.items():
@@ -237,7 +237,7 @@ def test_servers_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secr
 
     def domains(host):
         domain, end = collect(tmp_path / host.name, files_in(f"7.0/{states[host.name]}")).stdout.splitlines(keepends=True)
-        return "".join(domain.replace(TAP, vm.tap).replace(SERVER, vm.server) for vm in host.vms) + end
+        return "".join(domain.replace(TAP, vm.tap).replace(VM_ID, vm.uuid) for vm in host.vms) + end
 
     monkeypatch.setattr(write.libvirt, "domains", domains)
     record = record_of(fleet, tmp_path / "record")
@@ -264,16 +264,16 @@ def test_running_nowhere_is_earned(other_host, status, fleet, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("output", "status"), [('{"installed":false}\n', "fail"), ('{"installed":true}\n', "fail"), ("", "unknown")])
-def test_a_missing_tap_without_a_known_guest(output, status, fleet, tmp_path, monkeypatch):
+def test_a_missing_tap_without_a_known_vm(output, status, fleet, tmp_path, monkeypatch):
     monkeypatch.setattr(write.libvirt, "domains", lambda _host: output)
     assert statuses_of(record_of(fleet, tmp_path), fleet.of("compute")[0].vms[0])["vm.tap.name"] == status
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("is_for_stopped_server", [True, False])
-def test_the_tunnel_key_tells_a_stopped_server_from_the_wrong_host(is_for_stopped_server, fleet, tmp_path, monkeypatch):
+@pytest.mark.parametrize("is_for_stopped_vm", [True, False])
+def test_the_tunnel_key_tells_a_stopped_vm_from_the_wrong_host(is_for_stopped_vm, fleet, tmp_path, monkeypatch):
     receiver, sender, other = fleet.of("compute")[:3]
-    if is_for_stopped_server:
+    if is_for_stopped_vm:
         port = topology_of(record_of(deepcopy(fleet), tmp_path / "before")).ports[receiver.vms[0].port]
         monkeypatch.setattr(flows, "FOREIGN_KEY", port.tunnel_key)
     for host in fleet.agents:
@@ -281,7 +281,7 @@ def test_the_tunnel_key_tells_a_stopped_server_from_the_wrong_host(is_for_stoppe
     fleet.misled_tunnels[sender.name, other.name] = receiver.name
     diagnosis = pipeline.diagnose(record_of(fleet, tmp_path / "record"))
     causes = [cause["findings"][0]["check"] for cause in diagnosis["causes"]]
-    assert causes == ([] if is_for_stopped_server else ["overlay.tunnel.destination"])
+    assert causes == ([] if is_for_stopped_vm else ["overlay.tunnel.destination"])
     assert not any("overlay.tunnel.destination" in gap["checks"] for gap in diagnosis["unknown"])
 
 
@@ -293,17 +293,17 @@ def test_different_states_on_one_host_are_different_causes(fleet, tmp_path):
 
 
 @pytest.mark.slow
-def test_stopping_a_server_breaks_nothing_in_a_comparison(fleet, tmp_path):
+def test_stopping_a_vm_breaks_nothing_in_a_comparison(fleet, tmp_path):
     before = record_of(fleet, tmp_path / "before")
     put(fleet.of("compute")[1].vms[0], "stopped", exists=False)
     comparison = pipeline.compare(before, record_of(fleet, tmp_path / "after"), "warn")
     assert not comparison["verdict"]["exceeded"]
 
 
-@pytest.mark.parametrize(("guest", "kind", "words"), [("stopped", "guest_idle", "no fault"), ("crashed", "guest_broken", "has crashed")])
-def test_a_trace_names_the_guest_at_either_end(guest, kind, words, fleet, tmp_path):
+@pytest.mark.parametrize(("state", "kind", "words"), [("stopped", "guest_idle", "no fault"), ("crashed", "guest_broken", "has crashed")])
+def test_a_trace_names_the_vm_at_either_end(state, kind, words, fleet, tmp_path):
     hosts = fleet.of("compute")[1:3]
-    put(hosts[0].vms[0], guest, exists=False)
+    put(hosts[0].vms[0], state, exists=False)
     record = record_of(fleet, tmp_path)
     topology = LoadedFacts(record).indexed().topology
     ends = [(resolve_endpoint(topology, host.vms[0].port), host.name) for host in hosts]
@@ -312,4 +312,4 @@ def test_a_trace_names_the_guest_at_either_end(guest, kind, words, fleet, tmp_pa
         result = render_result(diagnose.diagnose_trace(topology, collected, *pair))
         assert (result["kind"], result["hosts"]) == (kind, [hosts[0].name])
         assert words in result["answer"]
-        assert ("was not checked" in result["answer"]) == (guest == "stopped")
+        assert ("was not checked" in result["answer"]) == (state == "stopped")

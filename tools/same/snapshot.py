@@ -155,7 +155,7 @@ def snapshot_trace_tests() -> dict[str, Any]:
 def offline_result(record: Path, options: Mapping[str, str]) -> Any:
     """Run the last stage of locate or trace. Return its outcome and the data of its screen, or the reason for a refusal."""
     is_locate = "midonet_vm" in options
-    stage, screen_name = (vms.show_status, "server_screen") if is_locate else (vms.show_trace, "path_screen")
+    stage, screen_name = (vms.show_status, "vm_screen") if is_locate else (vms.show_trace, "path_screen")
     try:
         with as_user_error(), mock.patch.object(vms, screen_name, wraps=getattr(vms, screen_name)) as screen:
             run = state_of(Record.open(record), "locate" if is_locate else "trace", **options)

@@ -200,7 +200,7 @@ TAP = "tap0123abcd-01"
 SECOND_NIC = f"ip link add {TAP} type veth peer name eth9 netns vm0; ip link set {TAP} up; ip -n vm0 link set eth9 up"
 
 
-@pytest.mark.skipif(FLEET.get("tunnels") == "openvswitch", reason="its rules know the machines that the fleet was built with")
+@pytest.mark.skipif(FLEET.get("tunnels") == "openvswitch", reason="its rules know the VMs that the fleet was built with")
 def test_the_stand_ins_show_what_is_plugged_bound_moved_and_deleted():
     one, other, *_ = hosts("compute")
     (api,) = hosts("api")

@@ -121,17 +121,17 @@ class Tap:
                 frame, (_name, _protocol, direction, _hardware, _source) = self.socket.recvfrom(SNAP_BYTES)
             except EnvironmentError:
                 return
-            self.note(frame.ljust(SNAP_BYTES, b"\0"), is_from_guest=direction != socket.PACKET_OUTGOING)
+            self.note(frame.ljust(SNAP_BYTES, b"\0"), is_from_vm=direction != socket.PACKET_OUTGOING)
 
-    def note(self, frame, is_from_guest):
+    def note(self, frame, is_from_vm):
         if is_arp(frame, ARP_REQUEST):
-            if is_from_guest and frame[28:32] != NO_ADDRESS:
+            if is_from_vm and frame[28:32] != NO_ADDRESS:
                 self.sent[request_in(frame)] += 1
             return
         request, answer = answer_in(frame)
-        if request in self.frames and not is_from_guest:
+        if request in self.frames and not is_from_vm:
             return
-        if is_from_guest and is_arp(frame, ARP_REPLY):  # systems differ in the target address with which they answer a probe
+        if is_from_vm and is_arp(frame, ARP_REPLY):  # systems differ in the target address with which they answer a probe
             request = request._replace(source=NO_ADDRESS)
         self.answers.setdefault(request, answer)
 

@@ -15,11 +15,11 @@ def lists(fleet: Fleet) -> str:
     """Networks, routers, ports, security groups, agents, each below its name."""
     networks = [(fleet.bridge_id, "tenant-net"), *fleet.networks_elsewhere]
     subnet = f"{fleet.bridge_id[:9]}5b5b{fleet.bridge_id[13:]}"
-    machines = [(host, vm) for host in fleet.agents for vm in host.vms]
+    vms = [(host, vm) for host in fleet.agents for vm in host.vms]
     parts: dict[str, Rows] = {
         "networks": [{"id": one, "name": name} for one, name in networks],
         "routers": [{"id": fleet.tenant_router_id, "name": "tenant-router", "status": "ACTIVE", "admin_state_up": True, "tenant_id": fleet.tenant_id}],
-        "ports": [{"id": vm.port, "tenant_id": fleet.tenant_id, "mac_address": vm.mac, "fixed_ips": [{"subnet_id": subnet, "ip_address": vm.address}], "status": "ACTIVE"} for _host, vm in machines],
+        "ports": [{"id": vm.port, "tenant_id": fleet.tenant_id, "mac_address": vm.mac, "fixed_ips": [{"subnet_id": subnet, "ip_address": vm.address}], "status": "ACTIVE"} for _host, vm in vms],
         "security_groups": [{"id": fleet.group_id, "name": "default", "tenant_id": fleet.tenant_id}],
         "agents": [{"id": host.agent.host_id, "agent_type": "Midonet Agent", "host": host.name, "alive": True, "admin_state_up": True} for host in fleet.agents if host.agent],
     }  # fmt: skip

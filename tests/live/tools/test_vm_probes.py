@@ -13,31 +13,31 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     PROBE_ID,
     build_arp_probe,
     build_probe_frame,
-    parse_guest_probes,
+    parse_vm_probes,
 )
 
 PROGRAM = Path(__file__).resolve().parents[3] / "roles/vm/files/probe_vm.py"
 MAC = "fa:16:3e:11:22:33"
-GUEST, GATEWAY, OUTSIDE, NOBODY = "10.0.1.11", "10.0.1.1", "192.0.2.200", "10.0.1.254"
+VM_ADDRESS, GATEWAY, OUTSIDE, NOBODY = "10.0.1.11", "10.0.1.1", "192.0.2.200", "10.0.1.254"
 SCRIPT = f"""
 mount -t tmpfs none /run
-ip netns add guest
+ip netns add vm
 ip link add switch up type bridge
 ip address add {GATEWAY}/24 dev switch
-ip link add tap0 up master switch type veth peer name eth0 address {MAC} netns guest
-ip -n guest address add {GUEST}/24 dev eth0
-ip -n guest link set eth0 up
-ip -n guest route add default via $3
-ip netns exec guest "$0" -c 'import os, signal, socket; server = socket.create_server(("", 80)); os.fork() or signal.pause()'
+ip link add tap0 up master switch type veth peer name eth0 address {MAC} netns vm
+ip -n vm address add {VM_ADDRESS}/24 dev eth0
+ip -n vm link set eth0 up
+ip -n vm route add default via $3
+ip netns exec vm "$0" -c 'import os, signal, socket; server = socket.create_server(("", 80)); os.fork() or signal.pause()'
 until bridge link show dev tap0 | grep -q forwarding; do sleep 0.1; done
 "$0" "$1" "$2"
 """
 
 
 def ask(tap: str, default_route: str) -> subprocess.CompletedProcess[str]:
-    frames = [build_arp_probe(GUEST), build_arp_probe("10.0.1.12")]
+    frames = [build_arp_probe(VM_ADDRESS), build_arp_probe("10.0.1.12")]
     for source in (GATEWAY, OUTSIDE):
-        frames += [build_probe_frame(MAC.replace(":", ""), source, GUEST, ports) for ports in (None, (PROBE_ID, 80), (PROBE_ID, 22))]
+        frames += [build_probe_frame(MAC.replace(":", ""), source, VM_ADDRESS, ports) for ports in (None, (PROBE_ID, 80), (PROBE_ID, 22))]
     words = " ".join(f"{tap} {frame}" for frame in frames)
     isolated = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
     command = [*isolated, "sh", "-ec", SCRIPT, sys.executable, PROGRAM, words, default_route]
@@ -45,15 +45,15 @@ def ask(tap: str, default_route: str) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.parametrize("default_route", [GATEWAY, NOBODY])
-def test_what_a_guest_answers(default_route):
+def test_what_a_vm_answers(default_route):
     ended = ask("tap0", default_route)
-    expected = {("0.0.0.0", GUEST, "arp"): MAC, ("0.0.0.0", "10.0.1.12", "arp"): None}
+    expected = {("0.0.0.0", VM_ADDRESS, "arp"): MAC, ("0.0.0.0", "10.0.1.12", "arp"): None}
     for service, answer in {"icmp": "accepted", "tcp/80": "accepted", "tcp/22": "refused"}.items():
-        expected[GATEWAY, GUEST, service] = answer
-        expected[OUTSIDE, GUEST, service] = answer if default_route == GATEWAY else None
+        expected[GATEWAY, VM_ADDRESS, service] = answer
+        expected[OUTSIDE, VM_ADDRESS, service] = answer if default_route == GATEWAY else None
     if default_route == NOBODY:
-        expected[GUEST, NOBODY, "arp"] = None
-    answers = {(probe.source, probe.destination, probe.service): probe.answer for probe in parse_guest_probes(ended.stdout)}
+        expected[VM_ADDRESS, NOBODY, "arp"] = None
+    answers = {(probe.source, probe.destination, probe.service): probe.answer for probe in parse_vm_probes(ended.stdout)}
     assert answers == expected, ended.stderr
 
 

@@ -60,7 +60,7 @@ def test_a_run_parses_each_host_once_after_round_2(tmp_path: Path) -> None:
     expected = uncached_facts(record)
     with (
         mock.patch.object(facts, "build_subsystem", wraps=facts.build_subsystem) as build,
-        mock.patch.object(vm_names, "servers_on") as read_names,
+        mock.patch.object(vm_names, "vms_on") as read_names,
     ):
         pipeline.render(record, pipeline.diagnose(record))
         assert [facts_of(record, host, skip={"links"}) for host in record.hosts()] == expected
@@ -71,11 +71,11 @@ def test_a_run_parses_each_host_once_after_round_2(tmp_path: Path) -> None:
 
 def test_replaced_output_outdates_facts_topology_and_names(tmp_path: Path) -> None:
     _source, record = after_round_1("demo-broken", tmp_path)
-    assert topology_of(record).ports and topology_of(record).directory.servers
+    assert topology_of(record).ports and topology_of(record).directory.vms
     for host in record.hosts():
         Record.for_writing(record.path).forget_host_output(host)
     assert LoadedFacts(record).of_hosts == uncached_facts(record)
-    assert not topology_of(record).ports and not topology_of(record).directory.servers
+    assert not topology_of(record).ports and not topology_of(record).directory.vms
 
 
 def test_the_reason_for_a_missing_topology_stays_current(tmp_path: Path) -> None:

@@ -78,10 +78,10 @@ CASES = {
     "Nova's updates do not hide a long copy": ([ON_GW1], *[[ON_GW1, written(400), in_nova("MIGRATING", "migrating")]] * 2, "vm.transit"),
     "a failed migration": ([UNBOUND], [UNBOUND, in_nova("ACTIVE")], "topology.port.bound"),
     "a VM snapshot suppresses nothing": ([UNBOUND], [UNBOUND, in_nova("ACTIVE", "image_uploading")], "topology.port.bound"),
-    "a tap waits for its guest": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(100)], "healthy"),
-    "its guest never came": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
-    "a new guest has crashed": ([edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
-    "the target waits for the guest": (AWAITED, "healthy"),
+    "a tap waits for its VM": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(100)], "healthy"),
+    "its VM never came": ([NO_DOMAIN, NO_CARRIER, edits.OUT_OF_DATAPATH, written(400)], "overlay.datapath.bound_ports"),
+    "a new VM has crashed": ([edits.CRASHED, NO_CARRIER, written(100)], "vm.guest.state"),
+    "the target waits for the VM": (AWAITED, "healthy"),
     "Nova has given that up": (AWAITED, *[[*AWAITED, in_nova("ACTIVE")]] * 2, "overlay.datapath.bound_ports topology.port.bound"),
     "libvirt migrates it": ([edits.ARRIVING, written(290)], "healthy"),
     "that migration is stuck": ([edits.ARRIVING, written(310)], "vm.transit"),
@@ -89,7 +89,7 @@ CASES = {
     "older: round 2 has it outside the datapath": ([no_tap(1), NO_DOMAIN, NO_MASTER, written(1)], "vm.tap.name"),
     "older: stopped after the answer": ([INACTIVE, no_tap(2)], "healthy"),
     "older: Neutron's write suppresses nothing": ([INACTIVE, written(1, writer=BY_NEUTRON)], "agent.bindings.port_active"),
-    "older: unbound under a running guest": ([UNBOUND, INACTIVE, NO_MASTER, written(1)], "topology.port.bound"),
+    "older: unbound under a running VM": ([UNBOUND, INACTIVE, NO_MASTER, written(1)], "topology.port.bound"),
 }
 
 
@@ -117,7 +117,7 @@ def test_what_counts(name, tmp_path):
 def test_confirmation_covers_only_hosts_with_unconfirmed_findings(first, hosts, tmp_path):
     plan = next_round_of(record_with(tmp_path, first))
     assert (plan and plan.hosts) == hosts
-    assert not hosts or set(plan.servers) == {edits.SERVER}
+    assert not hosts or set(plan.servers) == {edits.VM_ID}
 
 
 def test_the_symptoms_of_a_certain_failure_need_no_confirmation(tmp_path):

@@ -21,13 +21,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.options import HostOptions
 from nova_stand_in import TOKEN, openstack
 
-SERVERS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]
+VMS = [("s1", "a", "Shop-1"), ("s2", "b", "shop-1"), ("s3", "a", "shop-10"), ("s4", "a", "büro (c++/x")]
 
 
 @pytest.fixture
 def cloud(monkeypatch):
-    servers = [{"id": uuid, "tenant_id": project, "name": name} for uuid, project, name in SERVERS]
-    with openstack({"a": "Acme", "b": "other"}, servers) as stand_in:
+    vms = [{"id": uuid, "tenant_id": project, "name": name} for uuid, project, name in VMS]
+    with openstack({"a": "Acme", "b": "other"}, vms) as stand_in:
         monkeypatch.setattr(os, "environ", dict(stand_in.environment))
         yield stand_in
 
@@ -36,25 +36,25 @@ def cloud(monkeypatch):
     ("names", "found"),
     [(["shop-1"], "s1 s2"), (["acme/shop-1"], "s1"), (["b/shop-1"], "s2"), (["acme/büro (c++/x"], "s4"), (None, "s1 s2 s3 s4")],
 )
-def test_servers_are_found_in_all_projects(cloud, names, found):
-    assert [server["id"] for server in nova.find_servers("", names, 600)] == found.split()
+def test_vms_are_found_in_all_projects(cloud, names, found):
+    assert [vm["id"] for vm in nova.find_vms("", names, 600)] == found.split()
 
 
 @pytest.mark.parametrize(("path", "status"), [("/v3/auth/tokens", 401), ("/v3/projects", 403), ("/v2.1/servers/detail", 500)])
 def test_an_error_quotes_no_token(cloud, path, status):
     cloud.failing[path] = status
     with pytest.raises(ApiError) as raised:
-        nova.find_servers("", ["shop-1"], 600)
+        nova.find_vms("", ["shop-1"], 600)
     assert TOKEN not in str(raised.value)
 
 
-def test_the_states_of_real_servers_are_kept_without_secrets(cloud, tmp_path):
+def test_the_states_of_real_vms_are_kept_without_secrets(cloud, tmp_path):
     recorded = json.loads(Path(recorded_cloud.__file__).with_name("nova").joinpath("nova-api.json").read_text())
-    cloud.servers = recorded["servers/detail?all_tenants=1"]["servers"][:3]
-    cloud.servers[1]["fault"] = {"message": "cannot reach mysql://nova:invented-secret@db/nova", "details": "a traceback"}
+    cloud.vms = recorded["servers/detail?all_tenants=1"]["servers"][:3]
+    cloud.vms[1]["fault"] = {"message": "cannot reach mysql://nova:invented-secret@db/nova", "details": "a traceback"}
     cloud.failing["/v2.1/servers/deleted"] = 404
     record = Record.create(tmp_path / "record", {})
-    nova_lookup.fetch_vm_states(record, ["deleted", *(server["id"] for server in cloud.servers)], "", pytest.fail)
+    nova_lookup.fetch_vm_states(record, ["deleted", *(vm["id"] for vm in cloud.vms)], "", pytest.fail)
     states = record.run.lookup.states.values()
     assert [(state.status, state.host) for state in states] == [("ACTIVE", "gw1"), ("ERROR", ""), ("SHELVED_OFFLOADED", "")]
     kept = (record.path / "manifest.json").read_text()
@@ -71,7 +71,7 @@ def test_a_login_that_never_ends_is_given_up(monkeypatch):
     released = threading.Event()
     monkeypatch.setattr(login, "log_in_to_keystone", lambda *_arguments: released.wait())
     with pytest.raises(ApiError, match="no answer within"):
-        nova.find_servers("", ["shop-1"], 0.01)
+        nova.find_vms("", ["shop-1"], 0.01)
     released.set()
 
 
@@ -108,7 +108,7 @@ def test_the_controller_lists_neutron_or_says_why_not(cloud, port, failing, word
 def test_only_an_operator_plans_maintenance_in_nova(cloud, tmp_path, reason, groups, status, disabled, idle):
     recorded = json.loads(Path(recorded_cloud.__file__).with_name("nova").joinpath("nova-api.json").read_text())
     cloud.services = [{**service, "disabled_reason": reason, "state": "up"} for service in recorded["os-services"]["services"]]
-    cloud.servers = [{"status": status, "OS-EXT-SRV-ATTR:host": "compute1"}]
+    cloud.vms = [{"status": status, "OS-EXT-SRV-ATTR:host": "compute1"}]
     host = "compute1.example.org"
     record = Record.create(tmp_path / "record", {"hosts": {host: {"groups": groups}, "gw1": {"groups": ["compute"]}}})
     nova_lookup.fetch_maintenance_state(record, "", pytest.fail)

@@ -95,7 +95,7 @@ def uses_snat(words: list[str]) -> bool:
     return words[10] != words[19]  # the source port, before and after
 
 
-def test_a_floating_ip_reaches_a_server_by_one_gateway_and_snat_by_both() -> None:
+def test_a_floating_ip_reaches_a_vm_by_one_gateway_and_snat_by_both() -> None:
     gateways = defaultdict(set)
     for words in requests("ha-healthy"):
         gateways[words[1], uses_snat(words)].add(words[16])

@@ -41,14 +41,14 @@ def cloud() -> Cloud:
 
 def seen(cloud: Cloud, port: Row, host: Host) -> Seen:
     reply = Hosts(cloud).respond(Call(host.name, 3, ["underlay.ip_link", "vm.libvirt"]))
-    links, guests = (output["stdout"] for output in reply["outputs"])
+    links, vms = (output["stdout"] for output in reply["outputs"])
     tap = f"tap{port['id'][:11]}"
     binding = nsdb.text("Port", {"host_id": host.agent.host_id}).encode()
     return Seen(
         tap=tap in links,
         bound=binding in cloud.tree.nodes[f"{MODELS}/Port/{port['id']}"].data,
         active=f"{nsdb.ROOT}/state/{host.agent.host_id}/Port/{port['id']}/active" in cloud.tree.nodes,
-        runs=any(json.loads(line)["status"] == "running" for line in guests.splitlines() if tap in line),
+        runs=any(json.loads(line)["status"] == "running" for line in vms.splitlines() if tap in line),
     )
 
 
@@ -91,7 +91,7 @@ def test_a_migration_binds_on_the_target_first_and_leaves_the_port_down(cloud: C
     assert (port["binding:host_id"], port["status"]) == (target.name, "DOWN")
 
 
-def test_a_failed_migration_leaves_the_server_running_and_unbound(cloud: Cloud) -> None:
+def test_a_failed_migration_leaves_the_vm_running_and_unbound(cloud: Cloud) -> None:
     port = cloud.take()
     advance(changes.migrate(cloud, port, fails=True))
     assert {seen(cloud, port, host) for host in cloud.computes} == {Seen(tap=True, runs=True), Seen()}

@@ -38,10 +38,10 @@ LISTS = "topology.rest"
 DETAILS = "topology.rest_details"
 RULES = "topology.rules"
 # Only in older records, where locate and trace ran them in place of RULES.
-_MACHINES = "topology.machines"
+_VMS = "topology.machines"
 _WAY = "topology.way"
-RETIRED = (_MACHINES, _WAY)
-COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", _MACHINES, RULES, _WAY, DETAILS)
+RETIRED = (_VMS, _WAY)
+COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", _VMS, RULES, _WAY, DETAILS)
 
 OK = 200
 UNAUTHORIZED = 401

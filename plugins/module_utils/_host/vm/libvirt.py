@@ -24,7 +24,7 @@ State = Literal["running", "paused", "frozen", "stopped", "crashed", "failed", "
 
 
 class Interface(TypedDict):
-    mac: Annotated[str | None, "The guest's MAC address."]
+    mac: Annotated[str | None, "The VM's MAC address."]
     tap: Annotated[str | None, "Name of its interface on the host."]
     managed: Annotated[bool, "Whether it is a plain tap (type ethernet) that libvirt creates and deletes."]
     link_up: Annotated[bool, "False if its link was set down in libvirt."]
@@ -33,10 +33,10 @@ class Interface(TypedDict):
 
 class Domain(TypedDict):
     name: Annotated[str, "libvirt's name, for virsh."]
-    uuid: Annotated[str | None, "Its UUID, which is Nova's server ID."]
-    server_name: Annotated[str | None, "The server's name in Nova: a tenant's free text, which may be out of date."]
+    uuid: Annotated[str | None, "Its UUID, which is the VM's ID in Nova."]
+    server_name: Annotated[str | None, "The VM's name in Nova: a tenant's free text, which may be out of date."]
     project_id: Annotated[str | None, "ID of its project."]
-    project_name: Annotated[str | None, "The project's name when the server was created."]
+    project_name: Annotated[str | None, "The project's name when the VM was created."]
     defined: Annotated[bool, "Whether it has a definition, and so outlasts its process."]
     state: Annotated[State, "running, paused, frozen (QEMU is stopped by a signal), stopped, crashed, failed (to start) or unknown."]
     reason: Annotated[

@@ -29,13 +29,13 @@ from ....module_utils._host.collector.script import TooLong
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
 from ..fleet.agent.packet_processing import WATCH_LIMIT_S
-from ..inventory.nova_vms import Server
+from ..inventory.nova_vms import NovaVm
 from ..record.commands import select
 from ..record.playbooks import Playbook, playbook_named
 from ..record.record import COLLECTED, CONFIRMATION_DIR, HostFile, Record, RecordError
 from ..run import loaders, jobs, pipeline, topology_readers
 from ..run.errors import UserError, one_line
-from ..run.vm_names import LIBVIRT_COMMAND, servers_on
+from ..run.vm_names import LIBVIRT_COMMAND, vms_on
 from ..texts import t
 from ..texts.plain import plain
 from . import display
@@ -247,10 +247,10 @@ def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
     """Return the host's VMs that may match the names. Nothing is saved, because most hosts are not involved."""
     commands = host.commands(LIBVIRT_COMMAND)
     collected = host.collect(commands)
-    vms, is_complete = servers_on(host.name, {(output.item, output.round): output for output in collected.outputs})
+    vms, is_complete = vms_on(host.name, {(output.item, output.round): output for output in collected.outputs})
     sought = " ".join(job.names)
 
-    def may_fit(vm: Server) -> bool:
+    def may_fit(vm: NovaVm) -> bool:
         return any(word.lower() in sought for word in (vm["id"], vm["name"], vm["project"]) if word)
 
     return jobs.Result(vms=list(filter(may_fit, vms)), has_all_vms=is_complete and bool(commands) and collected.state in COLLECTED)

@@ -29,7 +29,7 @@ from ..topology.model import Directory, Topology
 from ..topology.traceroute import Decider, Question, Reachability
 from ..topology.symbolic import NotComputed
 from ..trace.endpoints.pairs import choose_pair
-from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_server
+from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_vm
 from ..trace.expected import Traffic, build_question
 from ..trace.partial_read import Inquiry, needs_whole
 from .base import BaseAction, InfoAction
@@ -119,10 +119,10 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
     questions = arguments["questions"] or ()
     inquiries = tuple(Inquiry((given["from"], given["to"]), public.service(given["service"])) for given in questions)
     is_about_all = not questions or any(given["from"] == _ALL for given in questions)
-    directory = _server_names(action, task_vars, None if is_about_all else inquiries)
+    directory = _vm_names(action, task_vars, None if is_about_all else inquiries)
 
     def read(only_for: Sequence[Inquiry]) -> QueryFacts | str:
-        query = InfoQuery(("topology",), leaves_out=_UNNEEDED, inquiries=tuple(inquiry.with_servers(directory) for inquiry in only_for))
+        query = InfoQuery(("topology",), leaves_out=_UNNEEDED, inquiries=tuple(inquiry.with_vm_ids(directory) for inquiry in only_for))
         facts = host_facts_of(action, task_vars, query, arguments)
         if not isinstance(facts, str) and facts["topology"]:
             facts["topology"].directory = directory
@@ -134,7 +134,7 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
     return read(())
 
 
-def _server_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: Sequence[Inquiry] | None) -> Directory:
+def _vm_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: Sequence[Inquiry] | None) -> Directory:
     """Look up the names of the servers in these inquiries, or of all servers if that is None. Raises UserError."""
     replay, record = (public.read_one(name, task_vars, action.template) for name in ("midonet_replay", "midonet_record"))
     asked = None if inquiries is None else [name for inquiry in inquiries for name in inquiry.names]
@@ -179,7 +179,7 @@ def _questions(topology: Topology, given: Mapping[str, str]) -> list[Question]:
 
 def _find(topology: Topology, name: str) -> list[ResolvedEndpoint]:
     try:
-        return resolve_server(topology, name)
+        return resolve_vm(topology, name)
     except EndpointNotFound as error:
         raise UserError(str(error)) from None
 

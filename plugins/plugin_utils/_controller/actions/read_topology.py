@@ -116,7 +116,7 @@ class TopologyReader:
         names = options.question(self._playbook)
         if not names or options.since:
             return []
-        return [Inquiry(names, options.service).with_servers(directory_of_lookup(self._record.run.lookup))]
+        return [Inquiry(names, options.service).with_vm_ids(directory_of_lookup(self._record.run.lookup))]
 
     def _read_files(self, host: TaskHost, source: Literal["root"] | Accepts, progress: topology_readers.Progress) -> None:
         """Make one of the attempts at ZooKeeper's files. Skipping either of the two commands turns them off."""

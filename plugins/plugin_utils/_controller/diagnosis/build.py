@@ -158,9 +158,9 @@ def _in_flux(index: _FindingIndex) -> list[FindingEntry]:
 def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
     """Return at most one note: on the VMs in transition (migrating ones first), or else on the findings that did not last."""
     transitional = sorted((info for info in infos if TRANSITIONAL_STATE in info.values), key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating")
-    servers = list({info.values.get("server_id") or info.subject.key: info.message for info in transitional}.values())
-    if servers:
-        message = t("confirmation.transitional", servers="; ".join(servers[:_NOTES_PER_CHECK]), more=len(servers[_NOTES_PER_CHECK:]))
+    vms = list({info.values.get("server_id") or info.subject.key: info.message for info in transitional}.values())
+    if vms:
+        message = t("confirmation.transitional", vms="; ".join(vms[:_NOTES_PER_CHECK]), more=len(vms[_NOTES_PER_CHECK:]))
         return [{"check": transitional[0].check, "message": message, "remedy": ""}]
     gone = [info for info in infos if CONFIRMATION in info.values]
     return [{"check": gone[0].check, "message": t("confirmation.changed", n=len(gone)), "remedy": ""}] if gone else []

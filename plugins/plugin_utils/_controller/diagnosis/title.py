@@ -15,8 +15,8 @@ from ..texts.plain import with_short_ids
 MAX_TITLE_LENGTH = 120  # characters
 
 _PORT = re.compile(rf"(?<![\w/=@])(?:the VM of port )?({UUID.pattern})")
-# A port as findings describe it before Nova has named its server.
-_NAMELESS = re.compile(rf'(?P<addresses>\b[\da-f.:]+(?:, [\da-f.:]+)*) \(server (?P<server>{UUID.pattern}) of project (?:"[^"]*"|\w+)\)')
+# A port as findings describe it before Nova has named its VM. Findings in older records say "server".
+_NAMELESS = re.compile(rf'(?P<addresses>\b[\da-f.:]+(?:, [\da-f.:]+)*) \((?:VM|server) (?P<vm_id>{UUID.pattern}) of project (?:"[^"]*"|\w+)\)')
 _QUOTING_VALUES = (LAST_ERROR, "message", "changed")
 
 
@@ -41,8 +41,8 @@ def _in_names(vms: Mapping[str, Vm], text: str) -> str:
         vm = vms.get(port[1])
         return vm.name if vm and vm.name not in (vm.port, vm.interface) else port[0]
 
-    def server_name(port: re.Match[str]) -> str:
-        named = (vm for vm in vms.values() if vm.server == port["server"] and vm.server_name)
+    def late_name(port: re.Match[str]) -> str:
+        named = (vm for vm in vms.values() if vm.server == port["vm_id"] and vm.server_name)
         return next((f"{vm.name} ({port['addresses']})" for vm in named), port[0])
 
-    return with_short_ids(_PORT.sub(vm_name, _NAMELESS.sub(server_name, text)))
+    return with_short_ids(_PORT.sub(vm_name, _NAMELESS.sub(late_name, text)))

@@ -220,10 +220,10 @@ class CauseEntry(TypedDict):
 
 
 class AffectedVm(TypedDict):
-    name: Annotated[str, "What screens call it: by its server's name, or else by its port's name, address or interface."]
+    name: Annotated[str, "What screens call it: by its VM's name, or else by its port's name, address or interface."]
     port: Annotated[str, "UUID of its port."]
-    server: Annotated[str | None, "UUID of its server."]
-    server_name: Annotated[str | None, "The server's name, as its host knows it."]
+    server: Annotated[str | None, "UUID of its VM."]
+    server_name: Annotated[str | None, "The VM's name, as its host knows it."]
     project: Annotated[str | None, "ID of its project."]
     host: Annotated[str, "Inventory name of its host; empty if that is not in the inventory."]
     network: Annotated[str, "The name of its network."]

@@ -33,7 +33,7 @@ from ..three_valued import certain
 from .entry import Facts
 
 # Interface types that lead to local VMs and containers.
-_GUEST_KINDS = ("veth", "tun", "dummy", "macvtap")
+_VIRTUAL_PORT_KINDS = ("veth", "tun", "dummy", "macvtap")
 
 
 Record = TypeVar("Record")
@@ -307,9 +307,9 @@ def is_shared(host: Host, address: str, link_name: str) -> bool:
         return host.is_complete("links")
     if link["kind"] == "dummy" or "NOARP" in (link["flags"] or ()):
         return True
-    return link["kind"] == "bridge" and _has_only_guests(link_name, links.values())
+    return link["kind"] == "bridge" and _has_only_virtual_ports(link_name, links.values())
 
 
-def _has_only_guests(bridge: str, links: Iterable[Link]) -> bool:
+def _has_only_virtual_ports(bridge: str, links: Iterable[Link]) -> bool:
     """Whether all ports of a bridge lead to local VMs and containers."""
-    return all(link["kind"] in _GUEST_KINDS for link in links if link["master"] == bridge)
+    return all(link["kind"] in _VIRTUAL_PORT_KINDS for link in links if link["master"] == bridge)

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from .login import query_openstack
-from .nova_vms import Server, ServerState
+from .nova_vms import NovaVm, NovaState
 
 
 class ComputeHosts(NamedTuple):
@@ -53,7 +53,7 @@ def _is_idle(connection: Any, host: str) -> bool:
     """Whether all of the host's servers are stopped. An empty list gives False, because Nova omits the cells that it cannot reach."""
     page = _get(connection, "/servers/detail", all_tenants="1", host=host)
     is_whole = bool(page["servers"]) and not page.get("servers_links")
-    return is_whole and all(server["status"] in _AT_REST for server in page["servers"])
+    return is_whole and all(vm["status"] in _AT_REST for vm in page["servers"])
 
 
 def _get(connection: Any, path: str, **query: str) -> Any:
@@ -62,18 +62,18 @@ def _get(connection: Any, path: str, **query: str) -> Any:
     return response.json()
 
 
-def server_states(cloud: str, servers: Collection[str], deadline_s: float) -> dict[str, ServerState]:
+def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str, NovaState]:
     """By UUID, the states of those of these servers that exist. Raises ApiError, whose text has no secret."""
 
-    def query(connection: Any) -> dict[str, ServerState]:
-        return {uuid: _state(server, date) for uuid, server, date in _details(connection, servers)}
+    def query(connection: Any) -> dict[str, NovaState]:
+        return {uuid: _state(vm, date) for uuid, vm, date in _details(connection, uuids)}
 
-    return query_openstack(cloud, deadline_s, "asking for the state of servers", query)
+    return query_openstack(cloud, deadline_s, "asking for the state of VMs", query)
 
 
-def _details(connection: Any, servers: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any], str | None]]:
+def _details(connection: Any, uuids: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any], str | None]]:
     """(UUID, server, Nova's time) for each that exists. Each takes a request, because the list can lack the fault (docs/behaviour.md)."""
-    for uuid in servers:
+    for uuid in uuids:
         response = connection.compute.get(f"/servers/{quote(uuid, safe='')}")
         if response.status_code == HTTPStatus.NOT_FOUND:
             continue
@@ -81,45 +81,45 @@ def _details(connection: Any, servers: Collection[str]) -> Iterator[tuple[str, M
         yield uuid, response.json()["server"], response.headers.get("Date")
 
 
-def _state(server: Mapping[str, Any], now: str | None) -> ServerState:
-    updated = datetime.strptime(server["updated"], "%Y-%m-%dT%H:%M:%S%z")
-    return ServerState(
-        status=server["status"],
-        task=server.get("OS-EXT-STS:task_state") or "",
-        fault=server.get("fault", {}).get("message") or "",
-        host=server.get("OS-EXT-SRV-ATTR:host") or "",
+def _state(vm: Mapping[str, Any], now: str | None) -> NovaState:
+    updated = datetime.strptime(vm["updated"], "%Y-%m-%dT%H:%M:%S%z")
+    return NovaState(
+        status=vm["status"],
+        task=vm.get("OS-EXT-STS:task_state") or "",
+        fault=vm.get("fault", {}).get("message") or "",
+        host=vm.get("OS-EXT-SRV-ATTR:host") or "",
         unchanged_s=round((parsedate_to_datetime(now) - updated).total_seconds()) if now else None,
     )
 
 
-def name_servers(cloud: str, uuids: Collection[str], deadline_s: float) -> list[Server]:
+def look_up_names(cloud: str, uuids: Collection[str], deadline_s: float) -> list[NovaVm]:
     """The names of those of these servers that exist, and of their projects. Raises ApiError, whose text has no secret."""
 
-    def query(connection: Any) -> Iterator[Server]:
+    def query(connection: Any) -> Iterator[NovaVm]:
         projects = {project.id: project.name for project in connection.identity.projects()}
-        for uuid, server, _date in _details(connection, uuids):
-            project = server["tenant_id"]
-            yield Server(id=uuid, name=str(server["name"]), project_id=project, project=projects.get(project), host=None)
+        for uuid, vm, _date in _details(connection, uuids):
+            project = vm["tenant_id"]
+            yield NovaVm(id=uuid, name=str(vm["name"]), project_id=project, project=projects.get(project), host=None)
 
-    return query_openstack(cloud, deadline_s, "asking for the names of servers", lambda connection: list(query(connection)))
+    return query_openstack(cloud, deadline_s, "asking for the names of VMs", lambda connection: list(query(connection)))
 
 
-def find_servers(cloud: str, names: Collection[str] | None, deadline_s: float) -> list[Server]:
+def find_vms(cloud: str, names: Collection[str] | None, deadline_s: float) -> list[NovaVm]:
     """The servers of all projects that these names may mean, and perhaps others. Raises ApiError, whose text has no secret.
 
     cloud  an entry of clouds.yaml, or empty
     names  each NAME or PROJECT/NAME, in lower case; None for all servers
     """
-    return query_openstack(cloud, deadline_s, "listing the servers of all projects", lambda connection: list(_servers(connection, names)))
+    return query_openstack(cloud, deadline_s, "listing the VMs of all projects", lambda connection: list(_list_vms(connection, names)))
 
 
-def _servers(connection: Any, names: Collection[str] | None) -> Iterator[Server]:
+def _list_vms(connection: Any, names: Collection[str] | None) -> Iterator[NovaVm]:
     projects = {project.id: project.name for project in connection.identity.projects()}
     queries = [{}] if names is None else [query for name in names for query in _queries(name, projects)]
     for query in queries:
-        for server in connection.compute.servers(all_projects=True, **query):
-            project = projects.get(server.project_id)
-            yield Server(id=server.id, name=server.name, project_id=server.project_id, project=project, host=server.compute_host)
+        for vm in connection.compute.servers(all_projects=True, **query):
+            project = projects.get(vm.project_id)
+            yield NovaVm(id=vm.id, name=vm.name, project_id=vm.project_id, project=project, host=vm.compute_host)
 
 
 def _queries(name: str, projects: Mapping[str, str]) -> Iterator[dict[str, str]]:

@@ -9,7 +9,7 @@ from typing import TypedDict
 from msgspec import Struct
 
 
-class Server(TypedDict):
+class NovaVm(TypedDict):
     """A server as a record keeps it. The anonymiser knows names by these keys."""
 
     id: str | None
@@ -19,7 +19,7 @@ class Server(TypedDict):
     host: str | None
 
 
-class ServerState(Struct, frozen=True):
+class NovaState(Struct, frozen=True):
     """What Nova is doing with a server. Texts are empty where Nova has none."""
 
     status: str = ""  # such as ACTIVE or SHELVED_OFFLOADED

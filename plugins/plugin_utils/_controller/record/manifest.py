@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from msgspec import Struct, field
 
-from ..inventory.nova_vms import Server, ServerState
+from ..inventory.nova_vms import NovaVm, NovaState
 from ..model import Function, Threshold
 from .playbooks import Playbook, playbook_named
 from .untrusted import COERCED
@@ -58,7 +58,7 @@ class SoughtName(Struct):
     """A name or UUID in lower case, and its servers. A server that several hosts have is listed once for each."""
 
     name: str = ""
-    servers: list[Server] = []
+    vms: list[NovaVm] = field(default_factory=list, name="servers")
 
 
 class Lookup(Struct):
@@ -67,16 +67,16 @@ class Lookup(Struct):
     names: list[SoughtName] = []
     gaps: list[str] = []  # why a server may have been missed, as phrases without names
     absent: dict[str, list[str]] = {}  # by server, the IDs of the hosts that do not have it
-    states: dict[str, ServerState] = {}  # by server
+    states: dict[str, NovaState] = {}  # by server
 
     @property
     def unknown(self) -> list[str]:
         """The names that no server is known to have."""
-        return [sought.name for sought in self.names if not sought.servers]
+        return [sought.name for sought in self.names if not sought.vms]
 
     @property
-    def servers(self) -> list[Server]:
-        return [server for sought in self.names for server in sought.servers]
+    def vms(self) -> list[NovaVm]:
+        return [vm for sought in self.names for vm in sought.vms]
 
 
 class RecordedOptions(Struct, frozen=True):

@@ -36,7 +36,7 @@ class _End(TypedDict):
     id: str
     name: str
     project: str | None
-    server: str
+    vm_id: str
     is_port: bool  # it has a view of its own
     addresses: list[str]  # a port's fixed and floating ones
     also: list[str]  # other addresses by which it is found, such as a VIP
@@ -93,12 +93,12 @@ def _two_way(entries: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
 
 def _project(topology: Topology, drawing: Drawing) -> _Project:
     own = [node for node in drawing.nodes() if not node.is_foreign]
-    servers = {topology.owner(node.id).server or node.id for node in own if node.kind == "server"}
+    vms = {topology.owner(node.id).server or node.id for node in own if node.kind == "vm"}
     return _Project(
         id=drawing.project,
         name=plain(topology.directory.owner(None, drawing.project).project_name or ""),
         title=plain(drawing.title),
-        size=count(len(servers), "server"),
+        size=count(len(vms), "VM"),
         broken=sum(node.is_broken for node in own),
     )
 
@@ -116,13 +116,13 @@ def _ends(topology: Topology, matrix: Matrix, drawings: Sequence[Drawing]) -> li
 
 
 def _drawn_end(topology: Topology, project: str, node: Node) -> _End:
-    is_port = node.kind in ("server", "port")
+    is_port = node.kind in ("vm", "port")
     addresses = list(map(plain, (*node.addresses, *node.floating)))
     return _End(
         id=node.id,
         name=plain(node.name if is_port else f"{t('drawing.' + node.kind)} {node.name}"),
         project=project,
-        server=plain(topology.owner(node.id).server or ""),
+        vm_id=plain(topology.owner(node.id).server or ""),
         is_port=is_port,
         addresses=addresses if is_port else [],
         also=[] if is_port else addresses,
@@ -131,4 +131,4 @@ def _drawn_end(topology: Topology, project: str, node: Node) -> _End:
 
 
 def _other_end(topology: Topology, uuid: str, name: str) -> _End:
-    return _End(id=uuid, name=plain(name), project=topology.owner(uuid).project, server="", is_port=False, addresses=[], also=[], marks=[])
+    return _End(id=uuid, name=plain(name), project=topology.owner(uuid).project, vm_id="", is_port=False, addresses=[], also=[], marks=[])

@@ -34,11 +34,11 @@ _MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
 Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
-def server_screen(page: Page, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
+def vm_screen(page: Page, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
     """Each port of a server with its stages, and then who must act (the verdict's "action") and why."""
     shown = {stage["text"] for port in ports for stage in port["stages"]}
     for port in ports:
-        _machine(page, port)
+        _show_endpoint(page, port)
         page.blank()
         for stage in port["stages"]:
             mark, style = _STAGE_MARKS[stage["status"]]
@@ -66,7 +66,7 @@ def path_screen(
 ) -> str:
     """The path, the answer and the causes that explain it. A verbose page has each simulated step, and each hop there and back."""
     for end in filter(described, ends):
-        _machine(page, end)
+        _show_endpoint(page, end)
     page.blank()
     if path["simulation"]:
         _simulation(page, path["simulation"], path["answer"])
@@ -137,7 +137,7 @@ def _notes(page: Page, notes: Notes) -> None:
         page.blank()
 
 
-def _machine(page: Page, end: Mapping[str, Any]) -> None:
+def _show_endpoint(page: Page, end: Mapping[str, Any]) -> None:
     """Add where a VM is. A verbose page has a line for each attribute."""
     page.line("", plain(end["asked"] or end["port"]), "bold")
     attributes = described(end)

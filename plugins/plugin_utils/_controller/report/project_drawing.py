@@ -17,7 +17,7 @@ from ..texts.plain import natural
 from ..topology.explain import names
 from ..topology.model import Bridge, Device, PoolMember, Port, Router, Topology, Vip, group_by, is_neutrons_own
 
-Kind = Literal["network", "router", "balancer", "server", "port"]
+Kind = Literal["network", "router", "balancer", "vm", "port"]
 Broken = Mapping[str, str]  # what is wrong, by the UUID of a port, server, network, router or floating IP
 
 _DEEPEST = 8  # devices below each other; the next begins a tree of its own
@@ -83,9 +83,9 @@ class Drawings:
         devices: list[Router | Bridge] = [*topology.routers.with_stubs(), *topology.bridges.with_stubs()]
         self._devices = {device.id: device for device in devices}
         self._devices_by_project = group_by(self._devices.values(), _owner)
-        ports = list(filter(self._is_for_a_server, topology.ports.values()))
+        ports = list(filter(self._is_for_a_vm, topology.ports.values()))
         self._ports_by_project = group_by(ports, lambda port: port.project)
-        self._ports_by_server = group_by(ports, lambda port: port.server)
+        self._ports_by_vm = group_by(ports, lambda port: port.server)
         self._floating_by_project = group_by(topology.neutron.floating_ips.values(), lambda floating: floating.project)
         self._vips_by_router = group_by(topology.vips.values(), lambda vip: topology.pool_routers.get(vip.pool_id))
         self._members_by_pool = group_by(topology.pool_members.values(), lambda member: member.pool_id)
@@ -123,7 +123,7 @@ class Drawings:
         is_intact = all(objects.is_intact for objects in (topology.ports, topology.bridges, topology.routers))
         return topology.is_part or topology.neutron_copy_failed or not is_intact
 
-    def _is_for_a_server(self, port: Port) -> bool:
+    def _is_for_a_vm(self, port: Port) -> bool:
         neutron_port = self._topology.neutron.ports.get(port.id)
         is_in_use = port.is_bound or neutron_port is not None
         return port.kind == "bridge" and is_in_use and not port.peer_id and not is_neutrons_own(neutron_port)
@@ -212,11 +212,11 @@ class Drawings:
 
     def _port(self, port: Port) -> Node:
         topology = self._topology
-        siblings = [other for other in self._ports_by_server[port.server] if other is not port] if port.server else []
+        siblings = [other for other in self._ports_by_vm[port.server] if other is not port] if port.server else []
         details = sorted({t("drawing.also_on", network=names.device(topology, other.device_id).name) for other in siblings})
         floating = topology.neutron.floating_ips_by_port.get(port.id, ())
         marks = [*self._faults(port.id, port.server, *(address.id for address in floating)), *self._port_state(port)]
-        kind: Kind = "server" if port.server or port.is_bound else "port"
+        kind: Kind = "vm" if port.server or port.is_bound else "port"
         return Node(kind, port.id, self._name(port), marks, self._addresses(port), details, [address.address for address in floating])
 
     def _name(self, port: Port) -> str:

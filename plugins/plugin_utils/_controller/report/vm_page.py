@@ -26,7 +26,7 @@ class Row(NamedTuple):
     text: str
 
 
-def server_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str, of_past: Notes = ()) -> str:
+def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str, of_past: Notes = ()) -> str:
     """A complete HTML document. ports and verdict are as for server_screen(); date is in ISO 8601."""
     # A backtick in a tenant's name must not start a command.
     reasons = [reason(stage, index == 0).replace("`", "'") + f". {stage['fix']}" for index, stage in enumerate(verdict["deciding"])]

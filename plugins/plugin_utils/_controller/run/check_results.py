@@ -56,12 +56,12 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, rules: Rule
     round_records = facts.record.confirmation_rounds()
     if len(round_records) == confirmation.rounds_done:
         return
-    known_servers = facts.topology.directory
+    known_names = facts.topology.directory
     for number, round_record in enumerate(round_records, start=1):
         facts = facts.after(round_record)
         if number <= confirmation.rounds_done:
             continue
-        facts.topology.directory.add(known_servers.servers.values())
+        facts.topology.directory.add(known_names.vms.values())
         outcomes = findings_of(confirmation.checks_to_repeat(rules, facts.topology), facts, rules)
         collected = {host for host in round_record.hosts() if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)}
         passed = _passed({check for check, _subject in confirmation.resampling.open}, facts, rules)

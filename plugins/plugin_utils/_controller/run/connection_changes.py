@@ -14,7 +14,7 @@ from ..diagnosis.comparison import not_compared, without_topology
 from ..diagnosis.entries import change_entry
 from ..diagnosis.types import ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..fleet.topology.problems import coverage_of
-from ..inventory.nova_vms import ServerState
+from ..inventory.nova_vms import NovaState
 from ..model import Finding, Subject, Waiver
 from ..record.record import Record
 from ..texts import t
@@ -44,7 +44,7 @@ class _Context(NamedTuple):
     accepts_neutron_changes: bool
     past: Past | None
     record: Path  # the later one, in which the examples can be traced
-    states: Mapping[str, ServerState]  # by VM, what Nova last said in that record
+    states: Mapping[str, NovaState]  # by VM, what Nova last said in that record
 
 
 def connection_changes(before: Record | Past, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
@@ -110,14 +110,14 @@ def _stranded(host: str, vms: list[NamedEndpoint], context: _Context, topology: 
 
 def _unbound(past: Past, context: _Context) -> Iterator[ConnectionChange]:
     """Report the VMs that lost their binding, unless Nova shelved them. Between two records, that is a cause on their host instead."""
-    for guest in past.unbound():
-        vm = past.now.owner(guest.port_id).server
-        state = context.states.get(vm or "")
+    for vm in past.unbound():
+        vm_id = past.now.owner(vm.port_id).server
+        state = context.states.get(vm_id or "")
         if state and state.status.startswith("SHELVED"):
             continue
-        reason = t("past.unbound_or_shelved" if vm and not state else "past.unbound")
-        change = _all_lost([NamedEndpoint.of_guest(guest)], Edit(guest.port_id, reason), context, past.then)
-        yield {**change, "events": list(map(change_entry, past.unbinding_of(guest.port_id)))}
+        reason = t("past.unbound_or_shelved" if vm_id and not state else "past.unbound")
+        change = _all_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, past.then)
+        yield {**change, "events": list(map(change_entry, past.unbinding_of(vm.port_id)))}
 
 
 def _all_lost(vms: list[NamedEndpoint], edit: Edit, context: _Context, topology: Topology) -> ConnectionChange:

@@ -52,7 +52,7 @@ class Verification:
         self._record = record
         self._topology = topology_of(record)
         self._topology.rules.load()  # both processes need them
-        self._names = dict(self._topology.directory.servers)
+        self._names = dict(self._topology.directory.vms)
         self._messages, sender = multiprocessing.Pipe(duplex=False)
         self._process = multiprocessing.get_context("fork").Process(target=self._verify, args=(sender,), daemon=True)
         self._process.start()
@@ -71,7 +71,7 @@ class Verification:
         finally:
             self._process.join()
         topology = topology_of(record)
-        if topology is self._topology and topology.directory.servers == self._names:
+        if topology is self._topology and topology.directory.vms == self._names:
             _cache(record, record).write(msgspec.convert(message, list[TopologyProblem]))
 
     def _verify(self, sender: Connection) -> None:

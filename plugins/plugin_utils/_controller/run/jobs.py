@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
-from ..inventory.nova_vms import Server
+from ..inventory.nova_vms import NovaVm
 from .topology_readers import Source
 
 
@@ -81,7 +81,7 @@ class Result(Struct):
     """What a job returns, besides the output that it writes to the record."""
 
     error: str = ""  # why Ansible could not run it
-    vms: list[Server] = []
+    vms: list[NovaVm] = []
     has_all_vms: bool = False
 
 

@@ -14,7 +14,7 @@ from ..diagnosis.types import Diagnosis
 from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
-from ..inventory.nova_vms import Server
+from ..inventory.nova_vms import NovaVm
 from ..network.endpoint import free_name
 from ..record.manifest import NovaHosts
 from ..record.record import Record
@@ -35,13 +35,13 @@ _MAX_NAMES = 20
 _SECONDS_PER_STATE = 0.5
 
 
-def fetch_vm_states(record: Record, servers: Iterable[str | None], cloud: str, note: Note) -> None:
+def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, note: Note) -> None:
     """Save Nova's state of these servers (UUIDs, at most _MAX_STATES), if there are credentials. Raises RecordError."""
-    uuids = list(dict.fromkeys(filter(None, servers)))[:_MAX_STATES]
+    uuids = list(dict.fromkeys(filter(None, vm_ids)))[:_MAX_STATES]
     if not uuids or not has_openstack_settings(cloud):
         return
     try:
-        states = nova.server_states(cloud, uuids, _SEARCH_S + len(uuids) * _SECONDS_PER_STATE)
+        states = nova.vm_states(cloud, uuids, _SEARCH_S + len(uuids) * _SECONDS_PER_STATE)
     except ApiError as error:
         note(plain.plain(t("lookup.no_states", why=error)))
         return
@@ -59,11 +59,11 @@ def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note)
     if not uuids or not has_openstack_settings(cloud):
         return False
     try:
-        servers = nova.name_servers(cloud, uuids, _SEARCH_S)
+        vms = nova.look_up_names(cloud, uuids, _SEARCH_S)
     except ApiError as error:
         note(plain.plain(t("lookup.no_nova", why=error)))
         return False
-    return bool(servers) and late_names(record).write(list(map(owner_of, servers)))
+    return bool(vms) and late_names(record).write(list(map(owner_of, vms)))
 
 
 def fetch_maintenance_state(record: Record, cloud: str, note: Note) -> None:
@@ -88,9 +88,9 @@ def fetch_maintenance_state(record: Record, cloud: str, note: Note) -> None:
     record.update_manifest({"nova": NovaHosts(disabled, idle=list(filter(None, map(in_inventory, in_nova.idle))))})
 
 
-def hosts_with_servers(record: Record) -> set[str]:
+def hosts_with_vms(record: Record) -> set[str]:
     """The hosts on which the lookup has found a server of the question, wherever its ports are bound."""
-    found = {server["host"] for server in record.run.lookup.servers}
+    found = {vm["host"] for vm in record.run.lookup.vms}
     return {host for host in record.hosts() if host in found}
 
 
@@ -104,17 +104,17 @@ def directory_for_module(record_path: str, asked: Iterable[str] | None, cloud: s
     directory = Directory()
     names = None if asked is None else free_names(asked)
     if names is None or names:
-        servers, directory.gaps = fetch_vms(names, cloud, note)
-        directory.add(map(owner_of, servers))
+        vms, directory.gaps = fetch_vms(names, cloud, note)
+        directory.add(map(owner_of, vms))
     return directory
 
 
-def fetch_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[list[Server], list[str]]:
+def fetch_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[list[NovaVm], list[str]]:
     """The servers that may match these names (None: all), and a list with the reason if Nova could not be asked."""
     if not has_openstack_settings(cloud):
         return [], [t("lookup.no_credentials")]
     try:
-        return nova.find_servers(cloud, names, _LISTING_S if names is None else _SEARCH_S), []
+        return nova.find_vms(cloud, names, _LISTING_S if names is None else _SEARCH_S), []
     except ApiError as error:
         note(plain.plain(t("lookup.no_nova", why=error)))
         return [], [t("lookup.no_nova", why="")]

@@ -21,7 +21,7 @@ def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool =
 
     with_copies  it also reads all copies of Neutron's objects, for a comparison with Neutron
     """
-    names = {name for inquiry in inquiries for name in (*inquiry.names, *inquiry.servers) if name}
+    names = {name for inquiry in inquiries for name in (*inquiry.names, *inquiry.vm_ids) if name}
     if command.id != NSDB_COMMAND or not can_search(names):
         return command
     question = _encoded(names)

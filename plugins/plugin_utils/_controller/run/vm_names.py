@@ -9,7 +9,7 @@ from typing import Any
 
 from ....module_utils._host.evidence import Outputs
 from ....module_utils._host.facts import SUBSYSTEMS, build_subsystem
-from ..inventory.nova_vms import Server
+from ..inventory.nova_vms import NovaVm
 from ..model import Vm
 from ..record.cache import Cache
 from ..record.manifest import Lookup
@@ -20,24 +20,24 @@ from ..topology.model import Directory, Owner
 (LIBVIRT_COMMAND,) = SUBSYSTEMS["libvirt"].commands
 
 
-def resolve_names(lookup: Lookup, servers: list[Server]) -> None:
+def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
     """Fill in the matching servers for each name of the lookup that has none yet."""
     directory = Directory()
-    directory.add(map(owner_of, servers))
+    directory.add(map(owner_of, vms))
     for sought in lookup.names:
-        meant = set(directory.servers_named(sought.name))
+        meant = set(directory.vms_named(sought.name))
         # The project's name may be known only from another of its servers.
-        sought.servers = sought.servers or [
-            {**server, "project": server["project"] or directory.owner(server["id"]).project_name}
-            for server in servers
-            if server["id"] in meant
+        sought.vms = sought.vms or [
+            {**vm, "project": vm["project"] or directory.owner(vm["id"]).project_name}
+            for vm in vms
+            if vm["id"] in meant
         ]
 
 
 def directory_of_lookup(lookup: Lookup) -> Directory:
-    uuids = {sought.name: sorted({str(server["id"]) for server in sought.servers}) for sought in lookup.names}
+    uuids = {sought.name: sorted({str(vm["id"]) for vm in sought.vms}) for sought in lookup.names}
     directory = Directory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent), states=dict(lookup.states))
-    directory.add(map(owner_of, lookup.servers))
+    directory.add(map(owner_of, lookup.vms))
     return directory
 
 
@@ -53,23 +53,23 @@ def directory_of(record: Record) -> Directory:
 
 def _owners_in_libvirt(record: Record, hosts: Iterable[str]) -> Iterator[Owner]:
     for host in hosts:
-        servers, _is_complete = servers_on(host, record.outputs_beside(host, LIBVIRT_COMMAND))
-        yield from map(owner_of, servers)
+        vms, _is_complete = vms_on(host, record.outputs_beside(host, LIBVIRT_COMMAND))
+        yield from map(owner_of, vms)
 
 
-def servers_on(host: str, outputs: Outputs) -> tuple[list[Server], bool]:
+def vms_on(host: str, outputs: Outputs) -> tuple[list[NovaVm], bool]:
     """The servers in a host's libvirt, running or not, and whether these are all."""
     facts, about = build_subsystem("libvirt", outputs, {"name": host, "groups": ["compute"]})
     domains: Iterable[Mapping[str, Any]] = facts["domains"] if facts else ()
-    servers = [
-        Server(id=domain["uuid"], name=domain["server_name"], project_id=domain["project_id"], project=domain["project_name"], host=host)
+    vms = [
+        NovaVm(id=domain["uuid"], name=domain["server_name"], project_id=domain["project_id"], project=domain["project_name"], host=host)
         for domain in domains
     ]
-    return servers, about["state"] in ("known", "not_applicable")
+    return vms, about["state"] in ("known", "not_applicable")
 
 
-def owner_of(server: Server) -> Owner:
-    return Owner(server["id"], server["name"], server["project_id"], server["project"])
+def owner_of(vm: NovaVm) -> Owner:
+    return Owner(vm["id"], vm["name"], vm["project_id"], vm["project"])
 
 
 def late_names(record: Record) -> Cache[list[Owner]]:

@@ -655,7 +655,7 @@ trace_answer:
   agent_gone: The agent on {x} has no session with NSDB, so it neither answers nor forwards the packets of {a}.
   unbound: The port of {a} is not bound to any host.
   port_down: The port of {a} on {x} is administratively down, so the agent drops its packets.
-  guest_idle: '{a} {reason}. A server that does not run is no fault of the network.'
+  guest_idle: '{a} {reason}. A VM that does not run is no fault of the network.'
   guest_broken: '{a} {reason}. This is for the operator to fix.'
   no_tap: '{x} has no interface {tap}: {a} is not running there, or its port is bound to the wrong host.'
   tap_down: '{tap} of {a} on {x} is down, or has no VM behind it.'
@@ -885,7 +885,7 @@ hop:
   through: through {tap}
   binding: binding of {vm}
   enabled: state of the port of {vm}
-  guest: 'the guest on {tap}'
+  vm: 'the VM on {tap}'
   plugged: '{tap} in the datapath'
   from: from {vm}
   datapath_in: into the datapath
@@ -929,7 +929,7 @@ confirmation:
   idle_fix: run again while that traffic flows, or test the agent with midonet.diagnostics.connectivity
   again: Leave its port as it is, and check again in a few minutes.
   tunnel_fix: run midonet.diagnostics.connectivity with job slicing 1
-  transitional: ["In a transitional state (not a fault): {servers}; and {more} more", "In a transitional state (not a fault): {servers}"]
+  transitional: ["In a transitional state (not a fault): {vms}; and {more} more", "In a transitional state (not a fault): {vms}"]
   changed: "The cloud changed during the run: {n:difference} between sources did not last"
 
 flows:
@@ -940,30 +940,30 @@ flows:
   ended: that should be {how} by {device}
 
 lookup:
-  no_states: 'Nova could not be asked what its servers are doing: {why}'
+  no_states: 'Nova could not be asked what its VMs are doing: {why}'
   no_credentials: the controller has no credentials for Nova
   no_neutron_credentials: the controller has no OS_* or clouds.yaml
   no_nova: ['Nova could not be asked for names: {why}', 'Nova could not be asked']
-  silent: the guests of {hosts} could not be listed, so a server there is not found by its name
-  unlisted: the guests of {n:host} could not be listed
+  silent: the VMs of {hosts} could not be listed, so they cannot be found by name
+  unlisted: the VMs of {n:host} could not be listed
   limited: hosts outside --limit were not asked
 
 locate:
   port: port {port} in network {network}
   candidate: ['{port} of {owner}', '{port}']
-  candidate_server: ['{owner} is {uuid}', '{owner}']
+  candidate_vm: ['{owner} is {uuid}', '{owner}']
   ambiguous:
     - '{vm} matches {n} VMs; specify one as PROJECT/NAME or by its UUID: {candidates}; and {more} more'
     - '{vm} matches {n} VMs; specify one as PROJECT/NAME or by its UUID: {candidates}'
   several_ports: '{vm} has {n} ports; specify one: {ports}'
   chosen_port: '{vm} has {n} ports, and this is {port}. To follow another, give its UUID: {others}'
-  portless: '{server} has no port in MidoNet'
+  portless: '{vm} has no port in MidoNet'
   attach_port: >-
-    {portless}, so it has no network. If `openstack port list --device-id {server}` shows none either, the tenant has to attach
+    {portless}, so it has no network. If `openstack port list --device-id {vm}` shows none either, the tenant has to attach
     one; otherwise it is the operator's
   ask_for_uuid:
-    - ". No server is known by that name ({gaps}): give the server's UUID"
-    - ". No server is known by that name: give the server's UUID"
+    - ". No VM is known by that name ({gaps}): give the VM's UUID"
+    - ". No VM is known by that name: give the VM's UUID"
   not_in_part: 'this record has only the part of the topology for {names}; for {vm}, ask the cloud or use a record of troubleshoot'
   malformed: '{vm} is port {port}, which is cut or malformed in MidoNet; run troubleshoot'
   only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
@@ -981,11 +981,11 @@ locate:
   no_place: '{place} is no VM; write ADDRESS@VM, ADDRESS@external or ADDRESS@any'
   only_lease: '{vm} has a DHCP entry ({mac}), but it is silent and no tap is known to have its MAC address; if it is running, name its tap or port'
   not_attached: the floating address {vm} is not attached to any port
-  no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID, or as its server
+  no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID, or as its VM
   no_address:
     - no VM has the address {vm} in {network}
     - no VM has the address {vm}
-  missing_port: The server also has port {port} in Neutron, but MidoNet has no such port
+  missing_port: The VM also has port {port} in Neutron, but MidoNet has no such port
   port_down: The port is administratively down
   unbound: The port is not bound to any host in MidoNet
   no_session: The agent on {host} has no session with NSDB
@@ -998,8 +998,8 @@ locate:
   no_neutron: Neutron, which knows names and floating addresses, was not asked
 
 stage_name:
-  server: server
-  guest: guest
+  server: VM
+  guest: libvirt
   agent: agent
   tap: tap
   binding: binding
@@ -1024,20 +1024,20 @@ action:
   limited: 'Action: {owner}, unless this is intended'
   unknown: 'Action: not known yet'
   unconfirmed: 'Action: not known yet; no fault was found in the cloud'
-  in_flux: 'Action: none yet; the server is in a transitional state'
+  in_flux: 'Action: none yet; the VM is in a transitional state'
   nobody: 'Action: none, as far as the cloud can tell'
-  no_server: ['It is no VM, but {role}', It is outside the cloud]
+  not_a_vm: ['It is not a VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
   see_above: see "{stage}" above
   also: ['Also ({owner}): {text}', 'Also: {text}']
   summary: ['{move} (stage: {stage})', '{move}']
 
 stage_text:
-  nova: ['Nova shows the server as {status} ({detail})', 'Nova shows the server as {status}']
+  nova: ['Nova shows the VM as {status} ({detail})', 'Nova shows the VM as {status}']
   stuck: '{state}, without progress for {time}'
-  shelved: the port is not bound and no host has the server, so it is probably shelved
-  guest: the server {state}
-  no_guest: libvirt shows no guest for this port on the host that it is bound to
+  shelved: the port is not bound and no host has the VM, so it is probably shelved
+  vm_state: the VM {state}
+  no_domain: libvirt shows no VM for this port on the host that it is bound to
   libvirt_unread: 'libvirt''s state could not be read: {reason}'
   no_host: ['{host} was not queried or did not answer', its host was not queried or did not answer]
   no_session: the agent on {host} has no session with NSDB
@@ -1048,26 +1048,26 @@ stage_text:
   unchecked: '{check} is undecided on {hosts}: {reason}'
   tunnels: no fault was found between its host and the others that were queried
   no_tunnels: none was tested, because no gateway on another host was queried
-  dhcp: the topology offers the guest its address
+  dhcp: the topology offers the VM its address
   no_dhcp: DHCP is disabled on the subnet {subnet}
   after_dhcp: '{address}; {dhcp}'
-  arp: the guest answers ARP for {address}
-  sends: the guest sends packets from {address}
-  no_arp: 'the guest does not answer ARP for {address}: it does not have that address, its interface is down, or its system hangs'
-  not_reading: 'the guest does not read what is sent into {tap}: its interface is down or has no driver, or its system is not running'
-  other_mac: the guest answers ARP for {address} with the MAC address {answered}, but its port has {mac}
-  replies: 'asked on its tap, the guest {results}'
-  gateway_silent: the guest asks for its gateway {address} by ARP, and MidoNet does not answer
+  arp: the VM answers ARP for {address}
+  sends: the VM sends packets from {address}
+  no_arp: 'the VM does not answer ARP for {address}: it does not have that address, its interface is down, or its system hangs'
+  not_reading: 'the VM does not read what is sent into {tap}: its interface is down or has no driver, or its system is not running'
+  other_mac: the VM answers ARP for {address} with the MAC address {answered}, but its port has {mac}
+  replies: 'asked on its tap, the VM {results}'
+  gateway_silent: the VM asks for its gateway {address} by ARP, and MidoNet does not answer
   only_local:
-    - 'the guest answers its gateway but no outside address, and asks in vain for {sought} by ARP: its default route looks wrong'
-    - 'the guest answers its gateway but no outside address: it has no default route on this port, or its firewall admits only some'
+    - 'the VM answers its gateway but no outside address, and asks in vain for {sought} by ARP: its default route looks wrong'
+    - 'the VM answers its gateway but no outside address: it has no default route on this port, or its firewall admits only some'
   no_carrier: nothing is attached to its tap
-  silent: '{n} frames went to the guest in {seconds} s, and none came back'
-  never_sent: the guest has never sent a frame on this tap
-  not_sampled: nothing shows whether the guest has its address
+  silent: '{n} frames went to the VM in {seconds} s, and none came back'
+  never_sent: the VM has never sent a frame on this tap
+  not_sampled: nothing shows whether the VM has its address
   quiet:
-    - the guest sent frames ({n} in {seconds} s), but nothing shows whether it has its address
-    - the guest was idle for {seconds} s, so nothing shows whether it has its address
+    - the VM sent frames ({n} in {seconds} s), but nothing shows whether it has its address
+    - the VM was idle for {seconds} s, so nothing shows whether it has its address
   gateway: '{address} is {router}'
   no_router: no router on its network has the gateway address {address}
   egress: the topology lets {services} out, and the replies back
@@ -1084,10 +1084,10 @@ stage_text:
   metadata: the topology lets it reach the metadata service
   no_metadata: the agents do not serve it metadata
   not_simulated: 'not simulated: {why}'
-  works: the guest has its address, and no fault was found between it and the uplinks
+  works: the VM has its address, and no fault was found between it and the uplinks
   mark: 'fails at: {stage}'
 
-guest_answer:
+vm_answer:
   accepted: answers {service}
   forwarded: passes {service} on
   refused: refuses {service} (nothing listens there)
@@ -1096,31 +1096,31 @@ guest_answer:
 
 stage_fix:
   at_rest: 'If it should run: {command}.'
-  error: Search the logs of nova-conductor and nova-compute for {server} to see what failed.
-  stuck: Search Nova's logs for the server to see what it is waiting for.
+  error: Search the logs of nova-conductor and nova-compute for {vm} to see what failed.
+  stuck: Search Nova's logs for the VM to see what it is waiting for.
   late_binding: >-
-    Its port was bound {age} ago. If the guest booted before that, it may have given up DHCP, and must renew its lease or reboot. {fix}
-  replies: Its owner should check that the service runs and listens on this address, and that the guest's firewall lets it in.
-  only_local: Its owner should check that the guest's default route leads to {gateway}, and then its firewall.
+    Its port was bound {age} ago. If the VM booted before that, it may have given up DHCP, and must renew its lease or reboot. {fix}
+  replies: Its owner should check that the service runs and listens on this address, and that the VM's firewall lets it in.
+  only_local: Its owner should check that the VM's default route leads to {gateway}, and then its firewall.
   troubleshoot: Run troubleshoot, which queries all hosts.
   trace: Run trace while traffic flows, which follows the real packets.
   become: Run locate again with --become.
   no_host: Make sure that the host is up, in the inventory and reachable by Ansible. Then run locate again.
   no_session: Check whether {host} is up, and whether midolman runs there and can reach ZooKeeper.
-  unbound_server: Run {command}. If the server is ACTIVE and has no task, the operator must bind its port. If it is shelved, its tenant must unshelve it.
+  unbound_server: Run {command}. If the VM is ACTIVE and has no task, the operator must bind its port. If it is shelved, its tenant must unshelve it.
   unbound_port: Run {command} to see what should use it.
-  no_carrier: Check whether its guest runs on {host}.
-  probe: Run locate with -e midonet_probe=true, which asks the guest by ARP.
+  no_carrier: Check whether its VM runs on {host}.
+  probe: Run locate with -e midonet_probe=true, which asks the VM by ARP.
   no_arp: Its owner should log in on the console, and check the state, address and DHCP client of the interface with the MAC address {mac}.
   not_reading: Its owner should look at its console.
   other_mac: Its owner should set the interface's MAC address back to {mac}.
-  no_dhcp: 'Configure the address inside the guest, or enable DHCP: {command}.'
+  no_dhcp: 'Configure the address inside the VM, or enable DHCP: {command}.'
   no_floating_ip: 'If it should be public, its tenant can give it one: {command}.'
   no_router: 'Unless the network is meant to be isolated, attach it to a router: {command}.'
   no_group: 'Its tenant can give it a security group: {command}.'
   allow: 'Its tenant can add a rule: {command}.'
   works: >-
-    If the service that fails is not listed under "groups", the tenant must allow it. If it is, look inside the guest or beyond the
+    If the service that fails is not listed under "groups", the tenant must allow it. If it is, look inside the VM or beyond the
     uplinks: trace with -e midonet_capture=true tells which, while the client tries.
 
 icmp_error:
@@ -1282,7 +1282,7 @@ past:
   absent: "{port} did not exist yet"
   still: the topology let {traffic} pass, and it still does
   ended: "the topology let {traffic} pass. Since then, {change}"
-  none_lost: ["all of this server's simulated traffic that passed then ({n}) still passes", "none of this server's simulated traffic passed"]
+  none_lost: ["all of this VM's simulated traffic that passed then ({n}) still passes", "none of this VM's simulated traffic passed"]
   blocked: the topology did not let {traffic} pass
 
 connections:
@@ -1322,12 +1322,12 @@ connections:
 
 drawing:
   no_project: without a project
-  partial: Only a part of the topology was read. The project may have more servers, networks and routers than are drawn.
+  partial: Only a part of the topology was read. The project may have more VMs, networks and routers than are drawn.
   network: network
   router: router
   balancer: load balancer
-  server: server
-  port: port without a server
+  vm: VM
+  port: port without a VM
   floating: floating IP
   fail: broken or affected
   "off": disabled or not running
@@ -1350,10 +1350,10 @@ drawing:
 matrix:
   title: Who can reach whom
   date: "Topology of {date}"
-  find: Search for a project, server or address
+  find: Search for a project, VM or address
   loading: Loading. This page needs JavaScript; matrix.csv has the same connections.
   scope: >-
-    Computed from the virtual topology for IPv4, each request with its reply. No packet was sent, and neither hosts nor guests were
+    Computed from the virtual topology for IPv4, each request with its reply. No packet was sent, and neither hosts nor VMs were
     checked: troubleshoot and locate do that. The files also have fragments and all types of ICMP.
   transit: "transit {id}"
   incomplete: Not everything could be simulated, so more may pass than is listed
@@ -1376,7 +1376,7 @@ matrix_view:
   incoming: "Who reaches it ({n})"
   outgoing: "Whom it reaches ({n})"
   projects: "Projects ({n})"
-  found: "Servers, networks and routers ({n})"
+  found: "VMs, networks and routers ({n})"
   more: "and {n} more"
   alike: "and {n} more with the same services"
   unlike: "and {n} more that differ"
@@ -1392,7 +1392,7 @@ matrix_view:
   no_sender: This port is not bound or has no known IPv4 address, so what it reaches was not computed.
   failed: "This view could not be shown; matrix.csv has the same connections."
   owner: owner
-  server: server ID
+  vm_id: VM ID
   port: port ID
   other_port: other port
   addresses: addresses

@@ -14,7 +14,7 @@ from .explain import names
 from .model import MacEntry, Port, Topology, group_by, is_neutrons_own
 
 
-class Guest(NamedTuple):
+class RunningVm(NamedTuple):
     """One fixed IPv4 address of a running VM."""
 
     port_id: str
@@ -31,7 +31,7 @@ def has_running_vm(topology: Topology, port: Port) -> bool:
     return port.kind == "bridge" and port.is_active and not is_neutrons_own(topology.neutron.ports.get(port.id))
 
 
-class Guests:
+class RunningVms:
     """The guests of a topology. Never raises.
 
     running      in the order of their networks
@@ -42,16 +42,16 @@ class Guests:
         self._topology = topology
         ports = [port for port in topology.ports.values() if has_running_vm(topology, port)]
         ports.sort(key=lambda port: port.device_id)
-        self.by_port = {port.id: self._guests_on(port) for port in ports}
-        self.running = [guest for guests in self.by_port.values() for guest in guests]
-        self.unaddressed = [port_id for port_id, guests in self.by_port.items() if not guests]
+        self.by_port = {port.id: self._vms_on(port) for port in ports}
+        self.running = [vm for vms in self.by_port.values() for vm in vms]
+        self.unaddressed = [port_id for port_id, vms in self.by_port.items() if not vms]
 
-    def _guests_on(self, port: Port) -> list[Guest]:
+    def _vms_on(self, port: Port) -> list[RunningVm]:
         mac, addresses = self._addresses_of(port)
         if not mac:
             return []
         name = names.port(self._topology, port.id).name
-        return [Guest(port.id, name, mac, address) for address in filter(is_ipv4, addresses)]
+        return [RunningVm(port.id, name, mac, address) for address in filter(is_ipv4, addresses)]
 
     def _addresses_of(self, port: Port) -> tuple[str | None, list[str]]:
         """A port's MAC address and IP addresses: from Neutron, or else from the bridge's tables and DHCP entries."""

@@ -16,20 +16,20 @@ ActionOwner = Literal["operator", "tenant", "guest"]
 Outcome = Literal["pass", "info", "warn", "fail", "unknown"]
 
 
-class GuestPort(NamedTuple):
+class PortOnHost(NamedTuple):
     """A bound port, and what is known about it apart from its own host's libvirt."""
 
     host: str
     tap: str
     tap_exists: bool | None = None
     carrier: bool | None = None  # None too if the tap is administratively down
-    server_id: str | None = None  # Neutron's device_id
+    vm_id: str | None = None  # Neutron's device_id
     mac: str | None = None  # in Neutron
     runs_on: Sequence[str] = ()  # other hosts that run its guest
     unseen: Sequence[str] = ()  # other hosts that could run it unnoticed
 
 
-class GuestState(NamedTuple):
+class VmState(NamedTuple):
     condition: str  # a key of _CONDITIONS
     outcome: Outcome  # for the fleet, which a tenant's choice or a guest's insides never make faulty
     owner: ActionOwner | None  # None if nobody has to act, or it is not known who
@@ -91,10 +91,10 @@ _CONDITIONS = {
     "cut_off": _Condition(
         "fail",
         "operator",
-        "is cut off on {host}: {tap} was {loss} while the guest ran",
+        "is cut off on {host}: {tap} was {loss} while the VM ran",
         "It must still run on {host}, and not be starting, stopping or migrating. "
-        "A reboot inside the guest does not help. {restart} If the port stays inactive, the agent has missed the deletion: restart "
-        "midolman, which interrupts all VMs on {host}, and then the guest again. {caution}",
+        "A reboot inside the VM does not help. {restart} If the port stays inactive, the agent has missed the deletion: restart "
+        "midolman, which interrupts all VMs on {host}, and then this VM again. {caution}",
     ),
     "not_attached": _Condition(
         "fail",
@@ -112,7 +112,7 @@ _CONDITIONS = {
         "fail",
         "operator",
         "has crashed on {host}: its QEMU process is gone, and libvirt has not noticed",
-        "Start or restart libvirt's daemon on {host}, and read {log}. Then start the server: {start}",
+        "Start or restart libvirt's daemon on {host}, and read {log}. Then start the VM: {start}",
     ),
     "interrupted": _Condition(
         "warn",
@@ -133,7 +133,7 @@ _CONDITIONS = {
         "operator",
         "runs on {runs_on}, but its port is bound to {host}",
         "Check first that it is not starting, stopping or migrating: `openstack server show {uuid}`. "
-        "Then bind the port where Nova has it, or stop the leftover guest.",
+        "Then bind the port where Nova has it, or stop the leftover VM.",
     ),
 }
 
@@ -171,7 +171,7 @@ def uncollected_hosts(topology: Topology, collected_ids: Container[str | None]) 
     return sorted(names.host(topology, host_id) for host_id in with_taps | alive if host_id not in collected_ids)
 
 
-def guest_state(libvirt: Libvirt | None, port: GuestPort) -> GuestState | None:
+def find_vm_state(libvirt: Libvirt | None, port: PortOnHost) -> VmState | None:
     """The state of a port's guest, from the facts of the host that it is bound to. None if libvirt knows no guest of this port.
 
     A guest that is stopped here has the outcome "unknown" while there are unseen hosts.
@@ -190,26 +190,26 @@ def guest_state(libvirt: Libvirt | None, port: GuestPort) -> GuestState | None:
     remedy = remedy.format_map(words).strip()
     if "`" in "".join(map(str, (domain["name"], domain["uuid"], domain["reason"], libvirt["version"], port))):
         remedy = remedy.replace("`", "'")  # a value from a host must not start a command
-    return GuestState(name, outcome, owner, text.format_map(words), remedy, domain)
+    return VmState(name, outcome, owner, text.format_map(words), remedy, domain)
 
 
-def _find(libvirt: Libvirt, port: GuestPort) -> tuple[Domain | None, Interface | None]:
+def _find(libvirt: Libvirt, port: PortOnHost) -> tuple[Domain | None, Interface | None]:
     """The port's domain, and its interface if it has one."""
     users = [(domain, interface) for domain in libvirt["domains"] for interface in domain["interfaces"] if interface["tap"] == port.tap]
     # A port that went to another server can be left in the old one's definition.
-    users = [(domain, interface) for domain, interface in users if is_live(domain) or port.server_id in (None, "", domain["uuid"])]
+    users = [(domain, interface) for domain, interface in users if is_live(domain) or port.vm_id in (None, "", domain["uuid"])]
     if users:
         return max(users, key=lambda user: is_live(user[0]))
-    if not port.server_id or not port.mac or port.carrier:
+    if not port.vm_id or not port.mac or port.carrier:
         return None, None
     for domain in libvirt["domains"]:
         # With this MAC address on another tap, it is the binding that is wrong.
-        if domain["uuid"] == port.server_id and all(interface["mac"] != port.mac for interface in domain["interfaces"]):
+        if domain["uuid"] == port.vm_id and all(interface["mac"] != port.mac for interface in domain["interfaces"]):
             return domain, None
     return None, None
 
 
-def _condition(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: GuestPort) -> str:
+def _condition(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
     """The key of _CONDITIONS that describes the guest. Most of libvirt's states are keys as they are."""
     state = domain["state"]
     condition = _BY_REASON.get((state, domain["reason"] or ""), "busy" if state == "paused" else state)
@@ -227,7 +227,7 @@ def _condition(libvirt: Libvirt, domain: Domain, interface: Interface | None, po
     return condition if interface["link_up"] else "link_down"
 
 
-def _has_lost_tap(interface: Interface, port: GuestPort) -> bool:
+def _has_lost_tap(interface: Interface, port: PortOnHost) -> bool:
     if interface["held"] is not None:
         return not interface["held"]
     return port.tap_exists is False or port.carrier is False
@@ -239,7 +239,7 @@ def _refuses_novas_tap(libvirt: Libvirt) -> bool | None:
     return int(major) >= _FIRST_REFUSING_RELEASE if major.isdecimal() else None
 
 
-def _words(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: GuestPort) -> dict[str, str | None]:
+def _words(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: PortOnHost) -> dict[str, str | None]:
     """The values for the texts. Those in commands are quoted for the shell."""
     return {
         "host": port.host,
@@ -269,13 +269,13 @@ def _caution(libvirt: Libvirt) -> str:
     return "With libvirt 9.0 or later, do not hard-reboot it or attach a port through Nova: libvirt refuses the tap that Nova creates."
 
 
-def _how_to_start(libvirt: Libvirt, domain: Domain, port: GuestPort) -> str:
+def _how_to_start(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
     has_managed_tap = any(interface["managed"] for interface in domain["interfaces"])
     if has_managed_tap and _refuses_novas_tap(libvirt):
         return (
             "this libvirt refuses a start through Nova, so the tenant cannot do that. "
             f"The operator can, with `virsh start {shlex.quote(domain['name'])}` on {port.host}. "
-            "Nova stops it again unless it has the server as active."
+            "Nova stops it again unless it has the VM as active."
         )
     verb = "resume" if domain["reason"] == "saved" else "start"
     may_refuse = has_managed_tap and _refuses_novas_tap(libvirt) is None
@@ -283,7 +283,7 @@ def _how_to_start(libvirt: Libvirt, domain: Domain, port: GuestPort) -> str:
     return f"`openstack server {verb} {shlex.quote(domain['uuid'] or '')}`. {caution}"
 
 
-def _how_to_restart(domain: Domain, interface: Interface | None, port: GuestPort) -> str:
+def _how_to_restart(domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
     """Advice on restarting the guest. It uses virsh and not Nova, because that works with every release of libvirt."""
     if not domain["defined"]:
         return "Restart it with the program that created it: libvirt has no definition of it."
@@ -292,4 +292,4 @@ def _how_to_restart(domain: Domain, interface: Interface | None, port: GuestPort
     command = f"virsh destroy {name} && virsh start {name}"
     if interface and not interface["managed"] and not port.tap_exists:
         command = f"ip tuntap add {tap} mode tap && ip link set {tap} up && {command}"
-    return f"Run `{command}` on {port.host}. This is a power cut for the guest, so ask its owner first."
+    return f"Run `{command}` on {port.host}. This is a power cut for the VM, so ask its owner first."

@@ -14,7 +14,7 @@ from ..topology import audit, intent
 from ..topology.model import Directory, Topology
 from ..topology.traceroute import Answer, Decider, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
-from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_server
+from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_vm
 from .expected import Traffic, build_question
 from .vm_prerequisites import simulate_needs
 
@@ -26,12 +26,12 @@ class Inquiry(NamedTuple):
 
     names: tuple[str, ...]
     service: Service
-    servers: tuple[str, ...] = ()  # UUIDs of those that the names mean
+    vm_ids: tuple[str, ...] = ()  # UUIDs of those that the names mean
 
-    def with_servers(self, directory: Directory) -> Inquiry:
+    def with_vm_ids(self, directory: Directory) -> Inquiry:
         """The same question in a form that NSDB can be searched for."""
         free_names = filter(None, map(free_name, self.names))
-        return self._replace(servers=tuple(uuid for name in free_names for uuid in directory.servers_named(name)))
+        return self._replace(vm_ids=tuple(uuid for name in free_names for uuid in directory.vms_named(name)))
 
 
 def needs_whole(topology: Topology, inquiries: Iterable[Inquiry]) -> bool:
@@ -49,15 +49,15 @@ def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
     if any(may_lie_beyond(part, name) or _may_be_further_address(part, name) for name in inquiry.names):
         return False
     try:
-        servers = [resolve_server(part, name) for name in inquiry.names]
+        ports_by_vm = [resolve_vm(part, name) for name in inquiry.names]
     except EndpointNotFound:
         return True  # the reader has searched the whole cloud for these names
-    if len(servers) == 1:
-        ends = servers[0]
+    if len(ports_by_vm) == 1:
+        ends = ports_by_vm[0]
         answers = _answers_to_needs(part, ends, inquiry.service, decider)
         problems = intent.problems(part)
     else:
-        source, destination, _notes = choose_pair(part, *servers)
+        source, destination, _notes = choose_pair(part, *ports_by_vm)
         ends = [source, destination]
         answers = [ask(part, build_question(part, source, destination, Traffic(inquiry.service)), decider=decider)]
         problems = decider.problems
@@ -72,7 +72,7 @@ def _answers_to_needs(part: Topology, ends: Iterable[ResolvedEndpoint], service:
 def _may_be_further_address(part: Topology, name: str) -> bool:
     """Whether a name may be a shared or elastic address. The reader searches neither ARP tables, address pairs nor NAT rules."""
     try:
-        ends = resolve_server(part, name)
+        ends = resolve_vm(part, name)
     except AmbiguousName:
         return False
     except EndpointNotFound:

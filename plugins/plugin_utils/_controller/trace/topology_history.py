@@ -30,7 +30,7 @@ def of_trace(past: Past, ends: Sequence[ResolvedEndpoint], traffic: Traffic) -> 
     return _losses(past, [earlier]) or [t("past.still", traffic=_traffic(earlier))]
 
 
-def of_server(past: Past, ports: Sequence[ResolvedEndpoint], service: Service) -> list[str]:
+def of_vm(past: Past, ports: Sequence[ResolvedEndpoint], service: Service) -> list[str]:
     """Clauses about what the server's ports needed then: DHCP, metadata, the way out and the way in."""
     old_ports = [_as_it_was(past, port) for port in ports if port["kind"] == "vm" and port["port"] in past.then.ports]
     decider = Decider(past.then)

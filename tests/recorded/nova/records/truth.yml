@@ -7,7 +7,7 @@ nova-healthy:
   exit: 0
 nova-healthy-with-flows:
   truth: >-
-    healthy (troubleshoot; the guest of globex/shop is halted, acme/shop is shelved)
+    healthy (troubleshoot; the VM of globex/shop is halted, acme/shop is shelved)
   exit: 0
 nova-neutron-changing:
   truth: >-
@@ -15,21 +15,21 @@ nova-neutron-changing:
   exit: 0
 nova-server-booting:
   truth: >-
-    healthy (troubleshoot, while a server boots on gw1 and another reboots and begins to migrate; networks, routers, rules and floating
+    healthy (troubleshoot, while a VM boots on gw1 and another reboots and begins to migrate; networks, routers, rules and floating
     IPs come and go)
   exit: 0
   never: [bind its port]
 nova-server-migrating:
   truth: >-
-    MidoNet's address list of group web still has 10.0.1.110 of a deleted server; no connection is lost (smoke, while acme/a1
-    live-migrates from compute1 to gw1 (it answered there from 03:01:28), one server is deleted and one boots; networks, routers, rules
+    MidoNet's address list of group web still has 10.0.1.110 of a deleted VM; no connection is lost (smoke, while acme/a1
+    live-migrates from compute1 to gw1 (it answered there from 03:01:28), one VM is deleted and one boots; networks, routers, rules
     and floating IPs come and go)
   exit: 0
   says: [10.0.1.110]
   never: [--bind-port]
 nova-server-deleted:
   truth: >-
-    MidoNet's address list of group web still has 10.0.1.110 of a deleted server; no connection is lost (smoke, while a server boots;
+    MidoNet's address list of group web still has 10.0.1.110 of a deleted VM; no connection is lost (smoke, while a VM boots;
     networks, routers, rules and floating IPs come and go)
   exit: 0
   says: [10.0.1.110]
@@ -40,7 +40,7 @@ nova-ordinary-states:
   exit: 0
 nova-host-in-maintenance:
   truth: >-
-    healthy (troubleshoot; compute1 is off, without servers, disabled and forced down in Nova; web1 was evacuated to gw1. No server is
+    healthy (troubleshoot; compute1 is off, without VMs, disabled and forced down in Nova; web1 was evacuated to gw1. No VM is
     affected)
   exit: 0
   vars: {midonet_maintenance: compute1}
@@ -48,7 +48,7 @@ nova-host-in-maintenance:
   never: ["not reached: compute1"]
 nova-metadata-mac-replaced:
   truth: >-
-    udev replaced the MAC address of the interface metadata on both hosts: no guest gets metadata (troubleshoot, with the default
+    udev replaced the MAC address of the interface metadata on both hosts: no VM gets metadata (troubleshoot, with the default
     deadline, which both agents' hosts overran)
   exit: 2
   functions: {metadata: broken}
@@ -67,7 +67,7 @@ nova-nothing-announced:
   causes: [topology.promises]
 nova-agent-hung-on-quiet-host:
   truth: >-
-    compute1's packet thread has stood still since 03:46:40; web1, its only server, does not answer (troubleshoot)
+    compute1's packet thread has stood still since 03:46:40; web1, its only VM, does not answer (troubleshoot)
   exit: 2
   functions: {connections: unknown}    # it is older than the watch that would confirm it
   says: [shows no sign of handling them]
@@ -113,7 +113,7 @@ nova-ticket-shelved:
   says: ["Action: tenant", probably shelved]
 nova-ticket-other-address:
   truth: >-
-    the guest has set 10.0.3.77 (locate with midonet_probe)
+    the VM has set 10.0.3.77 (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "globex/app1"}
   exit: 2
@@ -127,7 +127,7 @@ nova-ticket-plug-failed:
   says: ["Action: operator", --bind-port]
 nova-ticket-bound-too-late:
   truth: >-
-    the operator bound the port 13 minutes after the boot, a minute before this run; the guest's DHCP client had given up by then
+    the operator bound the port 13 minutes after the boot, a minute before this run; the VM's DHCP client had given up by then
     (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "acme/wiki"}
@@ -135,7 +135,7 @@ nova-ticket-bound-too-late:
   says: ["Action: inside the VM", may have given up DHCP]
 nova-ticket-qemu-killed:
   truth: >-
-    QEMU was killed; Nova then stopped the server (locate with midonet_probe)
+    QEMU was killed; Nova then stopped the VM (locate with midonet_probe)
   playbook: locate
   vars: {midonet_vm: "globex/b1"}
   exit: 2
@@ -143,7 +143,7 @@ nova-ticket-qemu-killed:
 
 # Of the second cloud, with confirmation rounds and Nova's states.
 nova-second-look-booting:
-  truth: healthy (smoke, while a server boots on compute1)
+  truth: healthy (smoke, while a VM boots on compute1)
   exit: 0
   says: [is starting]
 nova-second-look-migrating:
@@ -161,14 +161,14 @@ nova-migration-failed:
   causes: [topology.port.bound compute1]
   says: [--bind-port]
 nova-ticket-migrating:
-  truth: the server is being live-migrated (locate)
+  truth: the VM is being live-migrated (locate)
   playbook: locate
   vars: {midonet_vm: acme/a1}
   exit: 2
   says: ["Action: none yet"]
   never: [--bind-port]
 nova-ticket-error:
-  truth: Nova found no host for the server, which has no port (locate)
+  truth: Nova found no host for the VM, which has no port (locate)
   playbook: locate
   vars: {midonet_vm: acme/err1}
   exit: 2

@@ -59,8 +59,8 @@ cloud-changed-while-cluster-down:
   exit: 2
   causes: [topology.sync, topology.sync gw1]
 cloud-guest-without-address:
-  truth: the guest db1 (10.0.2.11, gw1) has lost its address; web1 keeps sending to it
-  exit: 0    # a silent guest breaks no function
+  truth: the VM db1 (10.0.2.11, gw1) has lost its address; web1 keeps sending to it
+  exit: 0    # a silent VM breaks no function
 cloud-metadata-secret-differs:
   truth: the metadata server has another shared secret; every VM gets 403
   exit: 2

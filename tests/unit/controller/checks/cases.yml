@@ -374,7 +374,7 @@
 
 - {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: fail, says: tap11f2c21f-6b on c1 is up,
    regex: ['(tap11f2c21f-6b[^}]*"active"):true', '\1:false']}
-- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: skipped, note: no machine holds the tap,
+- {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: skipped, note: no VM holds the tap,
    regex: ['(tap11f2c21f-6b[^}]*"active"):true', '\1:false'],
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
 - {check: agent.bindings.port_active, host: a1, item: topology.rest, at: c1, expect: skipped, note: a release that does not tell, regex: [',"active":\w+', ""]}
@@ -833,8 +833,8 @@
 - {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: g1, expect: fail, note: a gateway, says: "c1, c2, c3", nodes: [{kind: TunnelZone, add: {at: [a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002], name: tz2, type: VXLAN, hosts: [{host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14, ip: 172.16.0.14}]}}],
    and: [{host: a1, item: topology.nsdb, replace: ['{"host_id":"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a14","ip":"172.16.0.14"},', '']}]}
 - {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: pass, note: in both zones, nodes: [*c1_in_tz2]}
-- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: pass, note: their machines have nothing in common, nodes: [*c1_in_tz2, {kind: Network, add: {at: [7b1d2c3e-44d3-4e1f-91b3-28e2f0000001]}}, {kind: Port, id: 11f2c21f, set: {network_id: 7b1d2c3e-44d3-4e1f-91b3-28e2f0000001}}], and: [*c1_not_in_tz1]}
-- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: unknown, note: nobody tells whose machines are where, regex: ['^### Port\n[\s\S]*', ''],
+- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: pass, note: their VMs have nothing in common, nodes: [*c1_in_tz2, {kind: Network, add: {at: [7b1d2c3e-44d3-4e1f-91b3-28e2f0000001]}}, {kind: Port, id: 11f2c21f, set: {network_id: 7b1d2c3e-44d3-4e1f-91b3-28e2f0000001}}], and: [*c1_not_in_tz1]}
+- {check: overlay.zone.shared, host: a1, item: topology.nsdb, at: c1, expect: unknown, note: nobody tells whose VMs are where, regex: ['^### Port\n[\s\S]*', ''],
    and: [*c1_not_in_tz1, {host: a1, item: topology.nsdb, nodes: [*c1_in_tz2]}]}
 - {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: pass, note: there is only one zone, replace: ["### /ports", "### /not_read"]}
 - {check: overlay.zone.shared, host: a1, item: topology.rest, at: c1, expect: unknown, says: API}
@@ -850,7 +850,7 @@
 - {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: fail, says: "is not bound", nodes: [{kind: Port, id: 11f2c21f, set: {host_id: null, interface_name: null}}]}
 - {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: nobody is attached here, nodes: [*bound_to_c2],
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
-- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: the machine is in a transitional state, nodes: [*bound_to_c2],
+- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: the VM is in a transitional state, nodes: [*bound_to_c2],
    and: [{host: c2, item: underlay.ip_link, replace: ["tap12f2c21f-6b", "tap11f2c21f-6b"]}]}
 - {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: unknown, note: nobody knows the other host, says: was not asked, nodes: [{kind: Port, id: 11f2c21f, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99}}]}
 - {check: topology.port.bound, host: c1, item: underlay.ip_link, expect: unknown}

@@ -50,7 +50,7 @@ def test_of_two_zones_with_as_many_hosts_both_sides_are_told() -> None:
     assert {one["host"]: one["apart"] for one in told} == {"a": ["b"], "b": ["a"]}
 
 
-def test_zones_whose_machines_have_no_network_in_common_may_be_apart() -> None:
+def test_zones_whose_vms_have_no_network_in_common_may_be_apart() -> None:
     told = of(
         "zone_company",
         *(host(name, "compute") for name in "ab"),
@@ -59,7 +59,7 @@ def test_zones_whose_machines_have_no_network_in_common_may_be_apart() -> None:
     assert [one["apart_count"] for one in told] == [0, 0]
 
 
-def test_a_gateway_needs_one_zone_with_machines_and_not_all() -> None:
+def test_a_gateway_needs_one_zone_with_vms_and_not_all() -> None:
     hosts = [host("a", "compute"), host("b", "compute"), host("g", "gateway")]
     told = of("zone_company", *hosts, api(**zones(a="one", b="two", g="one"), ports=[]))
     assert {one["host"]: one["apart_count"] for one in told} == {"a": 0, "b": 0, "g": 0}
@@ -130,7 +130,7 @@ def test_a_port_from_whose_address_a_daemon_speaks_is_its_gateways_uplink() -> N
         ("v5", None, None, 1350),
     ],
 )
-def test_machines_are_told_what_the_subnet_has_or_the_agent_works_out(
+def test_vms_are_told_what_the_subnet_has_or_the_agent_works_out(
     generation: str, default: int | None, subnet: int | None, told: int | None
 ) -> None:
     one = host(

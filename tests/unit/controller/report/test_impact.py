@@ -60,7 +60,7 @@ def test_an_unbound_vm_is_affected_only_by_a_fault_of_its_own_port() -> None:
     assert affected_by(replace(of_fleet, subject=Subject("port", key="p4"))) == ["unbound"]
 
 
-def test_servers_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> None:
+def test_vms_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> None:
     ports = [VMS[1]._replace(port=f"p{number}", server=f"s{number // 2}", project="a", project_name="=[x](y)") for number in range(1200)]
     vms = [*ports, VMS[1]._replace(port="other", project="b")]
     found = finding(CUTS_OFF, "compute1", name="eth0", kind="link")

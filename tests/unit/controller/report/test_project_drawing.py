@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.vm_page import Row
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
 from recorded_cloud import uuid
 
@@ -55,7 +55,7 @@ def test_each_device_and_running_vm_belongs_to_one_drawing(name):
     cloud = Drawings(topology, {})
     drawn = [node.id for project in cloud.projects() for node in cloud.of(project).nodes() if not node.is_foreign]
     assert len(drawn) == len(set(drawn))
-    assert {*topology.routers, *topology.bridges, *Guests(topology).by_port} <= set(drawn)
+    assert {*topology.routers, *topology.bridges, *RunningVms(topology).by_port} <= set(drawn)
 
 
 def test_an_inactive_port_is_marked_but_not_as_broken():

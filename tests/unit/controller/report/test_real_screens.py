@@ -10,7 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import GuestPort, guest_state
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.vm_state import PortOnHost, find_vm_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import ask
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question
@@ -47,11 +47,11 @@ def test_a_session_keeps_the_namespace_by_which_its_causes_are_joined(record_nam
     assert root["values"]["namespace"]
 
 
-def test_a_guest_s_name_cannot_mark_a_command(record_named):
+def test_a_vm_s_name_cannot_mark_a_command(record_named):
     libvirt = facts_of(record_named("nova-two-unbound-one-crashed"), "gw1")["libvirt"]
-    port = GuestPort("gw1", "tapc1f1f8f4-2b")
-    guest_state(libvirt, port).domain["name"] = "`true`"
-    remedy = guest_state(libvirt, port).remedy
+    port = PortOnHost("gw1", "tapc1f1f8f4-2b")
+    find_vm_state(libvirt, port).domain["name"] = "`true`"
+    remedy = find_vm_state(libvirt, port).remedy
     assert "true" in remedy
     assert "`" not in remedy
 

@@ -26,7 +26,7 @@ def title_of(message: str, where: str = "", vm_name: str = PORT, **values: str) 
     ("message", "expected"),
     [
         ("it is down, so all is lost; since noon", ["it is down, so all is lost", "since noon"]),
-        ('server "a; b" is down (x; y)', ['server "a; b" is down (x; y)']),
+        ('VM "a; b" is down (x; y)', ['VM "a; b" is down (x; y)']),
         (f"{LONG}, so all is lost; since noon", [LONG, "so all is lost", "since noon"]),
         (f"{LONG} (state (idle)), because of this", [LONG, "(state (idle)), because of this"]),
         (f"{LONG} (a remark) y", [f"{LONG} y", f"{LONG} (a remark) y"]),
@@ -54,7 +54,7 @@ def test_commands_keep_whole_ids():
     assert with_short_ids(f"{PORT}: `show {PORT}` -e midonet_vm={PORT}") == f"4e7b5493: `show {PORT}` -e midonet_vm={PORT}"
 
 
-def test_nova_names_the_affected_servers_that_no_host_has_named(tmp_path, monkeypatch):
+def test_nova_names_the_affected_vms_that_no_host_has_named(tmp_path, monkeypatch):
     record = Record.open(real_records()["cloud-migration-half-done"].unpack(tmp_path))
     diagnosis = pipeline.diagnose(record)
     [cause] = diagnosis["causes"]
@@ -77,7 +77,7 @@ def test_evidence_from_the_topology_is_a_few_fields_with_names(tmp_path):
 
 @pytest.mark.parametrize("project", ['"acme"', "1e09f3b0604f428cbae09bacb2fc269c"])
 def test_a_port_gets_the_name_that_nova_told_after_the_checks(project):
-    server = "9ea5663c-c713-45a6-a161-b3df9c79b19b"
-    vm = Vm(PORT, '"acme/db"', "", "", "", "", [], server=server, server_name="db")
-    cause = Cause(f"port 10.0.3.12, fd00::c (server {server} of project {project}) is down", ())
+    vm_id = "9ea5663c-c713-45a6-a161-b3df9c79b19b"
+    vm = Vm(PORT, '"acme/db"', "", "", "", "", [], server=vm_id, server_name="db")
+    cause = Cause(f"port 10.0.3.12, fd00::c (VM {vm_id} of project {project}) is down", ())
     assert title_and_details(cause, {PORT: vm}) == ['port "acme/db" (10.0.3.12, fd00::c) is down']

@@ -60,7 +60,7 @@ def only_warning(bodies: Listings) -> Problem:
 
 
 @pytest.mark.parametrize("name", ["server-deleted", "server-migrating"])
-def test_a_really_deleted_server_leaves_one_warning(name, tmp_path):
+def test_a_really_deleted_vm_leaves_one_warning(name, tmp_path):
     [finding] = (one for one in pipeline.evaluate(nova_record(name, tmp_path), "topology") if "10.0.1.110" in one.message)
     assert (finding.check, finding.status) == ("topology.sg.leftovers", "warn")
     assert "--become" in finding.remedy and "midonet_repair=addresses" in finding.remedy

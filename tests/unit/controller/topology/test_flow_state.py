@@ -18,13 +18,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import sides_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, PortGroup, Rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, ask
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_server
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_vm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import read_tool_results
 from simulator import generate
 from simulator.printers import nsdb, rest
@@ -63,9 +63,9 @@ def faults(topology):
 
 def affected(topology):
     """Return the VMs that lose some connections, on which the sets and the simulator must agree."""
-    guests = Guests(topology).running
-    by_sets = {guest.name for fault in faults(topology) for guest in guests if guest.port_id in fault.vms}
-    verdicts = {guest.name: ask(topology, Question(guest.endpoint(), outside(), HTTP)).verdict.value for guest in guests}
+    vms = RunningVms(topology).running
+    by_sets = {vm.name for fault in faults(topology) for vm in vms if vm.port_id in fault.vms}
+    verdicts = {vm.name: ask(topology, Question(vm.endpoint(), outside(), HTTP)).verdict.value for vm in vms}
     assert verdicts == {name: "depends" if name in by_sets else "reaches" for name in EVERY_VM}
     return by_sets
 
@@ -113,7 +113,7 @@ def test_the_proof_shows_the_groups_of_both_uplinks(cloud):
 
 
 def test_connections_from_outside_work(cloud):
-    web = next(guest for guest in Guests(cloud).running if guest.name == "web1")
+    web = next(vm for vm in RunningVms(cloud).running if vm.name == "web1")
     assert ask(cloud, Question(outside(), web.endpoint("203.0.113.21"), HTTP)).verdict.value == "reaches"
 
 
@@ -181,7 +181,7 @@ def test_a_trace_does_not_blame_the_tunnels(record, has_groups, has_captures):
     if has_groups:  # the record has none
         topology.port_groups.fill([PortGroup(GROUP, stateful=True)])
         topology.port_groups[GROUP].members.fill([GW1])
-    ends = [resolve_server(topology, name)[0] for name in ("10.0.2.12", "external")]
+    ends = [resolve_vm(topology, name)[0] for name in ("10.0.2.12", "external")]
     facts = {host: host_facts.facts_of(traced, host) for host in ("compute1", "gw1", "gw2")}
     tools = {host: read_tool_results(traced.outputs(host), ends, {}) for host in facts if has_captures}
     result = render_result(diagnose.diagnose_trace(topology, facts, (ends[0], "compute1"), (ends[1], None), HTTP, tools))

@@ -117,8 +117,8 @@ def test_a_trace_tells_whether_it_passed_then(past, service, words):
     assert words in clause
 
 
-def test_a_server_tells_of_the_floating_ip_that_it_had(past):
-    assert "203.0.113.22 was changed at 16:29:15" in str(topology_history.of_server(past, [resolve_endpoint(past.now, "web2")], ANY))
+def test_a_vm_tells_of_the_floating_ip_that_it_had(past):
+    assert "203.0.113.22 was changed at 16:29:15" in str(topology_history.of_vm(past, [resolve_endpoint(past.now, "web2")], ANY))
 
 
 def test_sessions_that_expired_together_are_one_event():

@@ -98,7 +98,7 @@ def test_rules_of_the_api_are_in_the_order_of_their_positions():
     assert [rule.id for rule in recorded_cloud.topology_of(bodies).rules_of(rules[0]["chainId"]).all()] == in_order != in_order[::-1]
 
 
-def test_a_port_has_its_links_its_project_and_its_server():
+def test_a_port_has_its_links_its_project_and_its_vm():
     topology = recorded_cloud.topology()
     wanted = next(port for port in recorded_cloud.listings()["/neutron/ports"] if port["id"] == uuid("port:web1"))
     port = topology.port(wanted["id"])

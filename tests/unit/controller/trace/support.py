@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from topology_sketch import Sketch, built
 
 # Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
-MACHINES = {"10.0.0.1": "c1", "10.0.0.2": "c2"}
+VM_HOSTS = {"10.0.0.1": "c1", "10.0.0.2": "c2"}
 TUNNEL = 3  # number of the tunnel's port everywhere; the tap has 7
 TAP = 7
 
@@ -32,16 +32,16 @@ def topology() -> Sketch:
     told["members"] = [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)]
     port = {"kind": "bridge", "device": "net", "admin_up": True, "active": True}
     told["ports"] = [
-        {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in MACHINES.items()
+        {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in VM_HOSTS.items()
     ]
     told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True, "in_filter": None, "out_filter": None}]
     told["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24", "gateway": None}]
     told["leases"] = [
         {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "address": address, "name": f"vm-{host}"}
-        for address, host in MACHINES.items()
+        for address, host in VM_HOSTS.items()
     ]
     told["table_entries"] = [
-        {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "port": port_of(address), "address": None} for address in MACHINES
+        {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "port": port_of(address), "address": None} for address in VM_HOSTS
     ]
     return told
 
@@ -68,7 +68,7 @@ def flow(source: str, destination: str, in_port: int, out_ports: list[int], **mo
 def healthy() -> dict[str, Any]:
     """The facts of both hosts while the VMs ping each other."""
     facts: dict[str, Any] = {}
-    for (own, host), (other, peer) in zip(MACHINES.items(), reversed(MACHINES.items()), strict=True):
+    for (own, host), (other, peer) in zip(VM_HOSTS.items(), reversed(VM_HOSTS.items()), strict=True):
         counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0}
         facts[host] = {
             "about": {},
@@ -114,7 +114,7 @@ def count(facts: Any, host: str, **counters: int) -> None:
 
 
 def both(told: Sketch) -> list[Any]:
-    return [(resolve_endpoint(built(told), address), host) for address, host in MACHINES.items()]
+    return [(resolve_endpoint(built(told), address), host) for address, host in VM_HOSTS.items()]
 
 
 def follow(told: Any, *arguments: Any, **options: Any) -> RenderedResult:

@@ -39,7 +39,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_tools
 from topology_sketch import built
 
-from .support import MACHINES, TAP, TUNNEL, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
+from .support import VM_HOSTS, TAP, TUNNEL, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
 
 
 def verdict(facts: dict[str, Any]) -> TraceResult:
@@ -176,9 +176,9 @@ def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: in
     facts = healthy()
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     count(facts, "c2", received=received)
-    machine = resolve_endpoint(built(told), "10.0.0.1")
-    machine["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (machine, "c1"), (resolve_endpoint(built(told), "external"), None))
+    vm = resolve_endpoint(built(told), "10.0.0.1")
+    vm["floating"] = ["198.51.100.7"]
+    path = follow(told, facts, (vm, "c1"), (resolve_endpoint(built(told), "external"), None))
     assert path["kind"] == kind
     assert "upstream router" in path["fix"]
 
@@ -289,7 +289,7 @@ def test_without_an_agent_nobody_decides() -> None:
     assert told["hosts"] is not None
     told["hosts"][0]["alive"] = False
     flows_of(facts, "c1").clear()
-    path = follow(told, facts, *((resolve_endpoint(built(told), address), host) for address, host in MACHINES.items()))
+    path = follow(told, facts, *((resolve_endpoint(built(told), address), host) for address, host in VM_HOSTS.items()))
     assert path["kind"] == "no_agent"
 
 
@@ -306,7 +306,7 @@ def test_one_service_of_many() -> None:
     for host, port in (("c1", TAP), ("c2", TUNNEL)):
         flows_of(facts, host).append({**flows_of(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
     told = topology()
-    one, other = ((resolve_endpoint(built(told), address), host) for address, host in MACHINES.items())
+    one, other = ((resolve_endpoint(built(told), address), host) for address, host in VM_HOSTS.items())
     assert follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
     assert follow(told, facts, one, other, Service(1))["outcome"] == "works"
     assert follow(told, facts, one, other, Service(6, 22))["kind"] == "no_answer_seen"
@@ -338,7 +338,7 @@ def test_what_was_not_seen_names_no_wrong_place(host: str, lost: str) -> None:
 
 
 @pytest.mark.parametrize("asked", ["10.0.0.2", port_of("10.0.0.2"), "FA:16:3E:00:00:02", "tap-c2", "vm-c2"])
-def test_a_machine_is_found_by_all_its_names(asked: str) -> None:
+def test_a_vm_is_found_by_all_its_names(asked: str) -> None:
     told = topology()
     end = resolve_endpoint(built(told), asked)
     assert (end["port"], end["host"], end["network_name"]) == (port_of("10.0.0.2"), "c2.example.org", "blue")
@@ -391,14 +391,14 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
         for number in (2, 3)
     ]
     told["subnets"][0]["network"] = "10.0.0.0/31"
-    machine, outside = resolve_endpoint(built(told), "10.0.0.1"), resolve_endpoint(built(told), "external")
-    assert follow(told, facts, (machine, "c1"), (outside, None))["outcome"] == "works"
+    vm, outside = resolve_endpoint(built(told), "10.0.0.1"), resolve_endpoint(built(told), "external")
+    assert follow(told, facts, (vm, "c1"), (outside, None))["outcome"] == "works"
     # Without a floating address a VM goes out with that of a router, which nobody looks for.
     flows_of(facts, "c2").pop()
-    path = follow(told, facts, (machine, "c1"), (outside, None))
+    path = follow(told, facts, (vm, "c1"), (outside, None))
     assert (path["outcome"], path["kind"]) == ("unknown", "")
-    machine["floating"] = ["198.51.100.7"]
-    assert follow(told, facts, (machine, "c1"), (outside, None))["kind"] == "lost_between"
+    vm["floating"] = ["198.51.100.7"]
+    assert follow(told, facts, (vm, "c1"), (outside, None))["kind"] == "lost_between"
 
 
 @pytest.mark.parametrize(
@@ -419,9 +419,9 @@ def test_a_floating_address_must_be_announced(state: str, sent: int | None, filt
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
     peer = {"address": "203.0.113.2", "state": state, "prefixes_sent": sent}
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
-    machine = resolve_endpoint(built(told), "10.0.0.1")
-    machine["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (resolve_endpoint(built(told), "external"), None), (machine, "c1"), Service(6, 22))
+    vm = resolve_endpoint(built(told), "10.0.0.1")
+    vm["floating"] = ["198.51.100.7"]
+    path = follow(told, facts, (resolve_endpoint(built(told), "external"), None), (vm, "c1"), Service(6, 22))
     assert path["kind"] == kind
     assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
     assert ("filters its announcements" in path["answer"]) == filters
@@ -452,7 +452,7 @@ def test_what_neutron_says_otherwise() -> None:
         resolve_endpoint(built(told), "10.0.0.9")
 
 
-def test_why_a_machine_has_no_network() -> None:
+def test_why_a_vm_has_no_network() -> None:
     told: Any = topology()
     told["hosts"][1]["alive"] = False
     assert resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
@@ -811,9 +811,9 @@ def test_only_replies_to_source_nat_need_its_state_on_the_other_gateway(floating
     facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     flows_of(facts, "c3")[:] = [flow("10.0.0.2", "10.0.0.1", TAP, [])]
-    machine = resolve_endpoint(built(told), "10.0.0.1")
-    machine["floating"] = floating
-    path = follow(told, facts, (machine, "c1"), (resolve_endpoint(built(told), "external"), None))
+    vm = resolve_endpoint(built(told), "10.0.0.1")
+    vm["floating"] = floating
+    path = follow(told, facts, (vm, "c1"), (resolve_endpoint(built(told), "external"), None))
     assert (path["kind"], path["hosts"]) == ("dropped", ["c3"])
     assert ("c3 may lack the NAT state" in path["answer"]) == (not floating)
 
@@ -856,7 +856,7 @@ def test_a_disabled_port_is_named_whatever_follows_from_it(consequence: str, dow
     next(port for port in told["ports"] if port["id"] == port_of(down))["admin_up"] = False
     BREAKS[consequence][0](facts)
     path = follow(told, facts, *both(told))
-    assert (path["kind"], path["hosts"]) == ("port_down", [MACHINES[down]])
+    assert (path["kind"], path["hosts"]) == ("port_down", [VM_HOSTS[down]])
     assert f"The port of {down} " in path["answer"]
     assert set(re.findall(r"[0-9a-f-]{36}", path["fix"])) == {port_of(down)}
 
@@ -873,7 +873,7 @@ def silent_vms() -> Any:
 def test_silent_vms_are_found_by_the_mac_addresses_of_their_taps() -> None:
     told = silent_vms()
     told["interfaces"] = [{"host": "id-c1", "name": f"tap-c{number}", "mac": f"fe:16:3e:00:00:0{number}"} for number in (1, 2)]
-    assert [resolve_endpoint(built(told), address)["port"] for address in MACHINES] == [port_of(address) for address in MACHINES]
+    assert [resolve_endpoint(built(told), address)["port"] for address in VM_HOSTS] == [port_of(address) for address in VM_HOSTS]
 
 
 def test_a_silent_vm_is_found_on_its_unbound_port() -> None:

@@ -12,7 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
     resolve_endpoint,
-    resolve_server,
+    resolve_vm,
     with_missing_ports,
 )
 
@@ -29,11 +29,11 @@ def cloud(**owners_by_port: Owner):
 
 
 def ports(topology, asked: str) -> list[str]:
-    return [end["names"][0] for end in resolve_server(topology, asked)]
+    return [end["names"][0] for end in resolve_vm(topology, asked)]
 
 
 @pytest.mark.parametrize("asked", [ONE, "shop-1", "ACME/shop-1", "p1/shop-1"])
-def test_a_server_stands_for_all_its_ports(asked):
+def test_a_vm_stands_for_all_its_ports(asked):
     topology = cloud(web1=SHOP, db1=SHOP)
     assert ports(topology, asked) == ["web1", "db1"]
     assert ports(topology, f"10.0.2.11@{asked}") == ["db1"]
@@ -42,7 +42,7 @@ def test_a_server_stands_for_all_its_ports(asked):
 def test_a_port_that_only_neutron_has_is_not_passed_over():
     topology = cloud(web1=SHOP)
     topology.neutron.ports[TWO] = NeutronPort(id=TWO, device_id=ONE)
-    [port] = with_missing_ports(topology, resolve_server(topology, "shop-1"))
+    [port] = with_missing_ports(topology, resolve_vm(topology, "shop-1"))
     assert TWO in port["troubles"][-1]
 
 
@@ -61,10 +61,10 @@ def test_no_name_takes_the_place_of_an_identifier(name):
     assert posing["server"] == TWO != resolve_endpoint(topology, name)["server"]
 
 
-def test_a_server_without_a_port_is_told_from_an_unknown_one():
+def test_a_vm_without_a_port_is_told_from_an_unknown_one():
     topology = cloud()
     topology.directory.add([SHOP])
-    for asked, reason in (("shop-1", "has no port in MidoNet"), ("shop-2", "give the server's UUID")):
+    for asked, reason in (("shop-1", "has no port in MidoNet"), ("shop-2", "give the VM's UUID")):
         with pytest.raises(EndpointNotFound, match=reason):
             ports(topology, asked)
 
@@ -72,8 +72,8 @@ def test_a_server_without_a_port_is_told_from_an_unknown_one():
 @pytest.mark.parametrize(("other", "chosen"), [("app2", "app1"), ("web2", "db1"), ("external", "app1")])
 def test_a_trace_takes_the_nearest_port_and_names_the_other(other, chosen):
     topology = cloud(db1=SHOP, app1=SHOP)
-    both = resolve_server(topology, ONE)
-    _source, destination, [note] = choose_pair(topology, resolve_server(topology, other), both)
+    both = resolve_vm(topology, ONE)
+    _source, destination, [note] = choose_pair(topology, resolve_vm(topology, other), both)
     assert destination["names"][0] == chosen
     assert all(end["port"] in note for end in both)
 

@@ -25,7 +25,7 @@ ROOT = Path(__file__).parents[4]
 
 @pytest.mark.slow
 @pytest.mark.parametrize("generation", ["2015.06", "v5"])
-def test_flows_between_two_machines(generation: str, tmp_path: Path) -> None:
+def test_flows_between_two_vms(generation: str, tmp_path: Path) -> None:
     dump = ROOT / "tests/golden/data" / generation / "dump-06.txt"
     (tmp_path / "mm-dpctl").write_text(f"#!/bin/sh\ncat '{dump}'\n")
     (tmp_path / "mm-dpctl").chmod(0o755)

@@ -14,14 +14,14 @@ from msgspec.structs import replace
 from .....module_utils._host.underlay.links import Link
 from ...model import UUID
 from ...three_valued import all_of, certain
-from ...topology.vm_state import GuestState
+from ...topology.vm_state import VmState
 from ..bgp.daemons import as_numbers_by_router
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
-from .vms import Guests, shows_all_guests
+from .vms import VmLookup, shows_all_vms
 from .transitional_states import TransitionalStates
 
 Purpose = Literal["vm", "container", "uplink"]
@@ -39,7 +39,7 @@ class Binding(HostEntry, kw_only=True):
     carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."] = None
     guest_explains: Annotated[
         bool | None,
-        "Whether it is missing or unattached because of its guest's state (see guests); null if libvirt could not show that.",
+        "Whether it is missing or unattached because of its VM's state (see fleet.guests); null if libvirt could not show that.",
     ] = None
     is_veth: Annotated[bool, "Whether it is one end of a veth pair, which has a carrier while the other end is up."] = False
     in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."] = None
@@ -72,12 +72,12 @@ _ONE_SLIP = 0.9
 
 
 @fleet_fact("bindings")
-def build_bindings(fleet: Fleet, purposes: Purposes, guest_lookup: Guests, transitional_states: TransitionalStates) -> Built[Iterable[Binding] | None]:
+def build_bindings(fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Built[Iterable[Binding] | None]:
     """Virtual ports bound to interfaces of hosts of the inventory, except in a transitional state; null if no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
         return None, source
-    return _bindings(fleet, purposes, guest_lookup, transitional_states), source
+    return _bindings(fleet, purposes, vm_lookup, transitional_states), source
 
 
 @fleet_fact("bound_ports")
@@ -98,23 +98,23 @@ def tap_name(port_id: str) -> str:
 # --- each binding against its host
 
 
-def _bindings(fleet: Fleet, purposes: Purposes, guests: Guests, transitional_states: TransitionalStates) -> Iterator[Binding]:
+def _bindings(fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[Binding]:
     for bound, purpose in purposes.items():
         if bound.port in transitional_states:
             continue
         binding = _binding(fleet, bound, purpose)
         is_unattached = binding.link_exists is False or binding.carrier is False
         is_vm_tap = binding.purpose == "vm" and not binding.is_veth and not binding.meant_tap
-        yield _with_guest(binding, fleet.by_name[bound.host], guests.of(bound)) if is_unattached and is_vm_tap else binding
+        yield _with_vm_state(binding, fleet.by_name[bound.host], vm_lookup.of(bound)) if is_unattached and is_vm_tap else binding
 
 
-def _with_guest(binding: Binding, host: Host, guest: GuestState | None) -> Binding:
+def _with_vm_state(binding: Binding, host: Host, state: VmState | None) -> Binding:
     """The binding with guest_explains set: whether the VM's state is why its tap is missing or has no carrier."""
-    if guest is None:
-        return binding if shows_all_guests(host) else replace(binding, guest_explains=None, reason=host.why("libvirt"))
-    if guest.condition == "unknown":
-        return replace(binding, guest_explains=None, reason=f"a server {guest.text}")
-    return replace(binding, guest_explains=guest.explains_tap)
+    if state is None:
+        return binding if shows_all_vms(host) else replace(binding, guest_explains=None, reason=host.why("libvirt"))
+    if state.condition == "unknown":
+        return replace(binding, guest_explains=None, reason=f"a VM {state.text}")
+    return replace(binding, guest_explains=state.explains_tap)
 
 
 @intermediate("router_bindings")

@@ -28,7 +28,7 @@ Activity = Literal["starting", "stopping", "moving", "waiting to migrate", "migr
 class TransitionalState(HostEntry, kw_only=True):
     interface: Annotated[str, "Name of the tap; empty, like the host, if the port is not bound."]
     key: Annotated[str, "UUID of the virtual port."]
-    server: Annotated[str, "The server, in words."]
+    server: Annotated[str, "The VM, in words."]
     server_id: Annotated[str | None, "Its UUID."] = None
     transit: Annotated[Activity, "What it is doing: starting, stopping, moving (cold), waiting to migrate or migrating (live)."]
     is_presumed: Annotated[bool, "Only its taps show a migration, and one that failed early can leave the same behind."] = False
@@ -37,7 +37,7 @@ class TransitionalState(HostEntry, kw_only=True):
 
 
 TransitionalStates = Mapping[str, TransitionalState]  # by port
-_Guest = tuple[str | None, str | None]  # its state in libvirt, and the reason
+_DomainState = tuple[str | None, str | None]  # its state in libvirt, and the reason
 
 PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
 # How Nova's task states begin. The others, such as a snapshot's, leave the port alone.
@@ -93,35 +93,35 @@ def _shown_by_hosts(fleet: Fleet) -> Iterator[TransitionalState]:
     ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
     attached = Counter(name for host in fleet.agents for name, tap in host.taps.items() if tap["carrier"])
     for host in fleet.agents:
-        guests = states_by_tap(host)
+        domain_states = states_by_tap(host)
         for name, tap in host.taps.items():
             port = ports.get((host.name, name))
             if port is None or not tap["admin_up"]:
                 continue
             runs_elsewhere = attached[name] > bool(tap["carrier"])  # more taps of this name have a carrier than just this one
-            if activity := _activity_on_host(topology, port, guests.get(name, (None, None)), tap["carrier"], runs_elsewhere):
+            if activity := _activity_on_host(topology, port, domain_states.get(name, (None, None)), tap["carrier"], runs_elsewhere):
                 state = _transitional_state(fleet, port, activity, _outage_s(fleet, port))
                 yield replace(state, is_presumed=runs_elsewhere and not tap["carrier"])
 
 
-def _activity_on_host(topology: Topology, port: Port, guest: _Guest, has_carrier: bool | None, runs_elsewhere: bool) -> Activity | None:
+def _activity_on_host(topology: Topology, port: Port, domain_state: _DomainState, has_carrier: bool | None, runs_elsewhere: bool) -> Activity | None:
     """Whether the port's VM is "starting" or "migrating", going by its tap and its libvirt state; None if neither.
 
     Nova makes the tap, binds the port, defines the domain and starts it, in this order.
     """
-    state, reason = guest
+    state, reason = domain_state
     if reason == "migration":
         return "migrating"
     has_never_run = state in (None, "stopped") and reason is None
-    awaits_guest = reason == "starting up" or (has_never_run and not has_carrier)
-    if not awaits_guest or not is_newly_bound(topology, port):
+    awaits_vm = reason == "starting up" or (has_never_run and not has_carrier)
+    if not awaits_vm or not is_newly_bound(topology, port):
         return None
     if reason is None and port.server in topology.directory.states:  # only the tap suggests it, and Nova knows better
         return None
     return "migrating" if runs_elsewhere else "starting"
 
 
-def states_by_tap(host: Host) -> dict[str | None, _Guest]:
+def states_by_tap(host: Host) -> dict[str | None, _DomainState]:
     """Return libvirt's state of each tap's VM, with the reason."""
     libvirt = host.facts["libvirt"]
     domains = libvirt["domains"] if libvirt else []
@@ -170,5 +170,5 @@ def _transitional_state(fleet: Fleet, port: Port, activity: Activity, seconds: i
         transit=activity,
         seconds=seconds,
         is_stuck=None if seconds is None else seconds > PLUG_LIMIT_S,
-        reason=f"a server is {activity}, and nothing tells since when" if seconds is None else None,
+        reason=f"a VM is {activity}, and nothing tells since when" if seconds is None else None,
     )

@@ -22,7 +22,7 @@ from .....module_utils._host.overlay.tunnels import Delta, Peer
 from ...three_valued import any_of
 from ...topology.model import group_by
 from ..agent.conversations import Conversation, addresses_of
-from ..agent.vms import shows_all_guests, stopped_taps
+from ..agent.vms import shows_all_vms, stopped_taps
 from ..builders import fleet_fact, intermediate
 from ..connectivity.paths import ProbedPath
 from ..entry import NO_SECOND_ROUND, Built, Entry, about
@@ -47,7 +47,7 @@ class TunnelTraffic(Struct, kw_only=True):
     received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."] = None
     received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."] = None
     dropped: Annotated[int | None, "Packets of this host that the far end dropped, because none of its ports is meant (count)."] = None
-    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a server that is stopped there; no tunnel key tells."] = None
+    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a VM that is stopped there; no tunnel key tells."] = None
     delivered_ratio: Annotated[
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
@@ -347,7 +347,7 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, delta: Delta, ind
     entry.received_mean_bytes = _mean_size(received.bytes, received.packets)
     entry.dropped = received.dropped
     if receiver and received.dropped:
-        _discount_stopped_guests(entry, receiver, index)
+        _discount_stopped_vms(entry, receiver, index)
     if timing and entry.arrived and received.intact and delta["bytes"]:
         _add_ratios(entry, flows, received, timing, index.unassigned_bytes[peer])
     return entry
@@ -366,12 +366,12 @@ def _add_lost_requests(entry: TunnelTraffic, received: _Received, timing: Timing
         entry.arrived = False
 
 
-def _discount_stopped_guests(entry: TunnelTraffic, receiver: Host, index: _TrafficIndex) -> None:
+def _discount_stopped_vms(entry: TunnelTraffic, receiver: Host, index: _TrafficIndex) -> None:
     """Exclude packets for stopped VMs from entry.dropped, or set for_stopped_guest if tunnel keys cannot identify them.
 
     Agents tunnel to the host of a bound port even while it is inactive, and then use the key that the port has in NSDB.
     """
-    if not shows_all_guests(receiver):
+    if not shows_all_vms(receiver):
         entry.for_stopped_guest = None
         entry.reason = receiver.why("libvirt")
         return

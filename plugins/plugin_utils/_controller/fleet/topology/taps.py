@@ -157,8 +157,8 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
             entry.disabled_in_neutron = neutron_port.admin_up is False
             owners_id = _neutron_id(port) if entry.disabled_in_neutron else port.id
             entry.fix = admin_state.enable(fleet.topology, "port", owners_id)
-            has_server = fleet.topology.owner(port.id).server
-            entry.vm = names.port(fleet.topology, port.id).name if has_server else _vm_name(neutron_port.addresses, host.link(interface))
+            has_vm = fleet.topology.owner(port.id).server
+            entry.vm = names.port(fleet.topology, port.id).name if has_vm else _vm_name(neutron_port.addresses, host.link(interface))
             if entry.attached is None:
                 entry.reason = host.why("links")
         yield entry

@@ -12,7 +12,7 @@ from ...topology.vm_state import has_ended, uncollected_hosts
 from ...topology.relations import distances_from, floating_ips
 from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
 from ..agent.bindings import tap_name
-from ..agent.vms import Guests, stopped_taps
+from ..agent.vms import VmLookup, stopped_taps
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
 
@@ -21,14 +21,14 @@ _STOPPED_IN_NOVA = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOF
 
 def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
     """An entry for each port of a VM. idle_hosts: those on which Nova has no server that should run."""
-    guests = Guests(fleet)
-    attachments = {binding.port: _attachment(fleet, guests, binding, idle_hosts) for binding in fleet.bindings if binding.host}
+    vm_lookup = VmLookup(fleet)
+    attachments = {binding.port: _attachment(fleet, vm_lookup, binding, idle_hosts) for binding in fleet.bindings if binding.host}
     attached = {name: host.name for host in fleet.hosts for name, tap in host.taps.items() if tap["carrier"]}
     unlinked = (port for port in fleet.topology.ports.values() if not port.peer_id)
     running_on = {port.id: host for port in unlinked if (host := attached.get(tap_name(port.vif or port.id)))}
     in_use = _vms_in_use(fleet, running_on)
-    live_guests = _live_guests(fleet)
-    of_stopped_guests = {tap for host in fleet.agents for tap in stopped_taps(host)}
+    live_vm_ids = _live_vm_ids(fleet)
+    of_stopped_vms = {tap for host in fleet.agents for tap in stopped_taps(host)}
 
     def located(vm: Vm) -> Vm:
         attachment = attachments.get(vm.port, "left_out")
@@ -37,21 +37,21 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
         if vm.port in running_on:
             return vm._replace(host=running_on[vm.port], attachment="unproven")
         vm = vm._replace(attachment=attachment)
-        return vm._replace(attachment="stopped") if _is_stopped(fleet.topology, vm, of_stopped_guests, live_guests) else vm
+        return vm._replace(attachment="stopped") if _is_stopped(fleet.topology, vm, of_stopped_vms, live_vm_ids) else vm
 
     return list(map(located, [*in_use, *_unbound_vms(fleet.topology, {vm.port for vm in in_use})]))
 
 
-def _is_stopped(topology: Topology, vm: Vm, idle_taps: Collection[str], live_guests: Collection[str | None] | None) -> bool:
+def _is_stopped(topology: Topology, vm: Vm, idle_taps: Collection[str], live_vm_ids: Collection[str | None] | None) -> bool:
     """Tell whether Nova, or else libvirt, shows that a VM without an attached tap does not run."""
     if in_nova := topology.directory.states.get(vm.server or ""):
         return in_nova.status in _STOPPED_IN_NOVA
     if vm.attachment == "left_out" and vm.interface:  # it may be bound to the former ID of a host of the run
         return vm.interface in idle_taps
-    return live_guests is not None and vm.server is not None and vm.server not in live_guests
+    return live_vm_ids is not None and vm.server is not None and vm.server not in live_vm_ids
 
 
-def _live_guests(fleet: Fleet) -> set[str | None] | None:
+def _live_vm_ids(fleet: Fleet) -> set[str | None] | None:
     """Return the UUIDs of all VMs that libvirt runs, or None if a host could run one unnoticed."""
     computes = fleet.in_group("compute")
     if uncollected_hosts(fleet.topology, fleet.by_id) or {host.state("libvirt") for host in computes} != {"known"}:
@@ -71,7 +71,7 @@ def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
     return [host.name for host in fleet.agents if host.name not in identified]
 
 
-def _attachment(fleet: Fleet, guests: Guests, binding: NsdbBinding, idle_hosts: Collection[str]) -> Attachment:
+def _attachment(fleet: Fleet, vm_lookup: VmLookup, binding: NsdbBinding, idle_hosts: Collection[str]) -> Attachment:
     """The VM's state: "plugged" if its port is shown to work, "stopped" if it is not meant to run, else "unproven"."""
     host = fleet.by_name[binding.host]
     if host.links is None:
@@ -82,12 +82,12 @@ def _attachment(fleet: Fleet, guests: Guests, binding: NsdbBinding, idle_hosts: 
         is_active = port is not None and port.active is not False and not fleet.is_dead(binding.host_id)
         if is_active and is_in_datapath(host, binding.interface):
             return "plugged"
-    guest = guests.of(binding)
-    if guest is None or guest.outcome == "fail":
+    state = vm_lookup.of(binding)
+    if state is None or state.outcome == "fail":
         return "unproven"
-    if has_ended(guest.domain):
+    if has_ended(state.domain):
         return "in_transition" if link and link["carrier"] else "stopped"  # it ended after the links were listed
-    return "in_transition" if guest.condition == "busy" else "unproven"
+    return "in_transition" if state.condition == "busy" else "unproven"
 
 
 def _unbound_vms(topology: Topology, bound: Collection[str]) -> Iterator[Vm]:

@@ -129,7 +129,7 @@ def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
         yield _Delta(f"{queue['kind']} on {queue['link']}", "queue", victims, queue["dropped"], queue["passed"], queue["link"])
 
 
-def _leads_to_guest(host: Host, link: Link, link_uses: LinkUses) -> bool:
+def _leads_to_vm(host: Host, link: Link, link_uses: LinkUses) -> bool:
     name = link["name"]
     is_container = link["kind"] == "veth" and name in (host.port_names or ()) and name not in link_uses
     return is_container or name in host.taps
@@ -155,7 +155,7 @@ def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
     """The drops on the interfaces of VMs and containers. NICs and tunnel ports have checks of their own."""
     for name, link in sorted(host.all_links.items()):
         delta = link["delta"]
-        if not delta or not delta["drop_ratio"] or not _leads_to_guest(host, link, link_uses):
+        if not delta or not delta["drop_ratio"] or not _leads_to_vm(host, link, link_uses):
             continue
         dropped = (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0)
         passed = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)

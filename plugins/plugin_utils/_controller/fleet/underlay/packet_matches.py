@@ -15,7 +15,7 @@ CONCATENATION = " . "  # joins the fields and the values of an nftables match on
 _ALL_BITS = 0xFFFFFFFF
 _FIRST_UNPRIVILEGED_PORT = 1024
 # Bridge ports that lead to VMs and containers.
-_GUEST_PORTS = ("tap", "vnet", "veth", "vif", "qvb", "qvo", "cali", "lxc")
+_VIRTUAL_PORT_PREFIXES = ("tap", "vnet", "veth", "vif", "qvb", "qvo", "cali", "lxc")
 # Names of the cloud's ports in /etc/services, which nft prints before 0.9.1.
 _PORTS_BY_NAME = {"eforward": 2181, "spcsdlobby": 2888, "ciphire-serv": 3888, "http-alt": 8080, "webcache": 8080, "intermapper": 8181}
 # Other ICMP packets are not asked about.
@@ -127,7 +127,7 @@ def _match_link(value: str, link: str) -> bool | None:
 
 
 def _match_bridge_port(value: str, _packet: FirstPacket) -> bool | None:
-    if value == "+" or value.startswith(_GUEST_PORTS):
+    if value == "+" or value.startswith(_VIRTUAL_PORT_PREFIXES):
         return False
     return None
 

@@ -57,8 +57,8 @@ function sorted(items, rank) {
   return items.map((item) => [rank(item), item]).sort(([one], [other]) => one - other).map(([, item]) => item);
 }
 
-function searchText({ id, name, server, project, addresses }) {
-  return [`${projects.get(project)?.name}/${name}`, id, `${project}/${server}`, ...addresses].join(" ").toLowerCase();
+function searchText({ id, name, vm_id, project, addresses }) {
+  return [`${projects.get(project)?.name}/${name}`, id, `${project}/${vm_id}`, ...addresses].join(" ").toLowerCase();
 }
 
 // home: the project that the view is about, which goes without saying.
@@ -94,7 +94,7 @@ function matches({ from, to, services }, word) {
   return [from, to].some((end) => `${end.text} ${searchText(ends.get(end.id))}`.includes(word));
 }
 
-// The outside, the project's own, and then the others; servers before routers.
+// The outside, the project's own, and then the others; VMs before routers.
 function distance(id, home) {
   if (id === OUTSIDE) return 0;
   const end = ends.get(id);
@@ -169,7 +169,7 @@ function searchView(asked) {
   const ofProjects = [...projects.values()].filter((project) => isFound(`${project.name} ${project.id}`));
   const ofEnds = [...ends.values()].filter((end) => end.id !== OUTSIDE && isFound([searchText(end), ...end.also].join(" ")));
   // An address or UUID wins over a name that looks like one.
-  const rank = (end) => (isExact(end.id, end.server, ...end.addresses, ...end.also) ? 0 : 1 + !isExact(end.name));
+  const rank = (end) => (isExact(end.id, end.vm_id, ...end.addresses, ...end.also) ? 0 : 1 + !isExact(end.name));
   const endRow = (end) => element("li", {}, endCell(end, [...end.addresses, ...end.also].join(", ")));
   const projectList = list(sorted(ofProjects, (project) => !isExact(project.name)), projectRow);
   return [
@@ -198,11 +198,11 @@ async function portView(port) {
 }
 
 function portFacts(port) {
-  const siblings = [...ends.values()].filter((end) => port.server && end.server === port.server && end !== port);
+  const siblings = [...ends.values()].filter((end) => port.vm_id && end.vm_id === port.vm_id && end !== port);
   const facts = [
     [texts.owner, projectLink(port.project)],
     [texts.addresses, port.addresses.join(", ")],
-    [texts.server, port.server],
+    [texts.vm_id, port.vm_id],
     [texts.port, port.id],
     ...siblings.map((other) => [texts.other_port, link("port", other.id, other.addresses.join(", ") || other.id)]),
     ...port.marks.map(([status, text]) => [texts.state, element("span", { className: `mark-${status}` }, text)]),

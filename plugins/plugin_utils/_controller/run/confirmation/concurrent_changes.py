@@ -21,7 +21,7 @@ from ..host_facts import topology_of
 
 class _Tap(NamedTuple):
     ifindex: int | None = None  # None if it does not exist
-    has_guest: bool = False
+    has_vm: bool = False
     is_in_datapath: bool = False
 
 
@@ -58,7 +58,7 @@ class ConcurrentChanges:
         if later_taps is None:
             return was_rebound
         later = later_taps.get(tap.name, _Tap())
-        if later.has_guest and not later.is_in_datapath:  # cut off for good, unless it is the source of a migration
+        if later.has_vm and not later.is_in_datapath:  # cut off for good, unless it is the source of a migration
             return was_rebound and port.is_active and first.is_in_datapath
         return was_rebound or (later != first and first.is_in_datapath != port.is_active)
 

@@ -60,7 +60,7 @@ class RoundPlan(NamedTuple):
     problem_count: int
     hosts: list[str]
     suspected_hosts: list[str]  # including those that must wait for a later look
-    servers: list[str | None]  # UUIDs, for Nova
+    vm_ids: list[str | None]  # UUIDs, for Nova
     rounds: list[int]
     reads_topology: bool
     watched: list[str]  # hosts
@@ -258,13 +258,13 @@ class Confirmation:
         if not (is_needed or samples) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
         keys = [finding.subject.key for problem in chosen for finding in problem.findings]
-        servers = [self.vms[key].server for key in keys if key in self.vms]
+        vm_ids = [self.vms[key].server for key in keys if key in self.vms]
         if self.of_slices:
             hosts |= server_hosts(record).intersection(available) - self.silent
-        return self._build_plan(chosen, sorted(hosts.union(samples)), servers, samples, self._part(record, keys, hosts))
+        return self._build_plan(chosen, sorted(hosts.union(samples)), vm_ids, samples, self._part(record, keys, hosts))
 
     def _build_plan(
-        self, chosen: Sequence[UnconfirmedProblem], hosts: list[str], servers: list[str | None], samples: Mapping[str, list[str]], part: list[str]
+        self, chosen: Sequence[UnconfirmedProblem], hosts: list[str], vm_ids: list[str | None], samples: Mapping[str, list[str]], part: list[str]
     ) -> RoundPlan:
         watched = [host for problem in chosen if problem.needs_watch for host in problem.hosts]
         needs_counters = self.of_slices or watched or samples or any(problem.kind == "pair" for problem in chosen)
@@ -273,7 +273,7 @@ class Confirmation:
             problem_count=len(chosen) + len(self.resampling.open),
             hosts=hosts,
             suspected_hosts=sorted(set(hosts).union(*(problem.hosts for problem in self.open.values()))),
-            servers=servers,
+            vm_ids=vm_ids,
             rounds=[1, 2] if needs_counters else [1],
             reads_topology=bool(samples) or not watched or len(watched) < len(chosen),
             watched=watched,

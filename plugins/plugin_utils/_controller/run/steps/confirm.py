@@ -66,7 +66,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     round_record = Record.create(record.path / CONFIRMATION_DIR / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
     topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=part, ensemble=ensemble).save(round_record)
-    nova_lookup.fetch_vm_states(round_record, plan.servers, run.invocation.cloud, run.note)
+    nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)
     params = pipeline.plan(record).params if record.run.slices else {}
 
     title = f"Confirmation round {number}"

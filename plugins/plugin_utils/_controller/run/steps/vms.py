@@ -16,17 +16,17 @@ from .....module_utils._host.collector.command import is_word
 from ...diagnosis.commands import with_login
 from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import exceeded
-from ...fleet.agent.vms import Guests
+from ...fleet.agent.vms import RunningVms
 from ...fleet.underlay.packet_filter import host_rule, link_rule
-from ...inventory.nova_vms import Server
+from ...inventory.nova_vms import NovaVm
 from ...model import UUID
 from ...network.service import Service
 from ...record.manifest import Lookup, SoughtName
 from ...record.record import COLLECTED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
 from ...report.terminal_text import Page
-from ...report.path_screen import path_screen, server_screen
-from ...report.vm_page import server_page
+from ...report.path_screen import path_screen, vm_screen
+from ...report.vm_page import vm_page
 from ...texts import t
 from ...texts.plain import hosts as list_hosts
 from ...texts.plain import plain
@@ -40,19 +40,19 @@ from ...trace.conclude.result import render_result
 from ...trace.endpoints.pairs import choose_pair
 from ...trace.endpoints.resolve import (
     EndpointNotFound,
-    PortlessServer,
+    PortlessVm,
     ResolvedEndpoint,
     has_attachment,
     host_key,
     inventory_names,
     labels_by_id,
-    resolve_server,
+    resolve_vm,
     with_missing_ports,
 )
 from ...trace.expected import Traffic
 from ...trace.observe.attachment import Attachment, find_attachments
 from ...trace.observe.probes import can_probe
-from ...trace.observe.tool_plan import ToolTask, plan_guest_probes, plan_tools
+from ...trace.observe.tool_plan import ToolTask, plan_vm_probes, plan_tools
 from ...trace.observe.tool_results import ToolResults, read_tool_results
 from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
 from ...trace.vm_status.verdict import PortEvidence, evaluate_vm_status
@@ -94,7 +94,7 @@ def resolve_names(run: RunState) -> Iterator[Step]:
     record.update_manifest({"lookup": found})
 
 
-def _search_libvirt(record: Record, names: list[str]) -> Generator[Step, None, tuple[list[Server], list[str]]]:
+def _search_libvirt(record: Record, names: list[str]) -> Generator[Step, None, tuple[list[NovaVm], list[str]]]:
     """Return the VMs on all compute hosts that may match these names, and the hosts that did not list all of theirs."""
     step = Step("Search the compute hosts for the VMs", dict.fromkeys(record.hosts_in("compute"), ListVms(names)))
     yield step
@@ -106,7 +106,7 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
     """Find the VMs in the topology, and choose the hosts to collect from and the opt-in tools to run there."""
     record, options = run.record, run.options
     if not topology_readers.Progress.of(record).is_final:
-        nova_lookup.fetch_vm_states(record, _servers_meant(_topology(record), _names(run)), run.invocation.cloud, run.note)
+        nova_lookup.fetch_vm_states(record, _named_vm_ids(_topology(record), _names(run)), run.invocation.cloud, run.note)
     endpoints, _choices, _past = _resolve(run)
     hosts_by_id = _hosts_by_id(record)
     is_unplugged = any(port["server"] and (port["active"] is False or not port["host_id"]) for port in endpoints)
@@ -143,7 +143,7 @@ def _plan_locate(run: RunState, ports: _Ports, attachments: Sequence[Sequence[At
     run.record.update_manifest({"probe": True})
     tasks = plan_tools([everywhere], options.service, structs.asdict(options))
     if options.probe:
-        tasks += plan_guest_probes(topology_of(run.record), everywhere, options.service)
+        tasks += plan_vm_probes(topology_of(run.record), everywhere, options.service)
     return tasks
 
 
@@ -187,10 +187,10 @@ def show_status(run: RunState) -> None:
         stage["fix"] = with_login(stage["fix"], command_line(record))
 
     tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
-    of_past = _dated(past, topology_history.of_server(past, [port.vm for port in evidence], options.service)) if past else []
+    of_past = _dated(past, topology_history.of_vm(past, [port.vm for port in evidence], options.service)) if past else []
     notes = _notes(tool_results, diagnosis) + of_past
-    run.say("\n" + server_screen(_page(run.invocation), ports, verdict, notes))
-    _write_report(run, "locate.html", server_page(topology, ports, verdict, str(record.run.started), of_past))
+    run.say("\n" + vm_screen(_page(run.invocation), ports, verdict, notes))
+    _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), of_past))
 
     outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_status.verdict.outcome
     _conclude(run, diagnosis, outcome, vm_status.verdict.summary)
@@ -268,7 +268,7 @@ def _page(invocation: Invocation) -> Page:
 def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
     """The evidence about each port of one server. ports: each with the inventory name of its host, if that is known."""
     fleet = LoadedFacts(record).indexed()
-    guests = Guests(fleet)
+    vms = RunningVms(fleet)
     bindings = {binding.port: binding for binding in fleet.bindings if binding.host in fleet.by_name}
     gateways = record.hosts_in("gateway")
     evidence = []
@@ -276,21 +276,21 @@ def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str |
         if host is None or host not in fleet.by_name or fleet.by_name[host].links is None:
             evidence.append(PortEvidence(vm, host, gateways, None, None, ()))
             continue
-        state = guests.of(bindings[vm["port"]]) if vm["port"] in bindings else None
+        state = vms.of(bindings[vm["port"]]) if vm["port"] in bindings else None
         results = read_tool_results(record.outputs(host), [vm], {})
-        probes = [probe for probe in results.guest_probes if probe.tap == vm["interface"]]
+        probes = [probe for probe in results.vm_probes if probe.tap == vm["interface"]]
         evidence.append(PortEvidence(vm, host, gateways, fleet.by_name[host].facts, state, probes))
     return evidence
 
 
-def _servers_meant(topology: Topology, names: Sequence[str]) -> Iterator[str | None]:
+def _named_vm_ids(topology: Topology, names: Sequence[str]) -> Iterator[str | None]:
     """The UUIDs of the servers that these names refer to. A server without a port, such as one in ERROR, is known only to Nova."""
     for name in names:
         try:
-            yield resolve_server(topology, name)[0]["server"]
+            yield resolve_vm(topology, name)[0]["server"]
         except EndpointNotFound:
             text = name.strip().lower()
-            yield from [text] if UUID.fullmatch(text) else topology.directory.servers_named(text)
+            yield from [text] if UUID.fullmatch(text) else topology.directory.vms_named(text)
 
 
 def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[ResolvedEndpoint], list[str]]:
@@ -299,16 +299,16 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[R
     Raises UserError if a VM is unknown, or if both ends are the same.
     """
     try:
-        servers = [resolve_server(topology, name) for name in names]
+        ports_by_vm = [resolve_vm(topology, name) for name in names]
     except EndpointNotFound as error:
-        if isinstance(error, PortlessServer) and len(names) == 1:
+        if isinstance(error, PortlessVm) and len(names) == 1:
             return [error.endpoint], []
         raise UserError(str(error)) from None
-    if servers[0][0]["kind"] in ("dhcp", "metadata"):
+    if ports_by_vm[0][0]["kind"] in ("dhcp", "metadata"):
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
-    if len(servers) == 1:
-        return with_missing_ports(topology, servers[0]), []
-    source, destination, choices = choose_pair(topology, *servers)
+    if len(ports_by_vm) == 1:
+        return with_missing_ports(topology, ports_by_vm[0]), []
+    source, destination, choices = choose_pair(topology, *ports_by_vm)
     if source["kind"] == "address":
         raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")
     if source["outside"] and destination["kind"] in ("dhcp", "metadata"):
@@ -357,7 +357,7 @@ def _of_former_ends(past: Past, names: Sequence[str], service: Service) -> list[
         ends, _choices = _resolve_endpoints(past.then, names)
     except UserError:
         return []
-    clauses = topology_history.of_trace(past, ends, Traffic(service)) if len(names) == 2 else topology_history.of_server(past, ends, service)
+    clauses = topology_history.of_trace(past, ends, Traffic(service)) if len(names) == 2 else topology_history.of_vm(past, ends, service)
     return [plain(f"{label}: {text}") for label, text in _dated(past, clauses)]
 
 
@@ -385,7 +385,7 @@ def _topology(record: Record) -> Topology:
 def _narrow_run(run: RunState, ends: Sequence[_Ports], attachments: Sequence[Attachment], with_gateways: bool) -> None:
     """Choose the hosts to query next, and the flows to search them for."""
     record = run.record
-    hosts_to_collect = {attachment.host for attachment in attachments if attachment.host} | nova_lookup.hosts_with_servers(record)
+    hosts_to_collect = {attachment.host for attachment in attachments if attachment.host} | nova_lookup.hosts_with_vms(record)
     if with_gateways:
         hosts_to_collect |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
     kept = hosts_to_collect | {host for host in record.hosts() if record.was_contacted(host)}

@@ -11,7 +11,7 @@ from typing import Literal, NamedTuple
 
 from ...network.ip import PRIVATE_NETWORKS
 from ..explain import names
-from ..running_vms import Guest
+from ..running_vms import RunningVm
 from ..model import group_by
 from ..simulation.value_sets import Prefix
 from ..symbolic import OUTSIDE, Connections
@@ -40,8 +40,8 @@ class NamedEndpoint(NamedTuple):
     services: tuple[str, ...] = ()
 
     @classmethod
-    def of_guest(cls, guest: Guest) -> NamedEndpoint:
-        return cls(guest.name, guest.port_id, Addresses((guest.address,)), guest.name)
+    def of_vm(cls, vm: RunningVm) -> NamedEndpoint:
+        return cls(vm.name, vm.port_id, Addresses((vm.address,)), vm.name)
 
     @classmethod
     def of_addresses(cls, addresses: Addresses, services: tuple[str, ...] = (), everywhere: str = THE_OUTSIDE) -> NamedEndpoint:
@@ -98,14 +98,14 @@ class Describer:
             inward = [part for part in of_edit if part.senders[0].passing is None]
             if inward:
                 yield self._change("opened" if kind == "gained" else kind, self._most_significant(inward))
-            of_guests = [part for part in self._most_significant(of_edit) if part.senders[0].passing]
-            for of_direction in group_by(of_guests, self._direction).values():
+            of_vms = [part for part in self._most_significant(of_edit) if part.senders[0].passing]
+            for of_direction in group_by(of_vms, self._direction).values():
                 yield self._change(kind, of_direction)
 
     def _direction(self, part: Part) -> str:
         return "outward" if part.connections & self._space.receiver.equal_to(OUTSIDE) else "inside"
 
-    def unknown(self, cause: Cause, senders: Sequence[Guest | None], connections: Connections) -> Change:
+    def unknown(self, cause: Cause, senders: Sequence[RunningVm | None], connections: Connections) -> Change:
         """The change for connections that can no longer be computed. They have no receiver, so addresses are their destinations."""
         space = self._space
         any_client = space.client.forget(connections)
@@ -113,7 +113,7 @@ class Describer:
             NamedEndpoint.of_addresses(self._wording.addresses(space.server, ranges), self._wording.plain_services(services), "any address")
             for services, ranges in space.server.partition(any_client).items()
         ]
-        sources = [NamedEndpoint.of_guest(guest) if guest else NamedEndpoint.of_addresses(EVERY_ADDRESS) for guest in senders]
+        sources = [NamedEndpoint.of_vm(vm) if vm else NamedEndpoint.of_addresses(EVERY_ADDRESS) for vm in senders]
         all_services = self._wording.plain_services(space.server.forget(any_client))
         return Change("unknown", sources, destinations, all_services, cause, is_uniform=False)
 
@@ -127,7 +127,7 @@ class Describer:
 
     def _change(self, kind: Kind, parts: Sequence[Part]) -> Change:
         space = self._space
-        by_sender: dict[Guest | None, Connections] = defaultdict(lambda: space.nothing)
+        by_sender: dict[RunningVm | None, Connections] = defaultdict(lambda: space.nothing)
         for part in parts:
             possible = space.possibly(part.connections)
             for sender in part.senders:
@@ -136,19 +136,19 @@ class Describer:
         any_client = space.client.forget(united)
         destinations = list(self._destinations(any_client))
         services = self._wording.plain_services(space.receiver.forget(space.server.forget(any_client)))
-        sources, have_all = self._outside_sources(united) if None in by_sender else self._guest_sources(by_sender, united)
+        sources, have_all = self._outside_sources(united) if None in by_sender else self._vm_sources(by_sender, united)
         is_uniform = have_all and all(endpoint.services == services for endpoint in destinations)
         blocks = [] if is_uniform else self._blocks(self._equivalence_classes(by_sender))
         return Change(kind, sources, destinations, services, parts[0].cause, is_uniform, blocks=blocks)
 
-    def _equivalence_classes(self, by_sender: dict[Guest | None, Connections]) -> dict[Connections, list[NamedEndpoint]]:
+    def _equivalence_classes(self, by_sender: dict[RunningVm | None, Connections]) -> dict[Connections, list[NamedEndpoint]]:
         """The sources by what has changed for them."""
         from_outside = by_sender.get(None)
         if from_outside:
             return dict(self._classes_outside(from_outside))
         classes = defaultdict(list)
-        for guest in filter(None, by_sender):
-            classes[by_sender[guest]].append(NamedEndpoint.of_guest(guest))
+        for vm in filter(None, by_sender):
+            classes[by_sender[vm]].append(NamedEndpoint.of_vm(vm))
         return classes
 
     def _classes_outside(self, connections: Connections) -> Iterator[tuple[Connections, list[NamedEndpoint]]]:
@@ -178,12 +178,12 @@ class Describer:
         have_all = len(client.partition((connections & self._outside_clients) or connections)) == 1
         return [NamedEndpoint.of_addresses(self._wording.addresses(client, ranges, self._outside_clients))], have_all
 
-    def _guest_sources(self, by_sender: dict[Guest | None, Connections], united: Connections) -> tuple[list[NamedEndpoint], bool]:
+    def _vm_sources(self, by_sender: dict[RunningVm | None, Connections], united: Connections) -> tuple[list[NamedEndpoint], bool]:
         """The sending VMs, and whether all of `united` changed for each, apart from its connections to itself."""
-        guests = list(filter(None, by_sender))
+        vms = list(filter(None, by_sender))
         expected = (united & self._not_to_private_outside) or united
-        lacking = (expected - by_sender[guest] - self._space.receiver.equal_to(guest.port_id) for guest in guests)
-        return list(map(NamedEndpoint.of_guest, guests)), not any(lacking)
+        lacking = (expected - by_sender[vm] - self._space.receiver.equal_to(vm.port_id) for vm in vms)
+        return list(map(NamedEndpoint.of_vm, vms)), not any(lacking)
 
     def _destinations(self, connections: Connections) -> Iterator[NamedEndpoint]:
         space = self._space
@@ -197,7 +197,7 @@ class Describer:
             yield NamedEndpoint.of_addresses(self._wording.addresses(self._space.server, ranges, self._outside_servers), services)
             return
         name = receiver_name(self._cloud.topology, receiver)
-        fixed = tuple(guest.address for guest in self._cloud.guests.by_port.get(receiver, ()))
+        fixed = tuple(vm.address for vm in self._cloud.vms.by_port.get(receiver, ()))
         for addresses in each_address(self._wording, self._space.server, ranges):
             is_implied = addresses.prefixes == fixed or name.endswith(f" {addresses}")
             label = name if is_implied else f"{name} at {names.listing(addresses.prefixes)}"

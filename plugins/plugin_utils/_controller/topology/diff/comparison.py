@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import NamedTuple, get_args
 
 from ..explain import names
-from ..running_vms import Guest
+from ..running_vms import RunningVm
 from ..model import Topology
 from ..progress import tracked
 from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space
@@ -55,11 +55,11 @@ def changes(earlier: Topology, later: Topology) -> Changes:
     return Changes(
         changes=[change for change in found if change.cause.edit is not CONTRADICTED],
         contradicted=[change.cause.example for change in found if change.cause.edit is CONTRADICTED],
-        came=sorted({guest.name for guest in _only_in(after, before)}),
+        came=sorted({vm.name for vm in _only_in(after, before)}),
         went=sorted({vm.name for vm in went.pop("", ())}),
         stranded=went,
         not_simulated=comparison.not_simulated,
-        unaddressed=len({*before.guests.unaddressed, *after.guests.unaddressed}),
+        unaddressed=len({*before.vms.unaddressed, *after.vms.unaddressed}),
     )
 
 
@@ -74,7 +74,7 @@ class _Differences:
         receiver = self._space.receiver
         # `_absent` holds the connections to receivers that `failing` lacks. As a rule, these do not count as a change.
         new_or_gone = {*passing.topology.ports, *passing.topology.routers} - {*failing.topology.ports, *failing.topology.routers}
-        vms = passing.guests.by_port.keys() - failing.guests.by_port.keys()
+        vms = passing.vms.by_port.keys() - failing.vms.by_port.keys()
         self._absent = self._space.union(map(receiver.equal_to, sorted(new_or_gone | vms)))
         for port in passing.topology.router_ports:
             if port.address and port.id in new_or_gone:
@@ -116,16 +116,16 @@ class _Comparison:
         self._describer = Describer(after, before)
         self._lost = _Differences("lost", before, after, Describer(before, after))
         self._gained = _Differences("gained", after, before, self._describer)
-        self._newly_unknown: dict[str, dict[Guest | None, Connections]] = defaultdict(dict)
-        self._vacated = frozenset(guest.address for guest in _only_in(before, after))
+        self._newly_unknown: dict[str, dict[RunningVm | None, Connections]] = defaultdict(dict)
+        self._vacated = frozenset(vm.address for vm in _only_in(before, after))
         self.not_simulated = 0
 
     def changes(self) -> list[Change]:
-        for old, new in tracked([(None, None), *_common_guests(self._before, self._after)], "comparing the connections of VMs"):
+        for old, new in tracked([(None, None), *_common_vms(self._before, self._after)], "comparing the connections of VMs"):
             self._compare(old, new)
         return [*self._lost.changes(), *self._gained.changes(), *self._unknown_changes()]
 
-    def _compare(self, old: Guest | None, new: Guest | None) -> None:
+    def _compare(self, old: RunningVm | None, new: RunningVm | None) -> None:
         """Record what one sender has lost and gained. old, new: the VM in each version; both None for the outside."""
         space = self._space
         old_reach, new_reach = self._before.reach(old), self._after.reach(new)
@@ -139,7 +139,7 @@ class _Comparison:
         self._lost.add(Sender(old, new), before, after)
         self._gained.add(Sender(new, old), after, before)
 
-    def _without_own_networks(self, sender: Guest | None, labelled: Connections) -> Connections:
+    def _without_own_networks(self, sender: RunningVm | None, labelled: Connections) -> Connections:
         """Leave out the outside addresses that a tenant's own subnets hide in either version. Nobody would call that a loss."""
         space = self._space
         if sender:
@@ -157,7 +157,7 @@ class _Comparison:
         """The connections that work, labelled with their receiver: they are answered, or they arrive and expect no reply."""
         return reach.labelled(Disposition.ANSWERED) | reach.labelled(Disposition.ARRIVED, self._space.one_way)
 
-    def _note_unknown(self, sender: Guest | None, old_reach: Reach, new_reach: Reach) -> Connections:
+    def _note_unknown(self, sender: RunningVm | None, old_reach: Reach, new_reach: Reach) -> Connections:
         """Note the connections that have become unknown. Returns all that are unknown in either version."""
         before = self._space.union(self._before.unknown(old_reach).values())
         by_reason = self._after.unknown(new_reach)
@@ -167,7 +167,7 @@ class _Comparison:
         self.not_simulated += bool(before or by_reason)
         return self._space.union([before, *by_reason.values()])
 
-    def _with_vacated_address(self, sender: Guest | None, reason: str) -> Connections:
+    def _with_vacated_address(self, sender: RunningVm | None, reason: str) -> Connections:
         """The connections that are unknown only because a VM went. Without Neutron, any unused address has an unknown owner."""
         space = self._space
         if reason != UNKNOWN_ARP_ANSWER:
@@ -182,10 +182,10 @@ class _Comparison:
             yield self._describer.unknown(cause, list(by_sender), self._space.union(by_sender.values()))
 
 
-def _common_guests(before: SymbolicCloud, after: SymbolicCloud) -> Iterator[tuple[Guest, Guest]]:
+def _common_vms(before: SymbolicCloud, after: SymbolicCloud) -> Iterator[tuple[RunningVm, RunningVm]]:
     """The old and new guest for each VM that runs in both versions. An address that is gone is paired with the port's first."""
-    for old in before.guests.running:
-        successors = after.guests.by_port.get(old.port_id)
+    for old in before.vms.running:
+        successors = after.vms.by_port.get(old.port_id)
         if successors:
             yield old, next((new for new in successors if new.address == old.address), successors[0])
 
@@ -195,20 +195,20 @@ def _moved_floating_ips(earlier: Topology, later: Topology) -> frozenset[str]:
     return frozenset(address for address in old.keys() & new.keys() if old[address].port_id != new[address].port_id)
 
 
-def _only_in(own: SymbolicCloud, other: SymbolicCloud) -> list[Guest]:
+def _only_in(own: SymbolicCloud, other: SymbolicCloud) -> list[RunningVm]:
     """The guests that run only in `own`. A port that could not be decoded in `other` may well be running there."""
-    elsewhere = other.guests.by_port.keys() | other.topology.ports.malformed
-    return [guest for guest in own.guests.running if guest.port_id not in elsewhere]
+    elsewhere = other.vms.by_port.keys() | other.topology.ports.malformed
+    return [vm for vm in own.vms.running if vm.port_id not in elsewhere]
 
 
-def _by_failed_host(topology: Topology, guests: list[Guest]) -> dict[str, list[NamedEndpoint]]:
+def _by_failed_host(topology: Topology, vms: list[RunningVm]) -> dict[str, list[NamedEndpoint]]:
     """Group VMs by the name of the host that they are still bound to, if its agent is dead. All other VMs are under the key ""."""
     dead = {host.id for host in topology.hosts.values() if host.alive is False}
     by_host = defaultdict(list)
-    for guest in guests:
-        port = topology.ports.get(guest.port_id)
+    for vm in vms:
+        port = topology.ports.get(vm.port_id)
         host = names.host(topology, port.host_id) if port and port.host_id in dead else ""
-        by_host[host].append(NamedEndpoint.of_guest(guest))
+        by_host[host].append(NamedEndpoint.of_vm(vm))
     return dict(sorted(by_host.items()))
 
 

@@ -11,7 +11,7 @@ from functools import cached_property, lru_cache
 
 from ...texts import t
 from ..explain.events import Event, Narrator, may_matter
-from ..running_vms import Guest, Guests
+from ..running_vms import RunningVm, RunningVms
 from ..model import Topology, group_by
 from ..model.history import Since, Transaction
 from ..traceroute import Question, Reachability, Undecided, round_trips
@@ -58,10 +58,10 @@ class Past:
         key = "past.reach" if self.history.is_reach_exact else "past.reach_at_least"
         return t(key, oldest=self.history.clock(self.history.reach_ms + 999), host=self.now.origin.host)
 
-    def unbound(self) -> list[Guest]:
+    def unbound(self) -> list[RunningVm]:
         """The VMs that ran then, and whose port still exists but has lost its binding. One that is shut off keeps it."""
-        by_port = {guest.port_id: guest for guest in Guests(self.then).running}
-        return [guest for port, guest in by_port.items() if port in self.now.ports and not self.now.ports[port].host_id]
+        by_port = {vm.port_id: vm for vm in RunningVms(self.then).running}
+        return [vm for port, vm in by_port.items() if port in self.now.ports and not self.now.ports[port].host_id]
 
     def unbinding_of(self, port: str) -> list[Event]:
         """The last transaction that found the port bound, which is the one that unbound it."""

@@ -152,7 +152,7 @@ def _examine(versions: Versions, one: _Filter, packet: Packet) -> Found:
 
 def _filters(cloud: SymbolicCloud) -> Iterator[_Filter]:
     for port in cloud.topology.neutron.ports.values():
-        if port.mac and port.id in cloud.guests.by_port:
+        if port.mac and port.id in cloud.vms.by_port:
             for address in filter(ip.is_ipv6, port.addresses or ()):
                 yield _Filter(port.id, port.mac, address, is_inbound=True)
                 yield _Filter(port.id, port.mac, address, is_inbound=False)

@@ -10,7 +10,7 @@ from itertools import product
 from typing import NamedTuple
 
 from ...network.endpoint import Endpoint, address, outside
-from ..running_vms import Guest
+from ..running_vms import RunningVm
 from ..traceroute import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
 from ..simulation import Assumptions
 from ..symbolic import OUTSIDE, Connections, Example, Space
@@ -22,8 +22,8 @@ from ..matrix.symbolic_cloud import SymbolicCloud
 class Sender(NamedTuple):
     """A guest in the version in which its connections pass, and in that in which they fail. Both are None for the outside."""
 
-    passing: Guest | None
-    failing: Guest | None
+    passing: RunningVm | None
+    failing: RunningVm | None
 
 
 class Witness(NamedTuple):
@@ -57,11 +57,11 @@ def pick_witness(space: Space, labelled: Connections) -> Witness:
     return Witness(example, receiver, connection & space.receiver.equal_to(receiver))
 
 
-def _source(guest: Guest | None, example: Example) -> Endpoint:
-    return guest.endpoint() if guest else outside(example.client)
+def _source(running_vm: RunningVm | None, example: Example) -> Endpoint:
+    return running_vm.endpoint() if running_vm else outside(example.client)
 
 
-def explain_unknown(before: SymbolicCloud, after: SymbolicCloud, sender: Guest | None, example: Example, reason: str) -> Cause:
+def explain_unknown(before: SymbolicCloud, after: SymbolicCloud, sender: RunningVm | None, example: Example, reason: str) -> Cause:
     """The reason for which a connection is no longer computed, with any edit on its path."""
     question = Question(_source(sender, example), address(example.server), example.service)
     old, new = (worst(round_trips(side.topology, question, side.undecided, _assumptions(example))) for side in (before, after))
@@ -84,9 +84,9 @@ class Examiner:
         self.versions = Versions(passing.topology, failing.topology, passing_is_later)
         self._decider = Decider(failing.topology)
 
-    def cause(self, edit: Edit, guest: Guest | None, witness: Witness) -> Cause:
+    def cause(self, edit: Edit, running_vm: RunningVm | None, witness: Witness) -> Cause:
         """An edit with its example and trace command. A VIP is traced by address: a trace to one member fails if another is picked."""
-        question = _question(self.passing, guest, witness)
+        question = _question(self.passing, running_vm, witness)
         if witness.example.server in self._vip_addresses:
             question = question._replace(destination=address(witness.example.server))
         return Cause.shown_by(edit, question, witness.example)
@@ -134,23 +134,23 @@ class Examiner:
         return Edit("", f"until now, {text}" if self.versions.own_is_later else text)
 
 
-def _question(cloud: SymbolicCloud, guest: Guest | None, witness: Witness) -> Question:
-    return Question(_source(guest, witness.example), _destination(cloud, witness), witness.example.service)
+def _question(cloud: SymbolicCloud, running_vm: RunningVm | None, witness: Witness) -> Question:
+    return Question(_source(running_vm, witness.example), _destination(cloud, witness), witness.example.service)
 
 
 def _destination(cloud: SymbolicCloud, witness: Witness) -> Endpoint:
     target_address = witness.example.server
     if witness.receiver == OUTSIDE:
         return outside(target_address)
-    guests = cloud.guests.by_port.get(witness.receiver)
-    if guests:
-        return next((guest for guest in guests if guest.address == target_address), guests[0]).endpoint(target_address)
+    vms = cloud.vms.by_port.get(witness.receiver)
+    if vms:
+        return next((candidate for candidate in vms if candidate.address == target_address), vms[0]).endpoint(target_address)
     return address(target_address) if witness.receiver in cloud.topology.routers else vm(cloud.topology, witness.receiver, target_address)
 
 
-def _walk(cloud: SymbolicCloud, guest: Guest | None, witness: Witness) -> list[RoundTrip]:
+def _walk(cloud: SymbolicCloud, running_vm: RunningVm | None, witness: Witness) -> list[RoundTrip]:
     """The round trips that could be simulated."""
-    trips = round_trips(cloud.topology, _question(cloud, guest, witness), cloud.undecided, _assumptions(witness.example))
+    trips = round_trips(cloud.topology, _question(cloud, running_vm, witness), cloud.undecided, _assumptions(witness.example))
     return [trip for trip in trips if trip.verdict is not Reachability.UNKNOWN]
 
 

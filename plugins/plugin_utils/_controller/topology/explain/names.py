@@ -114,7 +114,7 @@ def quoted(*parts: str) -> str:
 def owner(whose: Owner, with_ids: bool = False) -> str:
     """Such as: server "shop-1" of project "acme". An ID stands in for an unknown name. Empty if neither ID is known."""
     words = []
-    for noun, identity, name in (("server", whose.server, whose.server_name), ("project", whose.project, whose.project_name)):
+    for noun, identity, name in (("VM", whose.server, whose.server_name), ("project", whose.project, whose.project_name)):
         if identity and name:
             words.append(f"{noun} {quoted(name)} ({identity})" if with_ids else f"{noun} {quoted(name)}")
         elif identity:

@@ -19,7 +19,7 @@ from __future__ import annotations
 from .. import audit
 from ..audit import Problem
 from ..audit.cloud import Cloud
-from ..running_vms import Guests
+from ..running_vms import RunningVms
 from ..model import Topology
 from ..traceroute import Decider
 from ..symbolic import Engine, NotComputed, header_space
@@ -35,35 +35,35 @@ __all__ = ["differences", "problems"]
 
 def problems(topology: Topology) -> list[Problem]:
     """All problems, in a stable order. Never raises: without sets, there are the audit's, and one of the kind NOT_COMPUTED."""
-    guests, decider, deleted = Guests(topology), Decider(topology), DeletedPorts(topology)
+    vms, decider, deleted = RunningVms(topology), Decider(topology), DeletedPorts(topology)
     try:
-        violations, verified = _verify(topology, guests, decider, deleted)
+        violations, verified = _verify(topology, vms, decider, deleted)
     except NotComputed as error:
         violations, verified = [not_computed(str(error))], set()
-    violations += map(Violation, dead_ends.problems(Cloud(topology), guests, decider))
+    violations += map(Violation, dead_ends.problems(Cloud(topology), vms, decider))
     violations += map(Violation, deleted.warnings())
     return join(violations, decider.problems, verified)
 
 
 def differences(topology: Topology) -> list[Problem]:
     """The audit's differences from Neutron, graded by their effect on the VMs' filters. Faster than problems(): it follows no path."""
-    guests, audited = Guests(topology), audit.problems(topology)
+    vms, audited = RunningVms(topology), audit.problems(topology)
     try:
         with header_space(topology) as space:
-            violations, _verified = Filters(Engine(topology, space), Grants(topology, space, guests), guests).verify()
+            violations, _verified = Filters(Engine(topology, space), Grants(topology, space, vms), vms).verify()
     except NotComputed:
         return audited
-    return join(violations, audited, guests.by_port.keys())
+    return join(violations, audited, vms.by_port.keys())
 
 
-def _verify(topology: Topology, guests: Guests, decider: Decider, deleted: DeletedPorts) -> tuple[list[Violation], set[str]]:
+def _verify(topology: Topology, vms: RunningVms, decider: Decider, deleted: DeletedPorts) -> tuple[list[Violation], set[str]]:
     """The violations, and the UUIDs of the ports whose filters were verified. Raises NotComputed."""
-    if not guests.running:
+    if not vms.running:
         return [], set()
     topology.rules.load()  # frees the nodes of the reading, so that the engine can have their memory
     with header_space(topology) as space:
         engine = Engine(topology, space, routed_upstream=True)  # dead_ends.py checks the announcements
-        grants = Grants(topology, space, guests)
-        of_filters, verified = Filters(engine, grants, guests).verify()
-        of_filters += map(Violation, deleted.faults(engine, guests))
-        return [*of_filters, *Paths(engine, grants, guests, decider).verify()], verified
+        grants = Grants(topology, space, vms)
+        of_filters, verified = Filters(engine, grants, vms).verify()
+        of_filters += map(Violation, deleted.faults(engine, vms))
+        return [*of_filters, *Paths(engine, grants, vms, decider).verify()], verified

@@ -10,7 +10,7 @@ from typing import Literal, NamedTuple
 from ...network.ip import is_ipv4
 from ...network.packet import ICMP
 from ..explain import security_groups
-from ..running_vms import Guests
+from ..running_vms import RunningVms
 from ..model import GroupRule, Topology
 from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Space
@@ -29,11 +29,11 @@ class Grant(NamedTuple):
 class Grants:
     """The far end of a grant is Space.client for ingress, and Space.server for egress. No method raises."""
 
-    def __init__(self, topology: Topology, space: Space, guests: Guests) -> None:
+    def __init__(self, topology: Topology, space: Space, vms: RunningVms) -> None:
         self.space = space
         self._neutron = topology.neutron
         self._leftovers = topology.leftover_addresses
-        self._guests = guests
+        self._vms = vms
         self._everything = Grant(space.everything, space.everything)
         self._not_understood = Grant(space.nothing, space.everything)
         self._of_groups = cache(self._unite_groups)
@@ -84,7 +84,7 @@ class Grants:
 
     def _unite_members(self, group: str, far_end: AddressVariable) -> Grant:
         ports = self._neutron.ports_by_group.get(group, ())
-        running = far_end.within(frozenset(guest.address for port in ports for guest in self._guests.by_port.get(port.id, ())))
+        running = far_end.within(frozenset(vm.address for port in ports for vm in self._vms.by_port.get(port.id, ())))
         if not self._neutron.ports.is_intact:
             return Grant(running, self.space.everything)
         addresses = self._neutron.addresses_by_group.get(group, set()) | self._leftovers.get(group, set())

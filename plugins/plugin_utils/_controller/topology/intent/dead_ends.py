@@ -18,7 +18,7 @@ from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..explain import drops, names
 from ..explain.remedies import remedy
-from ..running_vms import Guests
+from ..running_vms import RunningVms
 from ..relations import floating_ips, nearest_uplinks, sharing_ports
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
 from ..traceroute import Decider
@@ -32,12 +32,12 @@ _CONTAINERS = {
 }
 
 
-def problems(cloud: Cloud, guests: Guests, decider: Decider) -> list[Problem]:
+def problems(cloud: Cloud, vms: RunningVms, decider: Decider) -> list[Problem]:
     """All dead ends. Never raises: an inspection stops at what cannot be simulated."""
     topology = cloud.topology
     inspections = [_dead_members(cloud, router) for router in topology.routers.values() if router.balancer_id]
     inspections += [_dead_failover(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id]
-    inspections += [_unannounced(cloud, guests, decider), _stopped_containers(cloud)]
+    inspections += [_unannounced(cloud, vms, decider), _stopped_containers(cloud)]
     found: list[Problem] = []
     for inspection in inspections:
         with suppress(NotSimulated, MalformedAddress):
@@ -135,32 +135,32 @@ def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
             yield Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(port.device_id))
 
 
-def _unannounced(cloud: Cloud, guests: Guests, decider: Decider) -> Iterator[Problem]:
+def _unannounced(cloud: Cloud, vms: RunningVms, decider: Decider) -> Iterator[Problem]:
     """The public networks that VMs use and their edge does not announce. Raises NotSimulated or MalformedAddress."""
     topology, announcements = cloud.topology, decider.announcements
     for edge, announced in announcements.networks.items():
         missing: dict[str | None, list[str]] = defaultdict(list)
-        for address, vm in _public_addresses(cloud, guests):
+        for address, vm in _public_addresses(cloud, vms):
             network = announcements.public_network(address)
             if network and announcements.is_missing(edge, address) and _edge_of(topology, vm) == edge:
                 missing[network].append(vm)
         if not announced and not missing:
             missing[None] = cloud.affected_by(edge)
-        for network, vms in missing.items():
-            yield replace(Problem.of(decider.explain_unannounced(edge, network), vms), kind=Kind.BROKEN, function="outside")
+        for network, affected in missing.items():
+            yield replace(Problem.of(decider.explain_unannounced(edge, network), affected), kind=Kind.BROKEN, function="outside")
 
 
 def _edge_of(topology: Topology, vm: str) -> str:
     return nearest_uplinks(topology, topology.ports[vm].device_id)[0].device_id
 
 
-def _public_addresses(cloud: Cloud, guests: Guests) -> Iterator[tuple[str, str]]:
+def _public_addresses(cloud: Cloud, vms: RunningVms) -> Iterator[tuple[str, str]]:
     """Each address that a VM may leave with, and the VM's port."""
     neutron = cloud.topology.neutron
-    for guest in guests.running:
-        yield from ((one.address, guest.port_id) for one in floating_ips(cloud.topology, guest.port_id) if is_ipv4(one.address))
-        if cloud.topology.ports[guest.port_id].device_id in neutron.external_networks:
-            yield guest.address, guest.port_id
+    for vm in vms.running:
+        yield from ((one.address, vm.port_id) for one in floating_ips(cloud.topology, vm.port_id) if is_ipv4(one.address))
+        if cloud.topology.ports[vm.port_id].device_id in neutron.external_networks:
+            yield vm.address, vm.port_id
     for router in neutron.routers.values():
         gateway = neutron.ports.get(str(router.gateway_port_id))
         if gateway and router.snat is not False:

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from ..audit import Kind, Problem
 from ..explain import api_repairs, names
-from ..running_vms import Guests
+from ..running_vms import RunningVms
 from ..relations import floating_ips
 from ..model import Group, Topology, group_by, is_neutrons_own
 from ..symbolic import Disposition, Engine
@@ -51,7 +51,7 @@ class DeletedPorts:
         effect = f"{heirs}, without being a member" if heirs else "a port that gets one will count as a member"
         yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [])
 
-    def faults(self, engine: Engine, guests: Guests) -> Iterator[Problem]:
+    def faults(self, engine: Engine, vms: RunningVms) -> Iterator[Problem]:
         """A fault for each suspicious holder of a leftover address that reaches more than it would after the clean-up."""
         topology, space = self._topology, engine.space
         suspects = [(heir, why) for heir in self._heirs if (why := self._reason_to_suspect(heir))]
@@ -59,13 +59,13 @@ class DeletedPorts:
             return
         cleaned = Engine(self._cleaned(), space, routed_upstream=True)
         for heir, why in suspects:
-            for guest in guests.by_port.get(heir.port, ()):
-                gained = engine.reach(guest).labelled(Disposition.ANSWERED) - cleaned.reach(guest).labelled(Disposition.ANSWERED)
-                vms = sorted(vm for vm in self._admitting[heir.group] if gained & space.receiver.equal_to(vm) & space.valid)
-                if vms:
+            for vm in vms.by_port.get(heir.port, ()):
+                gained = engine.reach(vm).labelled(Disposition.ANSWERED) - cleaned.reach(vm).labelled(Disposition.ANSWERED)
+                exposed = sorted(port_id for port_id in self._admitting[heir.group] if gained & space.receiver.equal_to(port_id) & space.valid)
+                if exposed:
                     subject, port = names.group(topology, heir.group), names.port(topology, heir.port)
                     text = f"MidoNet's address list of {subject} has {heir.address}, which admits {port} although it is no member: {why}"
-                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, vms, nodes=[heir.group])
+                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, exposed, nodes=[heir.group])
 
     def _reason_to_suspect(self, heir: _Heir) -> str:
         """Why it would be a fault if this port got in by its leftover address, as a clause; empty if it would not."""

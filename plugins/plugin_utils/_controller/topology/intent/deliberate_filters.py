@@ -11,7 +11,7 @@ from functools import cached_property
 from ...network.packet import TCP, UDP
 from ...network.service import Service
 from ..audit import Kind
-from ..running_vms import Guests
+from ..running_vms import RunningVms
 from ..relations import shared_filters
 from ..model import Rule, Topology
 from ..symbolic import Connections, Disposition, Reach, Space
@@ -40,11 +40,11 @@ def essentials(grants: Grants, port_id: str, direction: Direction) -> list[Conne
 class DeliberateFilters:
     """Grades the rules on the paths of one topology."""
 
-    def __init__(self, topology: Topology, grants: Grants, guests: Guests) -> None:
+    def __init__(self, topology: Topology, grants: Grants, vms: RunningVms) -> None:
         self._topology = topology
         self._space = grants.space
         self._grants = grants
-        self._guests = guests
+        self._vms = vms
         self._ordinary = _ordinary(grants.space)
 
     def grade(self, intent: Intent, reach: Reach, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
@@ -100,7 +100,7 @@ class DeliberateFilters:
 
     @cached_property
     def _chains_of_vms(self) -> set[str]:
-        ports = map(self._topology.port, self._guests.by_port)
+        ports = map(self._topology.port, self._vms.by_port)
         return set(self._topology.reachable_chains(chain for port in ports for chain in port.filters))
 
     @cached_property

@@ -19,7 +19,7 @@ from ..explain import drops, names, security_groups
 from ..explain.api_repairs import delete_address, repair, resend
 from ..explain.drops import Decision
 from ..explain.remedies import delete_rule
-from ..running_vms import Guest, Guests
+from ..running_vms import RunningVm, RunningVms
 from ..model import GroupRule, NotSimulated, Port, Rule
 from ..progress import tracked
 from ..traceroute import Question, trace_command
@@ -37,7 +37,7 @@ _MAX_SERVICES = 4
 class _Part(NamedTuple):
     """Connections that one rule of a VM's filter decides. rule: None if they pass without one."""
 
-    guest: Guest
+    vm: RunningVm
     port: Port
     direction: Direction
     rule: Rule | None
@@ -63,12 +63,12 @@ class _Witness(NamedTuple):
 class Filters:
     """Compares the filters of VMs with their security groups, for whole packets. The promises of paths cover fragments."""
 
-    def __init__(self, engine: Engine, grants: Grants, guests: Guests) -> None:
+    def __init__(self, engine: Engine, grants: Grants, vms: RunningVms) -> None:
         space = self._space = engine.space
         self._topology = engine.topology
         self._engine = engine
         self._grants = grants
-        self._guests = guests
+        self._vms = vms
         self._wording = Wording(space)
         self._compared = space.valid & space.unfragmented
         # Anti-spoofing exempts DHCP's ports in every protocol, and ICMP's type and code count as ports.
@@ -78,15 +78,15 @@ class Filters:
         """The violations, and the UUIDs of the ports that were compared in full. Never raises for a broken topology."""
         violations: list[Violation] = []
         verified = set()
-        known = [guest for guest in self._guests.running if self._grants.is_known(guest.port_id) and self._topology.chains.is_whole]
-        for guest in tracked(known, "checking the filters of VMs"):
+        known = [vm for vm in self._vms.running if self._grants.is_known(vm.port_id) and self._topology.chains.is_whole]
+        for vm in tracked(known, "checking the filters of VMs"):
             self._space.collect_garbage()
-            port = self._topology.ports[guest.port_id]
+            port = self._topology.ports[vm.port_id]
             try:
-                violations += self._check(guest, port, "ingress")
-                violations += self._check(guest, port, "egress")
-                violations += self._check_own_addresses(guest, port)
-                violations += self._check_spoofing(guest, port)
+                violations += self._check(vm, port, "ingress")
+                violations += self._check(vm, port, "egress")
+                violations += self._check_own_addresses(vm, port)
+                violations += self._check_spoofing(vm, port)
                 verified.add(port.id)
             except Disagreement as error:
                 violations.append(error.violation)
@@ -94,9 +94,9 @@ class Filters:
                 violations.append(not_simulated(error, [port.id]))
         return violations, verified
 
-    def _check(self, guest: Guest, port: Port, direction: Direction) -> Iterator[Violation]:
+    def _check(self, vm: RunningVm, port: Port, direction: Direction) -> Iterator[Violation]:
         grant = self._grants.of_port(port.id, direction)
-        made = self._engine.port_filter(port, direction == "egress", guest.address, guest.mac)
+        made = self._engine.port_filter(port, direction == "egress", vm.address, vm.mac)
         passed = self._space.union(flow.connections for flow in made.passed)
         differs = ((passed - grant.permitted) | (grant.required - passed)) & self._compared
         for rule, connections in made.by_deciding_rule().items() if differs else ():
@@ -105,34 +105,34 @@ class Filters:
             else:
                 wrong, explain = connections & grant.required, self._too_closed
             if wrong & self._compared:
-                yield from explain(_Part(guest, port, direction, rule, wrong & self._compared))
+                yield from explain(_Part(vm, port, direction, rule, wrong & self._compared))
         if made.unknown:
             raise NotSimulated(min(made.unknown))
 
     def _witness(self, part: _Part) -> _Witness:
         """An example of a part. Raises Disagreement unless the simulator finds that the same rule decides it."""
-        space, guest = self._space, part.guest
+        space, vm = self._space, part.vm
         client, server, service, _snat_port = space.example(part.connections)
         if part.direction == "egress":
             remote, way = server, "out to"
-            packet = first_packet(guest.mac, REMOTE_MAC, guest.address, server, service)
-            question = Question(guest.endpoint(), address(server), service)
+            packet = first_packet(vm.mac, REMOTE_MAC, vm.address, server, service)
+            question = Question(vm.endpoint(), address(server), service)
         else:
             remote, way = client, "in from"
-            packet = first_packet(REMOTE_MAC, guest.mac, client, guest.address, service)
-            question = Question(self._sender(part.port, client), replace(guest.endpoint(), target_address=None), service)
+            packet = first_packet(REMOTE_MAC, vm.mac, client, vm.address, service)
+            question = Question(self._sender(part.port, client), replace(vm.endpoint(), target_address=None), service)
         if deciding_rule(self._topology, part.port, packet, is_inbound=part.direction == "egress") is not part.rule:
             raise Disagreement(question)
         services = self._wording.services(space.server.given(space.client.given(part.connections, client), server))
         return _Witness(packet, remote, f"{names.listing(services, _MAX_SERVICES)} {way} {remote}", trace_command(question))
 
     def _sender(self, receiver: Port, client: str) -> Endpoint:
-        guest = self._by_project_and_address.get((receiver.project, client))
-        return guest.endpoint() if guest else outside(client)
+        vm = self._by_project_and_address.get((receiver.project, client))
+        return vm.endpoint() if vm else outside(client)
 
     @cached_property
-    def _by_project_and_address(self) -> dict[tuple[str | None, str], Guest]:
-        return {(self._topology.ports[guest.port_id].project, guest.address): guest for guest in self._guests.running}
+    def _by_project_and_address(self) -> dict[tuple[str | None, str], RunningVm]:
+        return {(self._topology.ports[vm.port_id].project, vm.address): vm for vm in self._vms.running}
 
     # Too closed
 
@@ -225,25 +225,25 @@ class Filters:
         """By (type, conditions in words) of a rule in the VMs' filters, the combinations of security groups of the ports that have it."""
         topology = self._topology
         groups = defaultdict(set)
-        for port in map(topology.port, self._guests.by_port):
+        for port in map(topology.port, self._vms.by_port):
             for rule in (rule for chain in port.filters for rule in topology.rules_of(chain).known):
                 groups[rule.type, names.conditions(topology, rule)].add(frozenset(security_groups.groups_of(topology, port.id)))
         return groups
 
     # Anti-spoofing
 
-    def _check_own_addresses(self, guest: Guest, port: Port) -> Iterator[Violation]:
+    def _check_own_addresses(self, vm: RunningVm, port: Port) -> Iterator[Violation]:
         """Report a filter that drops a VM's ARP packets from its own address or one of its allowed pairs."""
         topology = self._topology
         pairs = [str(parse_network(prefix).network) for prefix in topology.neutron.ports[port.id].address_pairs or () if is_ipv4(prefix)]
-        for own in (guest.address, *pairs):
-            packet = Packet(guest.mac, guest.mac, own, own, ARP_REQUEST, ether_type=ARP)
+        for own in (vm.address, *pairs):
+            packet = Packet(vm.mac, vm.mac, own, own, ARP_REQUEST, ether_type=ARP)
             rule = deciding_rule(topology, port, packet, is_inbound=True)
             if rule and rule.type != "accept":
                 termination = Termination(Disposition.DROPPED, packet, port.device_id, port.id, rule=rule)
                 yield Violation(Problem.of(drops.explain(topology, termination, ()), [port.id], Kind.BROKEN))
 
-    def _check_spoofing(self, guest: Guest, port: Port) -> Iterator[Violation]:
+    def _check_spoofing(self, vm: RunningVm, port: Port) -> Iterator[Violation]:
         """Report a filter that lets a VM send from an address that is neither its own nor in its allowed pairs."""
         topology, space = self._topology, self._space
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port.id)
@@ -251,7 +251,7 @@ class Filters:
             return
         wanted = topology.neutron.ports[port.id]
         own = within_any(space, space.client, [*(wanted.addresses or ()), *(wanted.address_pairs or ())])
-        made = self._engine.port_filter(port, True, space.client, guest.mac)
+        made = self._engine.port_filter(port, True, space.client, vm.mac)
         lets_others_pass = any((flow.connections - own) & self._spoofable for flow in made.passed)
         for rule, connections in made.by_deciding_rule().items() if lets_others_pass else ():
             is_accepted_by_group = rule is not None and rule.type == "accept" and rule.chain_id != port.in_filter
@@ -259,7 +259,7 @@ class Filters:
             if spoofed:
                 source = space.example(spoofed).client
                 # Called only to have the simulator confirm the example.
-                self._witness(_Part(guest._replace(address=source), port, "egress", rule, space.client.given(spoofed, source)))
+                self._witness(_Part(vm._replace(address=source), port, "egress", rule, space.client.given(spoofed, source)))
                 subject = names.port(topology, port.id)
                 text = f"anti-spoofing of {subject} lets it send from {source}, which Neutron does not allow it"
                 fix = resend("port", [port.id])

@@ -13,7 +13,7 @@ from ...network.packet import METADATA_ADDRESS, TCP, UDP
 from ...network.service import Service
 from ..audit import Kind
 from ..explain import names
-from ..running_vms import Guest, Guests
+from ..running_vms import RunningVm, RunningVms
 from ..relations import distances_from, floating_ips, nat_rules, neighbours, translated_prefixes
 from ..model import Port, Router, Rule, Topology, group_by
 from ..traceroute.next_hop import next_hop
@@ -29,12 +29,12 @@ _FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_p
 class ImpliedIntents:
     """The promises of routes, NAT rules and load balancers, without those that Neutron's objects already make."""
 
-    def __init__(self, topology: Topology, grants: Grants, guests: Guests, neutron: NeutronIntents) -> None:
+    def __init__(self, topology: Topology, grants: Grants, vms: RunningVms, neutron: NeutronIntents) -> None:
         self._topology = topology
         self._space = grants.space
         self._grants = grants
         self._neutron = neutron
-        self._guests = {(topology.ports[guest.port_id].device_id, guest.address): guest for guest in guests.running}
+        self._vms = {(topology.ports[vm.port_id].device_id, vm.address): vm for vm in vms.running}
         self._floating = {floating.address for floating in topology.neutron.floating_ips.values()}
         self._balancers = [router for router in topology.routers.values() if router.balancer_id]
         dhcp_ports = (port for port in topology.neutron.ports.values() if port.kind == "network:dhcp")
@@ -48,23 +48,23 @@ class ImpliedIntents:
         """For each device with a way to an edge router, the number of links to it. Raises NotSimulated."""
         return distances_from(self._topology, self._topology.uplinks)
 
-    def of_guest(self, guest: Guest) -> Iterator[Intent]:
+    def of_vm(self, vm: RunningVm) -> Iterator[Intent]:
         topology = self._topology
-        bridge = topology.ports[guest.port_id].device_id
-        sendable = self._grants.of_port(guest.port_id, "egress").required & self._space.two_way
-        if not self._neutron.decides_egress(guest) and self._has_egress(guest, bridge):
-            yield Intent(guest, sendable & self._neutron.to_internet, is_implied=True)
-        if (bridge, next_hop(topology, guest.endpoint(), METADATA_ADDRESS)) in self._proxies:
+        bridge = topology.ports[vm.port_id].device_id
+        sendable = self._grants.of_port(vm.port_id, "egress").required & self._space.two_way
+        if not self._neutron.decides_egress(vm) and self._has_egress(vm, bridge):
+            yield Intent(vm, sendable & self._neutron.to_internet, is_implied=True)
+        if (bridge, next_hop(topology, vm.endpoint(), METADATA_ADDRESS)) in self._proxies:
             # Only a warning, because the agents may serve metadata themselves.
-            yield Intent(guest, sendable & self._metadata, {METADATA_ADDRESS: METADATA}, kind=Kind.DEAD_END)
+            yield Intent(vm, sendable & self._metadata, {METADATA_ADDRESS: METADATA}, kind=Kind.DEAD_END)
         for router in self._balancers:
             # A balancer that is a part of a tenant's router cannot serve the subnet of its members.
             if names.device(topology, router.id).kind == "load balancer" and bridge in neighbours(topology, router.id):
-                yield from self._to_balancer(guest, router, sendable)
+                yield from self._to_balancer(vm, router, sendable)
 
-    def _has_egress(self, guest: Guest, bridge: str) -> bool:
+    def _has_egress(self, vm: RunningVm, bridge: str) -> bool:
         """Whether a VM's gateway is a router from which links lead to an uplink."""
-        hop = next_hop(self._topology, guest.endpoint(), str(outside().address))
+        hop = next_hop(self._topology, vm.endpoint(), str(outside().address))
         gateway = self._topology.bridges.resolve(bridge).router_port_with(hop)
         return gateway is not None and gateway.device_id in self.to_edge
 
@@ -88,13 +88,13 @@ class ImpliedIntents:
         filtered = (port.peer.id for port in router.ports.all() if port.peer and port.peer.out_filter)
         return self._grants.of_port(next(filtered, ""), "ingress").required
 
-    def _to_balancer(self, guest: Guest, router: Router, sendable: Connections) -> Iterator[Intent]:
-        admitted = self._space.client.given(self._admitted_by(router), guest.address)
+    def _to_balancer(self, vm: RunningVm, router: Router, sendable: Connections) -> Iterator[Intent]:
+        admitted = self._space.client.given(self._admitted_by(router), vm.address)
         # A member that calls from the port that it listens on looks like a reply.
         admitted -= self._space.client_port.within(self._member_ports)
         for vip, services in self._listeners(router).items():
-            if next_hop(self._topology, guest.endpoint(), vip) == vip:
-                yield Intent(guest, sendable & admitted & services & self._space.server.equal_to(vip), {vip: address(vip)})
+            if next_hop(self._topology, vm.endpoint(), vip) == vip:
+                yield Intent(vm, sendable & admitted & services & self._space.server.equal_to(vip), {vip: address(vip)})
 
     def _to_floating_ips_of(self, router: Router) -> Iterator[Intent]:
         neutron = self._topology.neutron
@@ -121,19 +121,19 @@ class ImpliedIntents:
 
     def _to_nat_rule(self, router_id: str, rule: Rule) -> Iterator[Intent]:
         """A promise for each public address that a DNAT rule forwards to a running VM, except for Neutron's floating IPs."""
-        holders = (self._guests.get((bridge, rule.targets[0])) for bridge in neighbours(self._topology, router_id))
-        guest = next(filter(None, holders), None)
-        if guest is None or (nat.is_static(rule) and floating_ips(self._topology, guest.port_id)):
+        holders = (self._vms.get((bridge, rule.targets[0])) for bridge in neighbours(self._topology, router_id))
+        vm = next(filter(None, holders), None)
+        if vm is None or (nat.is_static(rule) and floating_ips(self._topology, vm.port_id)):
             return
         for prefix in map(parse_network, filter(is_ipv4, translated_prefixes(self._topology, rule))):
             public = str(prefix.network)
             if prefix.size == 1 and not is_private(public) and public not in self._floating:
-                yield self._from_internet(self._forwarded(rule, guest), public, guest.endpoint(public), router_id)
+                yield self._from_internet(self._forwarded(rule, vm), public, vm.endpoint(public), router_id)
 
-    def _forwarded(self, rule: Rule, guest: Guest) -> Connections:
+    def _forwarded(self, rule: Rule, vm: RunningVm) -> Connections:
         """What the rule matches, as far as the VM's groups grant it at the port that it is forwarded to."""
         space, condition, target = self._space, rule.condition, rule.nat_targets[0]
-        forwarded = self._grants.of_port(guest.port_id, "ingress").required
+        forwarded = self._grants.of_port(vm.port_id, "ingress").required
         if target.first_port:
             forwarded = space.server_port.given(forwarded, target.first_port) & space.with_ports
         if condition.protocol is not None:

@@ -14,7 +14,7 @@ from ...network.endpoint import Endpoint
 from ...network.ip import PRIVATE_NETWORKS, contains, is_ipv4
 from ...network.packet import UDP
 from ..audit import Kind
-from ..running_vms import Guest, Guests
+from ..running_vms import RunningVm, RunningVms
 from ..relations import is_default_route
 from ..model import FloatingAddress, NeutronObjects, NeutronPort, NeutronRoute, NeutronRouter, NeutronSubnet
 from ..simulation.value_sets import Prefix
@@ -35,7 +35,7 @@ class Intent:
     kind          of the problem if it is broken
     """
 
-    source: Guest | None
+    source: RunningVm | None
     connections: Connections
     destinations: Mapping[str, Endpoint] = field(default_factory=dict)
     device: str = ""
@@ -59,11 +59,11 @@ def within_any(space: Space, address: AddressVariable, prefixes: Iterable[str | 
 class _Destinations:
     """Addresses that many VMs may send to. Their grants are united once, so that no pair of VMs is visited."""
 
-    def __init__(self, grants: Grants, guests: Iterable[tuple[str, Guest]]) -> None:
+    def __init__(self, grants: Grants, vms: Iterable[tuple[str, RunningVm]]) -> None:
         space = grants.space
-        self.endpoints = {address: guest.endpoint(address) for address, guest in sorted(guests)}
+        self.endpoints = {address: vm.endpoint(address) for address, vm in sorted(vms)}
         self.addresses = space.server.within(frozenset(self.endpoints))
-        ingress = {address: grants.of_port(str(vm.port), "ingress") for address, vm in self.endpoints.items()}
+        ingress = {address: grants.of_port(str(endpoint.port), "ingress") for address, endpoint in self.endpoints.items()}
         self._granted = ClientUnion(space, [Part(space.server.equal_to(address), grant.required) for address, grant in ingress.items()])
 
     def granted_to(self, *clients: str) -> Connections:
@@ -77,7 +77,7 @@ class NeutronIntents:
     of_guest() and of_outside() may raise NotSimulated or MalformedAddress, as may those of ImpliedIntents.
     """
 
-    def __init__(self, neutron: NeutronObjects, grants: Grants, guests: Guests) -> None:
+    def __init__(self, neutron: NeutronObjects, grants: Grants, vms: RunningVms) -> None:
         """grants: what the security groups allow each port."""
         space = self._space = grants.space
         self._neutron = neutron
@@ -88,26 +88,26 @@ class NeutronIntents:
         self._carried = space.unfragmented | space.protocol.equal_to(UDP)  # what is promised: no fragments but those of UDP
         self._ports = {(port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()}
         self._on_uplinks = {port.device_id for port in neutron.ports.values() if self._is_uplink(port)}
-        self._subnets = {guest: subnet for guest in guests.running if (subnet := self._subnet_of_guest(guest))}
+        self._subnets = {vm: subnet for vm in vms.running if (subnet := self._subnet_of_vm(vm))}
         # By the UUID of a subnet or router, the addresses at which its VMs are reached.
-        self._fixed: dict[str, list[tuple[str, Guest]]] = defaultdict(list)
-        self._public: dict[str, list[tuple[str, Guest]]] = defaultdict(list)
-        for guest, subnet in self._subnets.items():
-            self._register(guest, subnet)
+        self._fixed: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
+        self._public: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
+        for vm, subnet in self._subnets.items():
+            self._register(vm, subnet)
         self._fixed_destinations = cache(lambda uuid: _Destinations(grants, self._fixed[uuid]))
         self._public_destinations = cache(lambda uuid: _Destinations(grants, self._public[uuid]))
 
-    def _register(self, guest: Guest, subnet: NeutronSubnet) -> None:
-        router = self.router_of(guest)
-        self._fixed[subnet.id].append((guest.address, guest))
+    def _register(self, vm: RunningVm, subnet: NeutronSubnet) -> None:
+        router = self.router_of(vm)
+        self._fixed[subnet.id].append((vm.address, vm))
         if subnet.network_id in self._neutron.external_networks:
-            self._public[subnet.id].append((guest.address, guest))
+            self._public[subnet.id].append((vm.address, vm))
         if router is None:
             return
-        self._fixed[router.id].append((guest.address, guest))
-        for address, external in self._floating_ips(guest, router).items():
-            self._public[external.id].append((address, guest))
-            self._public[router.id].append((address, guest))
+        self._fixed[router.id].append((vm.address, vm))
+        for address, external in self._floating_ips(vm, router).items():
+            self._public[external.id].append((address, vm))
+            self._public[router.id].append((address, vm))
 
     # Who is where
 
@@ -119,26 +119,26 @@ class NeutronIntents:
         subnets = self._neutron.subnets_by_network.get(str(network), ()) if is_ipv4(address) else ()
         return next((subnet for subnet in subnets if is_ipv4(subnet.prefix) and contains(subnet.prefix, address)), None)
 
-    def _subnet_of_guest(self, guest: Guest) -> NeutronSubnet | None:
-        port = self._neutron.ports.get(guest.port_id)
-        return self._subnet_with(port.network_id, guest.address) if port and port.admin_up is not False else None
+    def _subnet_of_vm(self, vm: RunningVm) -> NeutronSubnet | None:
+        port = self._neutron.ports.get(vm.port_id)
+        return self._subnet_with(port.network_id, vm.address) if port and port.admin_up is not False else None
 
-    def router_of(self, guest: Guest) -> NeutronRouter | None:
+    def router_of(self, vm: RunningVm) -> NeutronRouter | None:
         """The router that has the gateway address of a VM's subnet."""
-        subnet = self._subnets.get(guest)
+        subnet = self._subnets.get(vm)
         port = self._ports.get((subnet.network_id, str(subnet.gateway))) if subnet else None
         return self._neutron.routers.get(str(port.device_id)) if port else None
 
     def _gateway_of(self, router: NeutronRouter) -> NeutronPort | None:
         return self._neutron.ports.get(str(router.gateway_port_id))
 
-    def _associated(self, guest: Guest) -> list[FloatingAddress]:
-        of_port = self._neutron.floating_ips_by_port.get(guest.port_id, ())
-        return [floating for floating in of_port if floating.fixed_address == guest.address and is_ipv4(floating.address)]
+    def _associated(self, vm: RunningVm) -> list[FloatingAddress]:
+        of_port = self._neutron.floating_ips_by_port.get(vm.port_id, ())
+        return [floating for floating in of_port if floating.fixed_address == vm.address and is_ipv4(floating.address)]
 
-    def _floating_ips(self, guest: Guest, router: NeutronRouter) -> dict[str, NeutronSubnet]:
+    def _floating_ips(self, vm: RunningVm, router: NeutronRouter) -> dict[str, NeutronSubnet]:
         """A VM's floating IPs on the router's gateway, with their subnets. One on an interface's network gets its traffic there."""
-        return self._on_gateway(router, (one.address for one in self._associated(guest) if one.router_id in (None, router.id)))
+        return self._on_gateway(router, (one.address for one in self._associated(vm) if one.router_id in (None, router.id)))
 
     def _on_gateway(self, router: NeutronRouter, addresses: Iterable[str]) -> dict[str, NeutronSubnet]:
         """The addresses that are in a subnet of the router's gateway network, each with that subnet."""
@@ -146,84 +146,84 @@ class NeutronIntents:
         subnets = {address: self._subnet_with(gateway.network_id, address) for address in addresses} if gateway else {}
         return {address: subnet for address, subnet in subnets.items() if subnet}
 
-    def _is_routed(self, guest: Guest) -> bool:
+    def _is_routed(self, vm: RunningVm) -> bool:
         """Whether the outside knows a VM by its fixed address."""
-        router = self.router_of(guest)
+        router = self.router_of(vm)
         is_on_edge = router is not None and router.id in self._on_uplinks
-        is_external = self._subnets[guest].network_id in self._neutron.external_networks
-        return bool(self._subnets[guest].gateway) and (is_external or is_on_edge) and not self._associated(guest)
+        is_external = self._subnets[vm].network_id in self._neutron.external_networks
+        return bool(self._subnets[vm].gateway) and (is_external or is_on_edge) and not self._associated(vm)
 
     def _diverted(self, routes: Sequence[NeutronRoute] | None, address: AddressVariable) -> Connections:
         """The connections that a tenant's own routes lead to its appliances. Default routes do not count."""
         specific = (route.destination for route in routes or () if is_ipv4(route.destination) and not is_default_route(route))
         return within_any(self._space, address, specific)
 
-    def _leaves_as(self, guest: Guest, router: NeutronRouter) -> dict[str, NeutronSubnet]:
+    def _leaves_as(self, vm: RunningVm, router: NeutronRouter) -> dict[str, NeutronSubnet]:
         """A VM's source addresses after the router's NAT, with their subnets: its floating IPs, or else the SNAT addresses."""
         gateway = self._gateway_of(router)
-        if gateway and router.snat is not False and not self._associated(guest):
+        if gateway and router.snat is not False and not self._associated(vm):
             return self._on_gateway(router, gateway.addresses or ())
-        return self._floating_ips(guest, router)
+        return self._floating_ips(vm, router)
 
     def is_public(self, floating: FloatingAddress) -> bool:
         """Whether it is on the network of its router's gateway."""
         router = self._neutron.routers.get(str(floating.router_id))
         return router is not None and bool(self._on_gateway(router, [floating.address]))
 
-    def decides_egress(self, guest: Guest) -> bool:
+    def decides_egress(self, vm: RunningVm) -> bool:
         """Whether Neutron tells if a VM reaches the outside. Without NAT at a gateway, that depends on routes beyond it."""
-        router = self.router_of(guest)
-        if guest in self._subnets and self._is_routed(guest):
+        router = self.router_of(vm)
+        if vm in self._subnets and self._is_routed(vm):
             return True
-        return router is not None and bool(self._associated(guest) or self._leaves_as(guest, router))
+        return router is not None and bool(self._associated(vm) or self._leaves_as(vm, router))
 
     # The promises
 
     def of_outside(self) -> Iterator[Intent]:
-        for guest, subnet in self._subnets.items():
-            router = self.router_of(guest)
-            public = self._floating_ips(guest, router) if router else {}
-            if self._is_routed(guest):
-                public = {guest.address: subnet}
+        for vm, subnet in self._subnets.items():
+            router = self.router_of(vm)
+            public = self._floating_ips(vm, router) if router else {}
+            if self._is_routed(vm):
+                public = {vm.address: subnet}
             for address, external in public.items():
-                granted = self._grants.of_port(guest.port_id, "ingress").required & self._carried
+                granted = self._grants.of_port(vm.port_id, "ingress").required & self._carried
                 from_internet = (granted & self.from_internet) - self._diverted(subnet.routes, self._space.client)
                 connections = from_internet & self._space.server.equal_to(address)
-                yield Intent(None, connections, {address: guest.endpoint(address)}, external.network_id)
+                yield Intent(None, connections, {address: vm.endpoint(address)}, external.network_id)
 
-    def of_guest(self, guest: Guest) -> Iterator[Intent]:
-        subnet, router = self._subnets.get(guest), self.router_of(guest)
+    def of_vm(self, vm: RunningVm) -> Iterator[Intent]:
+        subnet, router = self._subnets.get(vm), self.router_of(vm)
         if subnet is None:
             return
-        sendable = self._grants.of_port(guest.port_id, "egress").required & self._carried
+        sendable = self._grants.of_port(vm.port_id, "egress").required & self._carried
         sendable -= self._diverted(subnet.routes, self._space.server)
-        if self._is_routed(guest):
-            yield Intent(guest, sendable & self.to_internet)
+        if self._is_routed(vm):
+            yield Intent(vm, sendable & self.to_internet)
         elif router:
-            yield from self._through_gateway(guest, router, sendable)
+            yield from self._through_gateway(vm, router, sendable)
         if self._public[subnet.id]:
-            yield self._to_others(guest, self._public_destinations(subnet.id), sendable)
-        yield self._to_others(guest, self._fixed_destinations(router.id if router else subnet.id), sendable)
+            yield self._to_others(vm, self._public_destinations(subnet.id), sendable)
+        yield self._to_others(vm, self._fixed_destinations(router.id if router else subnet.id), sendable)
 
-    def _to_others(self, guest: Guest, destinations: _Destinations, sendable: Connections) -> Intent:
-        granted = destinations.granted_to(guest.address) & sendable
-        itself = within_any(self._space, self._space.server, self._neutron.ports[guest.port_id].addresses or ())
-        return Intent(guest, granted - itself, destinations.endpoints)
+    def _to_others(self, vm: RunningVm, destinations: _Destinations, sendable: Connections) -> Intent:
+        granted = destinations.granted_to(vm.address) & sendable
+        itself = within_any(self._space, self._space.server, self._neutron.ports[vm.port_id].addresses or ())
+        return Intent(vm, granted - itself, destinations.endpoints)
 
-    def _through_gateway(self, guest: Guest, router: NeutronRouter, sendable: Connections) -> Iterator[Intent]:
+    def _through_gateway(self, vm: RunningVm, router: NeutronRouter, sendable: Connections) -> Iterator[Intent]:
         """The promises to a VM behind NAT: it reaches the outside, and the public addresses in its router's external subnet."""
-        own = self._leaves_as(guest, router)
+        own = self._leaves_as(vm, router)
         if not own:
             return
-        if not self._associated(guest):
+        if not self._associated(vm):
             sendable &= self._space.two_way
         external, *_others = own.values()
         if external.gateway:
-            yield Intent(guest, sendable & self.to_internet)
+            yield Intent(vm, sendable & self.to_internet)
         sendable &= self._space.two_way
         near, far = self._public_destinations(router.id), self._public_destinations(external.id)
-        yield Intent(guest, (far.granted_to(*own) & sendable) - near.addresses, far.endpoints)
+        yield Intent(vm, (far.granted_to(*own) & sendable) - near.addresses, far.endpoints)
         if near.endpoints:
             # Releases differ in the source that they give a packet for a floating IP of the same router.
-            sources = (*own, guest.address, str(self._subnets[guest].gateway))
-            yield Intent(guest, near.granted_to(*sources) & sendable, near.endpoints)
+            sources = (*own, vm.address, str(self._subnets[vm].gateway))
+            yield Intent(vm, near.granted_to(*sources) & sendable, near.endpoints)

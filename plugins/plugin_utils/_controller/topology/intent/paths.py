@@ -14,7 +14,7 @@ from ...network.endpoint import Endpoint, outside
 from ...network.ip import PRIVATE_NETWORKS, MalformedAddress
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
-from ..running_vms import Guest, Guests
+from ..running_vms import RunningVm, RunningVms
 from ..relations import nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
@@ -41,16 +41,16 @@ _WITNESSES = 2  # senders that must fail at a destination before it is taken to 
 class Paths:
     """Verifies the promises of one topology, once."""
 
-    def __init__(self, engine: Engine, grants: Grants, guests: Guests, decider: Decider) -> None:
+    def __init__(self, engine: Engine, grants: Grants, vms: RunningVms, decider: Decider) -> None:
         space = self._space = engine.space
         self._topology = engine.topology
         self._engine = engine
         self._grants = grants
-        self._guests = guests
+        self._vms = vms
         self._decider = decider
-        self._neutron = NeutronIntents(self._topology.neutron, grants, guests)
-        self._implied = ImpliedIntents(self._topology, grants, guests, self._neutron)
-        self._filters = DeliberateFilters(self._topology, grants, guests)
+        self._neutron = NeutronIntents(self._topology.neutron, grants, vms)
+        self._implied = ImpliedIntents(self._topology, grants, vms, self._neutron)
+        self._filters = DeliberateFilters(self._topology, grants, vms)
         self._experiments = Experiments(self._topology)
         elsewhere = list(_not_beyond_uplinks(self._topology))
         self._to_outside = engine.outside(space.server) - within_any(space, space.server, elsewhere)
@@ -62,15 +62,15 @@ class Paths:
     def verify(self) -> list[Violation]:
         """Return the violations of all intents: each running VM's, then the outside's. Never raises for a broken topology."""
         found: list[Violation] = []
-        for guest in tracked(self._guests.running, "checking the connections of VMs"):
-            found += self._verify_guest(guest)
+        for vm in tracked(self._vms.running, "checking the connections of VMs"):
+            found += self._verify_vm(vm)
         return [*found, *self._verify_outside()]
 
-    def _verify_guest(self, guest: Guest) -> Iterator[Violation]:
-        vms = [guest.port_id]
-        intents, errors = self._gather([self._neutron.of_guest(guest), self._implied.of_guest(guest)], vms)
+    def _verify_vm(self, vm: RunningVm) -> Iterator[Violation]:
+        vms = [vm.port_id]
+        intents, errors = self._gather([self._neutron.of_vm(vm), self._implied.of_vm(vm)], vms)
         yield from errors
-        reach = self._engine.reach(guest, self._space.union(intent.connections for intent in intents))
+        reach = self._engine.reach(vm, self._space.union(intent.connections for intent in intents))
         for intent in intents:
             yield from self._guarded(self._verify(intent, reach), vms)
 

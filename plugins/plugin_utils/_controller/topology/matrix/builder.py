@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from ...texts import t
 from ..explain import names
-from ..running_vms import Guest
+from ..running_vms import RunningVm
 from ..model import Topology
 from ..model.gaps import gaps
 from ..progress import tracked
@@ -61,38 +61,38 @@ class _MatrixBuilder:
         self._topology = cloud.topology
         self._space = cloud.space
         self._wording = Wording(self._space)
-        self._guests = _by_unique_name(cloud.guests.running)
+        self._vms = _by_unique_name(cloud.vms.running)
         self._destinations: dict[tuple[str, Addresses], Destination] = {}
         self._unknown: dict[tuple[str, Connections], list[str]] = defaultdict(list)
 
     def matrix(self, assumed_up: list[str]) -> Matrix:
         """List what the outside reaches, then what each VM does: pair by pair, or in two halves where a fan-out is crowded."""
-        guests = self._guests
+        vms = self._vms
         self._list_outside()
-        branches = {vm: self._passing_branches(vm, guest) for vm, guest in tracked(guests.items(), "computing the connections of VMs")}
+        branches = {vm_name: self._passing_branches(vm_name, vm) for vm_name, vm in tracked(vms.items(), "computing the connections of VMs")}
         crowded = _crowded_fan_outs(branches)
         self._list_pairs(branches, crowded)
         fan_outs = [self._list_fan_out(f"t{number}", fan_out, crowded[fan_out]) for number, fan_out in enumerate(crowded, 1)]
         return Matrix(
-            vms=[self._vm(name, guest) for name, guest in guests.items()],
+            vms=[self._vm(name, vm) for name, vm in vms.items()],
             destinations=sorted(self._destinations.values(), key=_open_ones_first),
             transits=fan_outs,
             not_outside=sorted(set(self._cloud.engine.never_outside)),
             private_networks={router: sorted(networks) for router, networks in self._cloud.private_networks.items()},
             not_simulated=[self._not_simulated(*unknown, sources) for unknown, sources in self._unknown.items()],
-            unaddressed=sorted(names.port(self._topology, port).name for port in self._cloud.guests.unaddressed),
+            unaddressed=sorted(names.port(self._topology, port).name for port in self._cloud.vms.unaddressed),
             left_out=_left_out(self._topology),
             assumed_up=assumed_up,
         )
 
-    def _reach_noting_unknown(self, name: str, sender: Guest | None) -> Reach:
+    def _reach_noting_unknown(self, name: str, sender: RunningVm | None) -> Reach:
         reach = self._cloud.reach(sender)
         for unknown in self._cloud.unknown(reach).items():
             self._unknown[unknown].append(name)
         return reach
 
-    def _passing_branches(self, vm: str, guest: Guest) -> list[Branch]:
-        branches = self._reach_noting_unknown(vm, guest).branches
+    def _passing_branches(self, vm_name: str, vm: RunningVm) -> list[Branch]:
+        branches = self._reach_noting_unknown(vm_name, vm).branches
         answered = [branch for branch in branches if branch.disposition is Disposition.ANSWERED]
         arrived = [branch for branch in branches if branch.disposition is Disposition.ARRIVED]
         one_way = [branch.only(self._space.one_way) for branch in arrived]
@@ -138,12 +138,12 @@ class _MatrixBuilder:
     def _list_pairs(self, branches: Mapping[str, list[Branch]], crowded: Mapping[FanOut, object]) -> None:
         """Add to each destination the VMs that reach it, except through a crowded fan-out. VMs with equal sets share an entry."""
         senders: dict[tuple[str, Result, Connections, Connections | None], list[str]] = defaultdict(list)
-        for vm, own_branches in tracked(branches.items(), "listing the connections of VMs"):
+        for vm_name, own_branches in tracked(branches.items(), "listing the connections of VMs"):
             reach = Reach(self._space, (self._only_to_outside(branch) if branch.fan_out in crowded else branch for branch in own_branches))
-            outside = self._cloud.outside_for(self._guests[vm].port_id, self._space.server)
+            outside = self._cloud.outside_for(self._vms[vm_name].port_id, self._space.server)
             for disposition in (Disposition.ANSWERED, Disposition.ARRIVED):
                 for receiver, result, connections in self._results_by_receiver(disposition, reach.by_location(disposition)):
-                    senders[receiver, result, connections, outside if receiver == OUTSIDE else None].append(vm)
+                    senders[receiver, result, connections, outside if receiver == OUTSIDE else None].append(vm_name)
         for (receiver, result, connections, among), vms in senders.items():
             found = self._by_destination(receiver, connections) if among is None else self._by_network(connections, among)
             for destination, services in found:
@@ -170,7 +170,7 @@ class _MatrixBuilder:
         for vm_branch in incoming:
             classes[vm_branch.branch.connections & served].append(vm_branch)
         for connections, members in classes.items():
-            vms = [vm for vm, _branch in members]
+            vms = [vm_name for vm_name, _branch in members]
             seen_as = [str(branch.seen_as) for _vm, branch in members]
             for result, part in self._results(disposition, connections, connections):
                 for block in self._wording.blocks(self._without_gaps(part, served), all_servers=served):
@@ -232,9 +232,9 @@ class _MatrixBuilder:
             )
         return self._destinations[receiver, addresses]
 
-    def _vm(self, name: str, guest: Guest) -> Vm:
-        network = names.device(self._topology, self._topology.ports[guest.port_id].device_id)
-        return Vm(name=name, port=guest.port_id, address=guest.address, network=network.name, **self._home(guest.port_id))
+    def _vm(self, name: str, vm: RunningVm) -> Vm:
+        network = names.device(self._topology, self._topology.ports[vm.port_id].device_id)
+        return Vm(name=name, port=vm.port_id, address=vm.address, network=network.name, **self._home(vm.port_id))
 
     def _home(self, receiver: str) -> Home:
         router = self._topology.routers.get(receiver)
@@ -252,19 +252,19 @@ class _MatrixBuilder:
         return Unknown(sources=sources, connections=list(map(str, blocks)), reason=reason)
 
 
-def _by_unique_name(guests: Sequence[Guest]) -> dict[str, Guest]:
+def _by_unique_name(vms: Sequence[RunningVm]) -> dict[str, RunningVm]:
     """The guests by name, with ADDRESS@PORT added to duplicates: tenants choose the same names, and a port may have several addresses."""
-    counts = Counter(guest.name for guest in guests)
-    named = {guest.name if counts[guest.name] == 1 else f"{guest.name} ({guest.address}@{guest.port_id})": guest for guest in guests}
+    counts = Counter(vm.name for vm in vms)
+    named = {vm.name if counts[vm.name] == 1 else f"{vm.name} ({vm.address}@{vm.port_id})": vm for vm in vms}
     return dict(sorted(named.items()))
 
 
 def _crowded_fan_outs(branches: Mapping[str, list[Branch]]) -> dict[FanOut, list[_VmBranch]]:
     incoming = defaultdict(list)
-    for vm, own_branches in branches.items():
+    for vm_name, own_branches in branches.items():
         for branch in own_branches:
             if branch.fan_out:
-                incoming[branch.fan_out].append(_VmBranch(vm, branch))
+                incoming[branch.fan_out].append(_VmBranch(vm_name, branch))
     return {fan_out: senders for fan_out, senders in incoming.items() if _is_crowded(len(senders), len(fan_out.by_location))}
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from functools import cache, cached_property
 
 from ...network.ip import is_ipv4, is_within
-from ..running_vms import Guest, Guests
+from ..running_vms import RunningVm, RunningVms
 from ..model import Topology
 from ..traceroute import Undecided
 from ..symbolic import Connections, Disposition, Engine, Reach, Space
@@ -23,13 +23,13 @@ class SymbolicCloud:
     def __init__(self, topology: Topology, space: Space) -> None:
         self.topology = topology
         self.space = space
-        self.guests = Guests(topology)
+        self.vms = RunningVms(topology)
         self.engine = Engine(topology, space)
         self.undecided = Undecided(topology)
         self.linked_to = cache(self._linked_to)
         self.outside = cache(self.engine.outside)
 
-    def reach(self, sender: Guest | None) -> Reach:
+    def reach(self, sender: RunningVm | None) -> Reach:
         """The reach of a VM, or for None that of the outside, which enters by any edge router."""
         if sender:
             return self.engine.reach(sender)

@@ -102,7 +102,7 @@ class Port:
     interface: Annotated[str | None, "Interface that it is bound to.", Keys("interface_name", "interfaceName", "interfaceName")] = None
     vif: Annotated[str | None, "UUID of the Neutron port.", Keys("vif_id", "properties.vif_id", "vifId")] = None
     project: Annotated[str | None, "The project of its Neutron port, or else of its device."] = None
-    server: Annotated[str | None, "UUID of the server that Neutron has attached it to."] = None
+    server: Annotated[str | None, "UUID of the VM that Neutron has attached it to."] = None
     admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = True
     active: Annotated[bool | None, "Its agent has plugged it in; null if not reported.", Keys(api="active")] = None
     mac: Annotated[str | None, "MAC address of a router's port.", Keys("port_mac", "hwAddr", "portMac", mac_address)] = None

@@ -102,7 +102,7 @@ class NeutronPort(NeutronObject):
     kind: Annotated[str | None, "Its device_owner, such as compute:nova.", named("device_owner")] = None
     host: Annotated[str | None, "The host that it is bound to.", Keys("host_id", "binding:host_id", "binding:host_id")] = None
     admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
-    device_id: Annotated[str | None, "UUID of the server or router that it belongs to.", named("device_id")] = None
+    device_id: Annotated[str | None, "UUID of the VM or router that it belongs to.", named("device_id")] = None
     port_security: Annotated[bool | None, "Port security is enabled.", named("port_security_enabled")] = None
     address_pairs: Annotated[list[str] | None, "Other addresses or networks it may use.", named("allowed_address_pairs", _addresses)] = None
 

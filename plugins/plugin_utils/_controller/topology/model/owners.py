@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ...inventory.nova_vms import ServerState
+from ...inventory.nova_vms import NovaState
 
 
 class Owner(NamedTuple):
@@ -42,33 +42,33 @@ class Directory:
     states    by UUID, of the servers that Nova was asked about
     """
 
-    servers: dict[str, Owner] = field(default_factory=dict)
+    vms: dict[str, Owner] = field(default_factory=dict)
     projects: dict[str, str] = field(default_factory=dict)
     resolved: dict[str, list[str]] = field(default_factory=dict)
     gaps: list[str] = field(default_factory=list)
     absent: dict[str, list[str]] = field(default_factory=dict)
-    states: dict[str, ServerState] = field(default_factory=dict)
+    states: dict[str, NovaState] = field(default_factory=dict)
 
     def add(self, owners: Iterable[Owner]) -> None:
         """The first name of an ID stays, so add the best source first."""
         for owner in owners:
             if owner.server and owner.server_name:
-                self.servers.setdefault(owner.server, owner)
+                self.vms.setdefault(owner.server, owner)
             if owner.project and owner.project_name:
                 self.projects.setdefault(owner.project, owner.project_name)
 
-    def owner(self, server: str | None, project: str | None = None) -> Owner:
+    def owner(self, vm_id: str | None, project: str | None = None) -> Owner:
         """These IDs with their names. A server's own project wins, because an administrator may have made its port."""
-        known = self.servers.get(server or "", Owner())
+        known = self.vms.get(vm_id or "", Owner())
         project = known.project or project
-        return Owner(server or None, known.server_name, project or None, self.projects.get(project or ""))
+        return Owner(vm_id or None, known.server_name, project or None, self.projects.get(project or ""))
 
-    def servers_named(self, text: str) -> list[str]:
+    def vms_named(self, text: str) -> list[str]:
         """The UUIDs of the servers that NAME or PROJECT/NAME means. `text` is in lower case."""
         if text in self.resolved:
             return self.resolved[text]
-        return sorted(uuid for uuid, server in self.servers.items() if text in self._spellings(server))
+        return sorted(uuid for uuid, vm in self.vms.items() if text in self._spellings(vm))
 
-    def _spellings(self, server: Owner) -> list[str]:
+    def _spellings(self, vm: Owner) -> list[str]:
         """A server's spellings in lower case, with both project names: libvirt keeps the one from when the server was created."""
-        return [name.lower() for owner in (server, self.owner(server.server)) for name in owner.spellings]
+        return [name.lower() for owner in (vm, self.owner(vm.server)) for name in owner.spellings]

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import IPV6, REMOTE_MAC
-from ..running_vms import Guest
+from ..running_vms import RunningVm
 from ..model import Bridge, Port, Router, Topology
 from ..simulation.ports import MAX_DEVICES
 from ..simulation.router import is_plugged
@@ -44,14 +44,14 @@ class Engine:
         self._context = Context(topology, space, routed_upstream)
         self._summary = cache(partial(summarise, self._context))
 
-    def reach(self, guest: Guest, among: Connections | None = None) -> Reach:
+    def reach(self, vm: RunningVm, among: Connections | None = None) -> Reach:
         """The dispositions of a VM's connections from one address. among: follow only these. The sets do not mention Space.client."""
         self.space.collect_garbage()
-        informed = self._context.flow_state.gateways_informed_by(guest.port_id)
-        request = self._context.request(guest.address, self.space.server, source_mac=guest.mac, first_port=guest.port_id, informed=informed)
-        requests = _Requests(self._context, request, guest.port_id, partial(self._summary, pings_routers=among is None))
+        informed = self._context.flow_state.gateways_informed_by(vm.port_id)
+        request = self._context.request(vm.address, self.space.server, source_mac=vm.mac, first_port=vm.port_id, informed=informed)
+        requests = _Requests(self._context, request, vm.port_id, partial(self._summary, pings_routers=among is None))
         flow = Flow(self.space.everything if among is None else among, request)
-        requests.attempt(partial(hosts.send_from_vm, requests), guest, flow)
+        requests.attempt(partial(hosts.send_from_vm, requests), vm, flow)
         return requests.reach()
 
     def reach_from_outside(self, edge: str, among: Connections | None = None) -> Reach:

@@ -10,7 +10,7 @@ from functools import partial
 from ...network.endpoint import Endpoint
 from ...network.ip import parse_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, REMOTE_MAC
-from ..running_vms import Guest
+from ..running_vms import RunningVm
 from ..model import Port, Topology
 from ..traceroute.next_hop import ON_LINK, routes_of
 from ..simulation.value_sets import Prefix
@@ -22,10 +22,10 @@ from .reach import OUTSIDE
 from .sets import Connections
 
 
-def send_from_vm(leg: Leg, guest: Guest, flow: Flow) -> None:
+def send_from_vm(leg: Leg, vm: RunningVm, flow: Flow) -> None:
     """Send a flow by a VM's own routes, after ARP for each next hop. Raises NotSimulated or MalformedAddress."""
-    port = leg.topology.port(guest.port_id)
-    for gateway, routed in _route(leg, guest.endpoint(), flow).items():
+    port = leg.topology.port(vm.port_id)
+    for gateway, routed in _route(leg, vm.endpoint(), flow).items():
         leg.attempt(partial(_send_after_arp, leg, gateway), port, Flow(routed, flow.state))
 
 

@@ -64,17 +64,17 @@ class AmbiguousName(EndpointNotFound):
     """Several endpoints have this name."""
 
 
-class PortlessServer(EndpointNotFound):
+class PortlessVm(EndpointNotFound):
     """The name means a known server that has no port. `endpoint` has only its owner."""
 
-    def __init__(self, topology: Topology, asked: str, server: str) -> None:
-        super().__init__(_explain_portless(topology, server))
-        owner = topology.directory.owner(server)
+    def __init__(self, topology: Topology, asked: str, vm_id: str) -> None:
+        super().__init__(_explain_portless(topology, vm_id))
+        owner = topology.directory.owner(vm_id)
         self.endpoint = _endpoint_without_port(asked, "vm", [])
-        self.endpoint.update({"server": server, "owner": object_names.owner(owner, with_ids=True), "troubles": [str(self)]})
+        self.endpoint.update({"server": vm_id, "owner": object_names.owner(owner, with_ids=True), "troubles": [str(self)]})
 
 
-def resolve_server(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
+def resolve_vm(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
     """An endpoint for each port of the server with this name or UUID. Anything else gives one endpoint.
 
     asked  a server's UUID, NAME or PROJECT/NAME; a port's address, floating address, MAC address, UUID, tap or name;
@@ -102,7 +102,7 @@ def resolve_server(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
 
 def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
     """As resolve_server(), for a name that must mean one port. Raises EndpointNotFound."""
-    return _only_port(resolve_server(topology, asked))
+    return _only_port(resolve_vm(topology, asked))
 
 
 def with_missing_ports(topology: Topology, ports: list[ResolvedEndpoint]) -> list[ResolvedEndpoint]:
@@ -165,7 +165,7 @@ def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
     found = vms.named(text)
     if not found and not role and is_ipv4_address(text):
         found = list(vms.holding(text))
-    candidates = _describe_candidates(topology, found, _Name(topology, text).servers)
+    candidates = _describe_candidates(topology, found, _Name(topology, text).vm_ids)
     if len(candidates) > 1:
         listed, left_out = candidates[:_MAX_CANDIDATES], candidates[_MAX_CANDIDATES:]
         raise AmbiguousName(t("locate.ambiguous", vm=asked, n=len(candidates), candidates="; ".join(listed), more=len(left_out)))
@@ -176,8 +176,8 @@ def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
         return [_cloud_address(text, role)]
     for reason in _explain_near_misses(topology, asked, text):
         raise EndpointNotFound(reason)
-    for server in _Name(topology, text).servers:
-        raise PortlessServer(topology, asked, server)
+    for vm_id in _Name(topology, text).vm_ids:
+        raise PortlessVm(topology, asked, vm_id)
     if is_ipv4_address(text) and (role := _describe_translated(topology, text)):
         return [_cloud_address(text, role)]
     return [_endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])]
@@ -225,26 +225,26 @@ def _describe_cloud_address(topology: Topology, address: str) -> str:
     return ""
 
 
-def _describe_candidates(topology: Topology, found: Iterable[ResolvedEndpoint], servers: Iterable[str]) -> list[str]:
+def _describe_candidates(topology: Topology, found: Iterable[ResolvedEndpoint], vm_ids: Iterable[str]) -> list[str]:
     """A phrase for each server that a name may mean, and for each port without a server."""
-    candidates = {server: _describe_portless(topology, server) for server in servers}
+    candidates = {vm_id: _describe_portless(topology, vm_id) for vm_id in vm_ids}
     for vm in found:
         owner = object_names.owner(topology.owner(vm["port"]))
         if vm["server"]:
-            candidates[vm["server"]] = t("locate.candidate_server", owner=owner, uuid=vm["server_name"] and vm["server"])
+            candidates[vm["server"]] = t("locate.candidate_vm", owner=owner, uuid=vm["server_name"] and vm["server"])
         else:
             candidates[vm["port"]] = t("locate.candidate", port=describe_port(vm), owner=owner)
     return sorted(candidates.values())
 
 
-def _describe_portless(topology: Topology, server: str) -> str:
-    return t("locate.portless", server=object_names.owner(topology.directory.owner(server), with_ids=True))
+def _describe_portless(topology: Topology, vm_id: str) -> str:
+    return t("locate.portless", vm=object_names.owner(topology.directory.owner(vm_id), with_ids=True))
 
 
-def _explain_portless(topology: Topology, server: str) -> str:
+def _explain_portless(topology: Topology, vm_id: str) -> str:
     """The message for a server without a port. It names unread sources, since only Neutron knows of a port that never reached MidoNet."""
-    portless = _describe_portless(topology, server) + _describe_unread_sources(topology)
-    return t("locate.attach_port", portless=portless, server=shlex.quote(server))
+    portless = _describe_portless(topology, vm_id) + _describe_unread_sources(topology)
+    return t("locate.attach_port", portless=portless, vm=shlex.quote(vm_id))
 
 
 def describe_port(vm: ResolvedEndpoint) -> str:
@@ -387,22 +387,22 @@ class _Name:
         self._text = text
         is_free = bool(free_name(text))
         directory = topology.directory
-        is_known_uuid = text in directory.servers or text in directory.states
-        self.servers = [text] if is_known_uuid else []
+        is_known_uuid = text in directory.vms or text in directory.states
+        self.vm_ids = [text] if is_known_uuid else []
         if is_free:
-            self.servers = directory.servers_named(text)
-        is_qualified = "/" in text and bool(self.servers)
+            self.vm_ids = directory.vms_named(text)
+        is_qualified = "/" in text and bool(self.vm_ids)
         self._may_name_port = is_free and not is_qualified
 
-    def fits(self, server: str | None, identifiers: Iterable[str | None], names: Iterable[str | None]) -> bool:
+    def fits(self, vm_id: str | None, identifiers: Iterable[str | None], names: Iterable[str | None]) -> bool:
         """Whether it means a port. identifiers: what the cloud gave that port; names: what a tenant calls it."""
-        if server in self.servers or self._text in _lowercase_set([server, *identifiers]):
+        if vm_id in self.vm_ids or self._text in _lowercase_set([vm_id, *identifiers]):
             return True
         return self._may_name_port and self._text in _lowercase_set(names)
 
     def fits_in_neutron(self, port: NeutronPort) -> bool:
-        server = None if is_neutrons_own(port) else port.device_id
-        return self.fits(server, [port.id, port.mac, *(port.addresses or ())], [port.name])
+        vm_id = None if is_neutrons_own(port) else port.device_id
+        return self.fits(vm_id, [port.id, port.mac, *(port.addresses or ())], [port.name])
 
 
 class _VmIndex:
@@ -425,8 +425,8 @@ class _VmIndex:
     def _after_failover(self, reserving: ResolvedEndpoint, text: str) -> ResolvedEndpoint:
         """The VM that has taken over the address of an unbound port, with that port's floating IPs; else the port itself."""
         addresses = reserving["addresses"]
-        is_asked_as_server = bool(reserving["server"]) and not is_ipv4_address(text)
-        if reserving["host_id"] or reserving["role"] or is_asked_as_server or not addresses:
+        is_asked_as_vm = bool(reserving["server"]) and not is_ipv4_address(text)
+        if reserving["host_id"] or reserving["role"] or is_asked_as_vm or not addresses:
             return reserving
         address = text if text in addresses else addresses[0]
         role = t("locate.role_failover", port=object_names.port(self._topology, reserving["port"]))

@@ -42,9 +42,9 @@ def localize_loss(forward_paths: Sequence[Measurements], return_paths: Sequence[
     """Where requests or replies are lost, by all that was measured. Each sequence has one entry for every uplink."""
     forward = forward_paths[0]
     # Whatever else was measured follows from a guest that is down.
-    guest = taps.find_guest_down(forward, forward.sender) or taps.find_guest_down(forward, forward.receiver)
-    if guest and guest.loss:
-        return lost(Trace(forward).extend(guest), guest.loss)
+    vm_down = taps.find_vm_down(forward, forward.sender) or taps.find_vm_down(forward, forward.receiver)
+    if vm_down and vm_down.loss:
+        return lost(Trace(forward).extend(vm_down), vm_down.loss)
     located = _choose_captures_or_counters(forward_paths, return_paths)
     return _add_receiver_fault(located, forward) if len(forward_paths) == 1 else located
 

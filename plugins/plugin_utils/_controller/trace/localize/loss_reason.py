@@ -39,8 +39,8 @@ class LossReason(Enum):
 
     # At a tap or uplink.
     PORT_UNBOUND = "unbound", AGENT_CHECKS
-    GUEST_IDLE = "guest_idle", ()  # no fault: it is stopped or paused
-    GUEST_BROKEN = "guest_broken", ()
+    VM_IDLE = "guest_idle", ()  # no fault: it is stopped or paused
+    VM_BROKEN = "guest_broken", ()
     TAP_MISSING = "no_tap", AGENT_CHECKS
     TAP_DOWN = "tap_down", AGENT_CHECKS
     TAP_NOT_IN_DATAPATH = "not_plugged", AGENT_CHECKS
@@ -120,8 +120,8 @@ class LossReason(Enum):
 
 TAP_FAULTS = (
     LossReason.PORT_UNBOUND,
-    LossReason.GUEST_IDLE,
-    LossReason.GUEST_BROKEN,
+    LossReason.VM_IDLE,
+    LossReason.VM_BROKEN,
     LossReason.TAP_MISSING,
     LossReason.TAP_DOWN,
     LossReason.TAP_NOT_IN_DATAPATH,

@@ -40,20 +40,20 @@ def find_receiver_fault(measured: Measurements) -> HopResult | None:
     return hop if hop.loss and not measured.receiver.outside else None
 
 
-def find_guest_down(measured: Measurements, attachment: Attachment) -> HopResult | None:
+def find_vm_down(measured: Measurements, attachment: Attachment) -> HopResult | None:
     """The hop at a guest that, by libvirt, can neither send nor receive; else None. A short pause may be over by now."""
-    guest = attachment.guest
-    if guest is None or guest.owner is None:
+    vm_state = attachment.vm_state
+    if vm_state is None or vm_state.owner is None:
         return None
-    reason = LossReason.GUEST_BROKEN if guest.owner == "operator" else LossReason.GUEST_IDLE
-    loss = Loss(reason, at_receiver=attachment is measured.receiver, detail=guest.text, fix=guest.remedy)
-    return missed(measured, attachment, phrase("hop.guest", tap=attachment.interface), LIBVIRT, loss)
+    reason = LossReason.VM_BROKEN if vm_state.owner == "operator" else LossReason.VM_IDLE
+    loss = Loss(reason, at_receiver=attachment is measured.receiver, detail=vm_state.text, fix=vm_state.remedy)
+    return missed(measured, attachment, phrase("hop.vm", tap=attachment.interface), LIBVIRT, loss)
 
 
 def check_tap(measured: Measurements, attachment: Attachment) -> HopResult:
     """Whether a tap or uplink is bound, up, and in the datapath."""
-    if guest_hop := find_guest_down(measured, attachment):
-        return guest_hop
+    if vm_hop := find_vm_down(measured, attachment):
+        return vm_hop
     hop = _check_bound_up_and_plugged(measured, attachment)
     if hop.loss is None:
         return hop

@@ -20,7 +20,7 @@ from ...network.endpoint import EXTERNAL
 from ...network.ip import is_in_network
 from ...record.commands import with_labels
 from ...texts import t
-from ...topology.vm_state import GuestPort, GuestState, guest_state, is_live, uncollected_hosts
+from ...topology.vm_state import PortOnHost, VmState, find_vm_state, is_live, uncollected_hosts
 from ...topology.model import Host, Port, Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase
@@ -42,7 +42,7 @@ class Attachment:
     host: str  # inventory name; empty if the host is not in the inventory
     facts: HostFacts | None  # None if the host did not answer
     tunnel_addresses: frozenset[str]
-    guest: GuestState | None = None  # None if libvirt shows none
+    vm_state: VmState | None = None  # None if libvirt shows none
 
     @property
     def name(self) -> str:
@@ -344,30 +344,30 @@ def inventory_names_by_host_id(facts: Mapping[str, HostFacts]) -> dict[str | Non
 def _build_attachment(topology: Topology, facts: Mapping[str, HostFacts], endpoint: ResolvedEndpoint, host: str) -> Attachment:
     addresses = (member.address for member in topology.zone_members.known if member.host_id == endpoint["host_id"])
     attachment = Attachment(endpoint, host, facts.get(host), frozenset(filter(None, addresses)))
-    return replace(attachment, guest=_guest_behind(attachment, topology, facts))
+    return replace(attachment, vm_state=_state_of_vm(attachment, topology, facts))
 
 
-def _guest_behind(attachment: Attachment, topology: Topology, facts: Mapping[str, HostFacts]) -> GuestState | None:
+def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str, HostFacts]) -> VmState | None:
     if attachment.outside or attachment.facts is None or attachment.facts["libvirt"] is None:
         return None
     link = attachment.link
     seen = {name: host for name, host in facts.items() if host["about"]["libvirt"]["state"] in ("known", "not_applicable")}
-    port = GuestPort(
+    port = PortOnHost(
         host=attachment.host,
         tap=attachment.interface,
         tap_exists=None if attachment.links is None else link is not None,
         carrier=link["carrier"] if link and link["admin_up"] else None,
-        server_id=attachment.endpoint["server"],
+        vm_id=attachment.endpoint["server"],
         mac=attachment.endpoint["mac"],
-        runs_on=[name for name, host in facts.items() if _runs_server(host, attachment.endpoint["server"])],
+        runs_on=[name for name, host in facts.items() if _runs_vm(host, attachment.endpoint["server"])],
         unseen=uncollected_hosts(topology, inventory_names_by_host_id(seen)),
     )
-    return guest_state(attachment.facts["libvirt"], port)
+    return find_vm_state(attachment.facts["libvirt"], port)
 
 
-def _runs_server(host: HostFacts, server_id: str | None) -> bool:
+def _runs_vm(host: HostFacts, vm_id: str | None) -> bool:
     domains = host["libvirt"]["domains"] if host["libvirt"] else []
-    return any(domain["uuid"] == server_id and is_live(domain) for domain in domains)
+    return any(domain["uuid"] == vm_id and is_live(domain) for domain in domains)
 
 
 def _endpoint_at_uplink(outside: ResolvedEndpoint, uplink: Port, gateway: Host) -> ResolvedEndpoint:

@@ -91,7 +91,7 @@ def _insert_checksum(data: bytes, offset: int, pseudo_header: bytes = b"") -> by
     return data[:offset] + checksum.to_bytes(2, "big") + data[offset + 2 :]
 
 
-class GuestProbe(NamedTuple):
+class VmProbe(NamedTuple):
     """One request to a guest, or an ARP request of the guest that nobody answered.
 
     service  arp, icmp or tcp/PORT
@@ -108,7 +108,7 @@ class GuestProbe(NamedTuple):
     answer: str | None
 
 
-def build_guest_probes(vm: ResolvedEndpoint, needs: Needs) -> list[str]:
+def build_vm_probes(vm: ResolvedEndpoint, needs: Needs) -> list[str]:
     """Frames in hexadecimal: ARP for each address, and a ping and the published ports, both from the gateway and from outside."""
     addresses = list(filter(is_ipv4, vm["addresses"]))
     frames = list(map(build_arp_probe, addresses))
@@ -122,9 +122,9 @@ def build_guest_probes(vm: ResolvedEndpoint, needs: Needs) -> list[str]:
     return frames
 
 
-def parse_guest_probes(text: str) -> list[GuestProbe]:
+def parse_vm_probes(text: str) -> list[VmProbe]:
     """Parse the output of vm.ask. Cut or malformed lines are skipped, so that they are not mistaken for unanswered probes."""
     return [
-        GuestProbe(tap, source, destination, service, int(sent), int(taken), answer or None)
+        VmProbe(tap, source, destination, service, int(sent), int(taken), answer or None)
         for tap, source, destination, service, sent, taken, answer in _RESULT.findall(text)
     ]

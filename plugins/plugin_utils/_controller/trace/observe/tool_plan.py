@@ -19,7 +19,7 @@ from ...topology.traceroute import Undecided
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from ..vm_prerequisites import simulate_needs
 from .attachment import Attachment
-from .probes import PROBE_ID, build_guest_probes, build_probe_frame, can_probe
+from .probes import PROBE_ID, build_vm_probes, build_probe_frame, can_probe
 
 _MAX_PACKETS = 1000  # of one capture
 
@@ -53,15 +53,15 @@ def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, opti
     return [task for task in tasks if task.host]
 
 
-def plan_guest_probes(topology: Topology, ports: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
+def plan_vm_probes(topology: Topology, ports: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
     """One task for each host, which asks the guests on these ports for their addresses and services."""
     probes_by_host: dict[str, list[tuple[str, str]]] = defaultdict(list)
     for port in ports:
         # An inactive port, such as a stopped server's, fails at an earlier stage and often has no tap.
-        may_have_guest = not port.outside and port.endpoint["active"] is not False
-        if port.host and may_have_guest and is_word(port.interface):
+        may_have_vm = not port.outside and port.endpoint["active"] is not False
+        if port.host and may_have_vm and is_word(port.interface):
             needs = simulate_needs(topology, port.endpoint, service, Undecided(topology))
-            for frame in build_guest_probes(port.endpoint, needs):
+            for frame in build_vm_probes(port.endpoint, needs):
                 probes_by_host[port.host].append((port.interface, frame))
     for host, probes in probes_by_host.items():
         description = t("tool.ask", n=len(probes), taps=", ".join(dict(probes)))

@@ -15,7 +15,7 @@ from ...texts import t
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from . import mm_trace
 from .capture import Capture, CapturedPacket, parse_captures
-from .probes import GuestProbe, parse_guest_probes
+from .probes import VmProbe, parse_vm_probes
 from .tool_plan import label_capture_point
 
 # The rounds under which a record keeps the start of the tools and their undo. The start comes before round 2.
@@ -39,7 +39,7 @@ class ToolResults:
     fix: str = ""  # what to do about that, if the tracer's log shows it
     captured: bool = False  # captures were asked for
     probed: bool = False  # probes were asked for
-    guest_probes: list[GuestProbe] = field(default_factory=list)
+    vm_probes: list[VmProbe] = field(default_factory=list)
 
     @property
     def a_capture_hit_its_limit(self) -> bool:
@@ -63,7 +63,7 @@ def read_tool_results(
         elif tool == "debug":
             lines = [_describe_debug_logging(leftovers)]
         elif tool == "ask":
-            results.guest_probes, lines = parse_guest_probes(output.stdout), []
+            results.vm_probes, lines = parse_vm_probes(output.stdout), []
         elif tool not in sections:
             lines = [t("tool.no_result")]
         elif tool == "capture":

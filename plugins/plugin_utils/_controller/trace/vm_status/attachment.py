@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.underlay.links import Link
 from ...fleet.agent.transitional_states import PLUG_LIMIT_S, activity_of
-from ...inventory.nova_vms import ServerState
+from ...inventory.nova_vms import NovaState
 from ...model import duration
 from ...texts import t
 from ...topology.explain import drops
 from ...topology.explain.remedies import remedy
-from ...topology.vm_state import GuestState, uncollected_hosts
+from ...topology.vm_state import VmState, uncollected_hosts
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
 from .faults import Faults
@@ -46,7 +46,7 @@ class HostedPort:
     vm: ResolvedEndpoint
     faults: Faults
     facts: HostFacts | None
-    guest_state: GuestState | None
+    vm_state: VmState | None
 
     @property
     def link(self) -> Link | None:
@@ -60,12 +60,12 @@ class HostedPort:
         """
         if in_flux := self.faults.in_flux():
             return [in_flux]
-        in_nova = server_stage(self.topology, self.vm)
+        in_nova = nova_stage(self.topology, self.vm)
         if in_nova is None:
             return self._on_host()
         if in_nova.status is Status.WORKS:
             return [in_nova, *self._on_host()]
-        outcome = self.guest_state.outcome if self.guest_state else "unknown"
+        outcome = self.vm_state.outcome if self.vm_state else "unknown"
         if outcome == "pass" or self.faults.of_port("binding"):
             return [in_nova._replace(status=Status.WARNING), *self._on_host()]
         # Only libvirt's fix knows whether a start through Nova would work.
@@ -76,14 +76,14 @@ class HostedPort:
         """The stages guest, agent, tap and binding, minus mere consequences: a stopped VM has no tap, a dead agent activates no port."""
         if not self.vm["host_id"]:
             return self._unbound()
-        guest, agent = self._guest(), self._agent()
-        is_guest_detached = self.guest_state is not None and self.guest_state.explains_tap
-        if is_guest_detached or agent[0].status is Status.BROKEN:
-            return [guest, *agent, *self._disabled()]
+        libvirt, agent = self._libvirt(), self._agent()
+        is_vm_detached = self.vm_state is not None and self.vm_state.explains_tap
+        if is_vm_detached or agent[0].status is Status.BROKEN:
+            return [libvirt, *agent, *self._disabled()]
         tap = self._tap()
         if tap and tap[0].status is Status.BROKEN:
-            return [guest, *agent, *tap, *self._disabled()]
-        return [guest, *agent, *tap, *self._binding()]
+            return [libvirt, *agent, *tap, *self._disabled()]
+        return [libvirt, *agent, *tap, *self._binding()]
 
     def tunnels(self) -> list[Stage]:
         problems = self.faults.breaking("tunnels", "tunnels")
@@ -93,11 +93,11 @@ class HostedPort:
             return [Stage("tunnels", Status.SKIPPED, t("stage_text.no_tunnels"))]
         return self.faults.unless_doubted(Stage("tunnels", Status.WORKS, t("stage_text.tunnels")), "tunnels")
 
-    def _guest(self) -> Stage:
-        state = self.guest_state
+    def _libvirt(self) -> Stage:
+        state = self.vm_state
         if state is None:
-            return self._unseen_guest()
-        text = t("stage_text.guest", state=state.text)
+            return self._unseen_vm()
+        text = t("stage_text.vm_state", state=state.text)
         if state.outcome == "pass":
             return Stage("guest", Status.WORKS, text)
         if state.outcome == "unknown" and state.owner is None:
@@ -105,12 +105,12 @@ class HostedPort:
         status = Status.SUSPECT if state.outcome == "unknown" else Status.BROKEN
         return Stage("guest", status, text, state.owner, state.remedy)
 
-    def _unseen_guest(self) -> Stage:
+    def _unseen_vm(self) -> Stage:
         if self.facts is None:
             return Stage("guest", Status.UNKNOWN, t("stage_text.no_host", host=self.vm["host"]), fix=t("stage_fix.no_host"))
         about = self.facts["about"]["libvirt"]
         if about["state"] in ("known", "not_applicable"):
-            return Stage("guest", Status.SKIPPED, t("stage_text.no_guest"))
+            return Stage("guest", Status.SKIPPED, t("stage_text.no_domain"))
         return Stage("guest", Status.UNKNOWN, t("stage_text.libvirt_unread", reason=about["reason"]), fix=t("stage_fix.become"))
 
     def _agent(self) -> list[Stage]:
@@ -166,7 +166,7 @@ class HostedPort:
         return without_it is not None and not uncollected_hosts(self.topology, without_it) and not may_be_new
 
 
-def server_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
+def nova_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
     """The stage "server", which is its state in Nova. None if Nova was not asked."""
     state = topology.directory.states.get(vm["server"] or "")
     if state is None:
@@ -175,14 +175,14 @@ def server_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
     if activity_of(state.task) or state.status == "BUILD":
         return _on_its_way(state, text)
     if state.status == "ERROR":
-        return Stage("server", Status.BROKEN, text, "operator", t("stage_fix.error", server=vm["server"]))
+        return Stage("server", Status.BROKEN, text, "operator", t("stage_fix.error", vm=vm["server"]))
     if state.status in _AT_REST:
         command = remedy("`openstack server {} {}`", _AT_REST[state.status], vm["server"])
         return Stage("server", Status.BROKEN, text, "tenant", t("stage_fix.at_rest", command=command))
     return Stage("server", Status.WORKS, text)
 
 
-def _on_its_way(state: ServerState, text: str) -> Stage:
+def _on_its_way(state: NovaState, text: str) -> Stage:
     """The stage of a server that Nova is building or working on: in flux at first, and stuck after PLUG_LIMIT_S."""
     seconds = state.unchanged_s or 0
     if seconds <= PLUG_LIMIT_S:

@@ -118,7 +118,7 @@ class Faults:
         owner = self._owner(finding["check"], uuid)
         if owner == "tenant" and status is Status.WARNING:
             status = Status.LIMITED
-        return Stage(name, status, finding["message"].replace(f"the VM of port {uuid}", "the server"), owner, finding["remedy"], uuid)
+        return Stage(name, status, finding["message"].replace(f"the VM of port {uuid}", "the VM"), owner, finding["remedy"], uuid)
 
     def _owner(self, check: str, uuid: str) -> ActionOwner | None:
         """Who must fix a finding about an object. None for a dead end, such as a pool member, that either side may have caused."""

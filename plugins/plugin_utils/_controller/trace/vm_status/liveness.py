@@ -11,7 +11,7 @@ from .....module_utils._host.underlay.links import Link
 from ...model import duration
 from ...network.ip import is_ipv4
 from ...texts import t
-from ..observe.probes import GuestProbe
+from ..observe.probes import VmProbe
 from .attachment import HostedPort
 from .stage import Stage, Status
 
@@ -22,12 +22,12 @@ _LATE_BINDING_S = 120
 
 
 class _Frames(NamedTuple):
-    to_guest: int
-    from_guest: int
+    to_vm: int
+    from_vm: int
     seconds: float
 
 
-def address_stages(hosted: HostedPort, probes: Sequence[GuestProbe]) -> list[Stage]:
+def address_stages(hosted: HostedPort, probes: Sequence[VmProbe]) -> list[Stage]:
     """The stage "address", once for each address that was probed. probes: those on the port's tap."""
     vm = hosted.vm
     if hosted.link is None:
@@ -51,21 +51,21 @@ def with_late_binding(hosted: HostedPort, stage: Stage) -> Stage:
     return stage._replace(fix=t("stage_fix.late_binding", age=duration(change.age_s), fix=stage.fix).strip())
 
 
-def _by_arp(hosted: HostedPort, probe: GuestProbe) -> Stage:
+def _by_arp(hosted: HostedPort, probe: VmProbe) -> Stage:
     vm = hosted.vm
     if probe.answer is None and probe.taken < probe.sent:
-        return _inside_guest(hosted, t("stage_text.not_reading", tap=probe.tap), t("stage_fix.not_reading"))
+        return _inside_vm(hosted, t("stage_text.not_reading", tap=probe.tap), t("stage_fix.not_reading"))
     if probe.answer is None:
-        return _inside_guest(hosted, t("stage_text.no_arp", address=probe.destination), t("stage_fix.no_arp", mac=vm["mac"]))
+        return _inside_vm(hosted, t("stage_text.no_arp", address=probe.destination), t("stage_fix.no_arp", mac=vm["mac"]))
     if vm["mac"] not in (None, probe.answer):
         text = t("stage_text.other_mac", address=probe.destination, answered=probe.answer, mac=vm["mac"])
         return Stage("address", Status.BROKEN, text, "guest", t("stage_fix.other_mac", mac=vm["mac"]))
     return Stage("address", Status.WORKS, t("stage_text.arp", address=probe.destination))
 
 
-def _inside_guest(hosted: HostedPort, text: str, fix: str) -> Stage:
+def _inside_vm(hosted: HostedPort, text: str, fix: str) -> Stage:
     """A failed stage that blames the guest. It is certain only if libvirt rules out a pause or a downed link, which look the same."""
-    state = hosted.guest_state
+    state = hosted.vm_state
     is_running = state is not None and state.outcome == "pass"
     return Stage("address", Status.BROKEN if is_running else Status.SUSPECT, text, "guest", fix)
 
@@ -78,12 +78,12 @@ def _by_traffic(hosted: HostedPort, tap: Link) -> Stage:
     samples = list(_samples(hosted, tap))
     if not samples:
         return Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"), fix=fix)
-    to_guest, from_guest, seconds = max(samples, key=lambda sample: sample.seconds)
-    if to_guest >= _MIN_FRAMES and not from_guest:
-        return Stage("address", Status.SUSPECT, t("stage_text.silent", n=to_guest, seconds=round(seconds)), "guest", fix)
-    if tap["rx_packets"] == 0 and not from_guest:
+    to_vm, from_vm, seconds = max(samples, key=lambda sample: sample.seconds)
+    if to_vm >= _MIN_FRAMES and not from_vm:
+        return Stage("address", Status.SUSPECT, t("stage_text.silent", n=to_vm, seconds=round(seconds)), "guest", fix)
+    if tap["rx_packets"] == 0 and not from_vm:
         return Stage("address", Status.SUSPECT, t("stage_text.never_sent"), "guest", fix)
-    return Stage("address", Status.UNCONFIRMED, t("stage_text.quiet", n=from_guest, seconds=round(seconds)), fix=fix)
+    return Stage("address", Status.UNCONFIRMED, t("stage_text.quiet", n=from_vm, seconds=round(seconds)), fix=fix)
 
 
 def _samples(hosted: HostedPort, tap: Link) -> Iterator[_Frames]:

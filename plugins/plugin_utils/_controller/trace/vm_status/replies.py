@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from ...network.service import ANY
 from ...texts import t
-from ..observe.probes import GuestProbe
+from ..observe.probes import VmProbe
 from .network import Network
 from .stage import Stage, Status
 
@@ -18,7 +18,7 @@ _ANSWERS = (*_SERVED, "refused", "rejected", None)
 _MIN_REQUESTS = 2
 
 
-def reply_stage(network: Network, probes: Sequence[GuestProbe]) -> Stage | None:
+def reply_stage(network: Network, probes: Sequence[VmProbe]) -> Stage | None:
     """The stage "replies". probes: those on the port's tap. None if no request from outside was made."""
     requests = [probe for probe in probes if probe.service != "arp" and probe.answer in _ANSWERS]
     from_outside = [probe for probe in requests if probe.source != network.needs.gateway]
@@ -38,16 +38,16 @@ def reply_stage(network: Network, probes: Sequence[GuestProbe]) -> Stage | None:
     return _services(network, from_outside)
 
 
-def _unanswered_neighbours(network: Network, probes: Sequence[GuestProbe]) -> list[str]:
+def _unanswered_neighbours(network: Network, probes: Sequence[VmProbe]) -> list[str]:
     """The addresses that the guest itself asked for by ARP, repeatedly and without an answer."""
     own = (probe for probe in probes if probe.service == "arp" and probe.source in network.vm["addresses"])
     return [probe.destination for probe in own if probe.sent >= _MIN_REQUESTS]
 
 
-def _services(network: Network, probes: Sequence[GuestProbe]) -> Stage:
+def _services(network: Network, probes: Sequence[VmProbe]) -> Stage:
     """The stage for the guest's answers to probes from outside. Only services that its security groups publish must answer."""
     text = t(
-        "stage_text.replies", results="; ".join(t(f"guest_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes)
+        "stage_text.replies", results="; ".join(t(f"vm_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes)
     )
     published = {(address, str(service)) for address, service in network.needs.published}
     expected = [probe for probe in probes if (probe.destination, probe.service) in published]
@@ -59,7 +59,7 @@ def _services(network: Network, probes: Sequence[GuestProbe]) -> Stage:
     return Stage("replies", _grade(network, failing, expected), text, "guest", t("stage_fix.replies"))
 
 
-def _grade(network: Network, failing: Sequence[GuestProbe], should_answer: Sequence[GuestProbe]) -> Status:
+def _grade(network: Network, failing: Sequence[VmProbe], should_answer: Sequence[VmProbe]) -> Status:
     """WARNING if only some services fail, as groups often open unused ports. If all do, SUSPECT, or LIMITED where that is just ping.
 
     Never BROKEN: a guest's firewall may admit other clients.

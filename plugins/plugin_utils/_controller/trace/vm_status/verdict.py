@@ -12,13 +12,13 @@ from .....module_utils._host.facts import HostFacts
 from ...diagnosis.types import Diagnosis
 from ...network.service import Service
 from ...texts import t
-from ...topology.vm_state import GuestState, ActionOwner
+from ...topology.vm_state import VmState, ActionOwner
 from ...topology.model import Topology, group_by
 from ...topology.traceroute import Decider
 from ..endpoints.resolve import ResolvedEndpoint
 from ..vm_prerequisites import simulate_needs
-from ..observe.probes import GuestProbe
-from .attachment import HostedPort, server_stage
+from ..observe.probes import VmProbe
+from .attachment import HostedPort, nova_stage
 from .faults import Faults
 from .liveness import address_stages, with_late_binding
 from .network import Network
@@ -47,8 +47,8 @@ class PortEvidence(NamedTuple):
     host: str | None
     gateways: Sequence[str]
     facts: HostFacts | None
-    guest_state: GuestState | None
-    probes: Sequence[GuestProbe]
+    vm_state: VmState | None
+    probes: Sequence[VmProbe]
 
 
 class Verdict(NamedTuple):
@@ -83,32 +83,32 @@ class VmStatus(NamedTuple):
 def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence[PortEvidence], service: Service) -> VmStatus:
     """Whether the server with these ports works. service: what should get in, or ANY. Never raises."""
     if ports[0].vm["kind"] != "vm":
-        return _no_server(ports[0].vm)
+        return _not_a_vm(ports[0].vm)
     if not ports[0].vm["port"]:
         return _portless(topology, ports[0].vm)
     decider = Decider(topology)
     by_port = []
     for port in ports:
         faults = Faults(topology, diagnosis, port.vm, port.host, port.gateways)
-        hosted = HostedPort(topology, port.vm, faults, port.facts, port.guest_state)
+        hosted = HostedPort(topology, port.vm, faults, port.facts, port.vm_state)
         network = Network(topology, port.vm, faults, simulate_needs(topology, port.vm, service, decider), service)
         by_port.append(_without_repeats(_stages(hosted, network, port.probes)))
     return VmStatus(by_port, decide(list(chain.from_iterable(by_port))))
 
 
-def _no_server(end: ResolvedEndpoint) -> VmStatus:
+def _not_a_vm(end: ResolvedEndpoint) -> VmStatus:
     troubles = [Stage("address", Status.BROKEN, trouble) for trouble in end["troubles"]]
-    return VmStatus([[]], Verdict("faults" if troubles else "healthy", None, t("action.no_server", role=end["role"]), troubles))
+    return VmStatus([[]], Verdict("faults" if troubles else "healthy", None, t("action.not_a_vm", role=end["role"]), troubles))
 
 
 def _portless(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:
-    stage = server_stage(topology, vm)
+    stage = nova_stage(topology, vm)
     if stage is None or stage.status is Status.WORKS:
         stage = Stage("server", Status.BROKEN, vm["troubles"][0])
     return VmStatus([[stage]], decide([stage]))
 
 
-def _stages(hosted: HostedPort, network: Network, probes: Sequence[GuestProbe]) -> list[Stage]:
+def _stages(hosted: HostedPort, network: Network, probes: Sequence[VmProbe]) -> list[Stage]:
     """All stages of one port. Each comes before those that depend on it, and those that cut a server off before those that impair it."""
     on_host = hosted.stages()
     if any(stage.status in _FAILED for stage in on_host):

@@ -25,7 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import (
     Question,
@@ -110,8 +110,8 @@ def probes(space, reach, addresses, random):
 def compare(topology, addresses, random, tally):
     with header_space(topology) as space:
         engine = Engine(topology, space)
-        guests = Guests(topology).running
-        reaches = [(guest.endpoint(), engine.reach(guest)) for guest in random.sample(guests, min(3, len(guests)))]
+        vms = RunningVms(topology).running
+        reaches = [(vm.endpoint(), engine.reach(vm)) for vm in random.sample(vms, min(3, len(vms)))]
         reaches += [(outside(random.choice(FAR_ADDRESSES)), engine.reach_from_outside(edge)) for edge in topology.uplinks]
         for source, reach in reaches:
             client = space.client.equal_to(source.address)
@@ -178,12 +178,12 @@ def test_the_sets_have_each_real_connection_and_no_other(name, tmp_path):
     answers = json.loads(lzma.decompress((WHOLE_CLOUD / "packets.json.xz").read_bytes()))[name]
     topology = whole_cloud(name, tmp_path)
     [edge] = topology.uplinks
-    guests = Guests(topology).running
-    names = {guest.port_id: guest.name for guest in guests}
+    vms = RunningVms(topology).running
+    names = {vm.port_id: vm.name for vm in vms}
     assert len(answers) == 390
     with header_space(topology) as space:
         engine = Engine(topology, space)
-        reaches = {guest.name: (guest.address, engine.reach(guest)) for guest in guests}
+        reaches = {vm.name: (vm.address, engine.reach(vm)) for vm in vms}
         reaches |= {"outside": ("100.64.9.9", engine.reach_from_outside(edge)), "office": ("100.64.7.7", engine.reach_from_outside(edge))}
         for connection, answer in answers.items():
             sender, server, service = connection.split()
@@ -200,18 +200,18 @@ def test_the_sets_have_each_real_connection_and_no_other(name, tmp_path):
 @pytest.mark.parametrize("name", ["5.6.0", "real Neutron", "2015.06", "whole"])
 def test_hardly_any_packet_between_the_vms_of_a_real_cloud_is_unknown(name, tmp_path):
     topology = CLOUDS[name]() if name in CLOUDS else whole_cloud("healthy", tmp_path)
-    guests = Guests(topology).running
-    addresses = sorted(end.address for end in (*guests, *topology.neutron.floating_ips.values()))
+    vms = RunningVms(topology).running
+    addresses = sorted(end.address for end in (*vms, *topology.neutron.floating_ips.values()))
     random = Random(0)
     unknown = 0
     with header_space(topology) as space:
         engine = Engine(topology, space)
-        for reach in map(engine.reach, guests):
+        for reach in map(engine.reach, vms):
             for _ in range(200):
                 packet = space.server.equal_to(random.choice(addresses)) & space.of_service(random_service(random))
                 unknown += bool(reach.connections(Disposition.UNKNOWN, packet & space.snat_port.equal_to(random.randint(1024, 65535))))
-    print(name, unknown, "of", 200 * len(guests))
-    assert unknown / (200 * len(guests)) <= 0.02
+    print(name, unknown, "of", 200 * len(vms))
+    assert unknown / (200 * len(vms)) <= 0.02
 
 
 def by_location(reach, among):
@@ -228,17 +228,17 @@ def test_what_senders_share_changes_no_result(name):
         topology, _addresses, random = random_cloud(name, original, seed)
         with header_space(topology) as space:
             engine = Engine(topology, space)
-            shared = {guest: engine.reach(guest, space.valid if seed % 2 else None) for guest in Guests(topology).running}
-            for guest in random.sample(list(shared), min(2, len(shared))):
+            shared = {vm: engine.reach(vm, space.valid if seed % 2 else None) for vm in RunningVms(topology).running}
+            for vm in random.sample(list(shared), min(2, len(shared))):
                 with (
                     mock.patch.object(_Requests, "cross", RequestLeg.cross),
                     mock.patch.object(Matcher, "matched", Matcher._evaluate),
                 ):
-                    alone = Engine(topology, space).reach(guest)
+                    alone = Engine(topology, space).reach(vm)
                 known = space.valid - alone.connections(Disposition.UNKNOWN)
-                assert by_location(shared[guest], known) == by_location(alone, known), f"seed {seed}"
+                assert by_location(shared[vm], known) == by_location(alone, known), f"seed {seed}"
                 passing = alone.connections(Disposition.ANSWERED)
-                assert shared[guest].lacking(Disposition.ANSWERED, known) == known - passing, f"seed {seed}"
+                assert shared[vm].lacking(Disposition.ANSWERED, known) == known - passing, f"seed {seed}"
                 answered += bool(passing)
     assert answered
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from unittest import mock
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import Guests
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Disposition, Engine, header_space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.leg import Leg
 
@@ -80,7 +80,7 @@ def steps(shape, size):
     topology = cloud.topology()
     with header_space(topology) as space, mock.patch.object(Leg, "attempt", autospec=True, side_effect=Leg.attempt) as attempt:
         engine = Engine(topology, space)
-        reaches = {guest.name: engine.reach(guest) for guest in Guests(topology).running}
+        reaches = {vm.name: engine.reach(vm) for vm in RunningVms(topology).running}
         engine.reach_from_outside("r")
         assert reaches["vm0"].at(Disposition.ANSWERED, f"vm{size - 1}")
     return attempt.call_count

@@ -92,7 +92,7 @@ def test_losses_that_the_topology_cannot_cause_stay_beside_a_block():
 
     of_hosts = {"PORT_UNBOUND", "TAP_MISSING", "TAP_DOWN", "TAP_NOT_IN_DATAPATH", "PORT_INACTIVE", "UPLINK_DOWN", "NOT_ANNOUNCED"}
     of_hosts |= {"SENDER_AGENT_DOWN", "SENDER_AGENT_DOWN_UNTRACED", "RECEIVER_AGENT_DOWN"}
-    of_hosts |= {"GUEST_IDLE", "GUEST_BROKEN"}
+    of_hosts |= {"VM_IDLE", "VM_BROKEN"}
     independent = of_hosts | {"SENDER_TAP_DROPS", "WRONG_SOURCE_IP", "PATH_MTU_EXCEEDED", "SOME_LOST_IN_TUNNEL"}
     assert reasons("broken also", BLOCKED) == independent
     assert reasons("broken also", BLOCKED, sent(protocol=TCP)) == independent | {"NOT_ON_WIRE", "ALL_LOST_IN_TUNNEL"}
