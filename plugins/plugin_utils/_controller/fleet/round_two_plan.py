@@ -17,7 +17,7 @@ from .hosts import Host
 from .index import Fleet
 from .overlay import pings
 from .overlay.tunnels import Endpoint
-from .underlay import server_pings as reachability
+from .underlay import server_pings
 from .underlay.routing import egress
 from .zookeeper.ensemble import election_address, other_voters
 
@@ -43,8 +43,8 @@ def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: 
         if parameters:
             round_two[host.name] = parameters
     api_addresses = list(_api_addresses(fleet))
-    for name, server_pings in reachability.plan(fleet, round_two, api_addresses).items():
-        round_two.setdefault(name, {}).update(_drop_invalid(server_pings))
+    for name, planned in server_pings.plan(fleet, round_two, api_addresses).items():
+        round_two.setdefault(name, {}).update(_drop_invalid(planned))
     for name, targets in probe_failures.plan_remote_probes(fleet).items():
         round_two.setdefault(name, {}).update(_drop_invalid({"remote_probes": targets}))
     return round_two

@@ -89,7 +89,7 @@ def test_iptables(rules: str, policy: str, outcome: str) -> None:
         ("-A INPUT -p tcp -m tcp --sport 53 -j DROP", "accept"),
     ],
 )
-def test_connection_changes(rules: str, outcome: str) -> None:
+def test_connections(rules: str, outcome: str) -> None:
     assert verdict_of(iptables(rules), CLIENT).outcome == outcome
 
 
