@@ -26,7 +26,7 @@ def test_a_run_with_tags_collects_until_the_port_is_settled(ansible: AnsibleRunn
     replay(ansible, NOT_YET, [INACTIVE], [])
     ended = ansible.play("smoke", "--tags", "vm,agent")
     assert ended.code == 0, ended.output
-    assert sorted(path.name for path in ansible.records()[0].glob("later_editss/*")) == ["1", "2"]
+    assert sorted(path.name for path in ansible.records()[0].glob("looks/*")) == ["1", "2"]
 
 
 @pytest.mark.newest_only
