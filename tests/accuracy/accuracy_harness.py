@@ -153,7 +153,7 @@ def _diagnosed(made: World, lose: float, twice: bool = False) -> tuple[dict[str,
         assert not printed_commands.flaws(told), printed_commands.flaws(told)
         if twice:
             pipeline.every_finding(Record.open(path))
-            assert pipeline.diagnose(Record.open(path)) == told, "a cause needs a quiet subject that was only counted"
+            assert pipeline.diagnose(Record.open(path)) == told, "a cause needs an unreported subject that was only counted"
         return told, seconds
 
 

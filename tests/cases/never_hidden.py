@@ -38,7 +38,7 @@ def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:
     if "hurt" not in plain["vms"]:
         return
     record.write_json("diagnosis.json", plain)
-    findings = [finding for results in confirmation.results.values() for finding in results.not_quiet()]
+    findings = [finding for results in confirmation.results.values() for finding in results.reported()]
     results = {name: under(replace(rules, **options)) for name, options in _suppressions(findings, record.hosts())}
     results["an earlier record, and a confirmation"] = pipeline.diagnose(_confirmed_copy(record, directory / "2027-01-02T00-00-00"))
     expected = affected_csv(plain["causes"], facts.overview.vms)

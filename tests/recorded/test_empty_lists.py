@@ -47,7 +47,7 @@ def emptied(value: Any, path: FieldPath) -> Any:
 def is_green(hosts: list[Any], topology: Topology) -> bool:
     all_checks = collection_checks()
     needed = {check.id for check in all_checks if check.definition.report.needed_for}
-    findings = checks.evaluate(all_checks, hosts, fleet.FleetFacts(map(fleet.Host, hosts), topology), with_quiet=False)
+    findings = checks.evaluate(all_checks, hosts, fleet.FleetFacts(map(fleet.Host, hosts), topology), with_unreported=False)
     assert [finding.reason for finding in findings if finding.status == "error"] == []
     return not any(finding.status == "fail" or (finding.status == "unknown" and finding.check in needed) for finding in findings)
 

@@ -223,7 +223,7 @@ def causes_in(record):
 
 
 def statuses_of(record, vm):
-    findings = [found for found in pipeline.evaluate(record, "vm").not_quiet() if found.status != "skipped"]
+    findings = [found for found in pipeline.evaluate(record, "vm").reported() if found.status != "skipped"]
     return {found.check: found.status for found in findings if found.subject.key == vm.port}
 
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # unchanged.sh COMMAND…: run a deployment, and exit with 2 if it broke something, cut a connection, or opened one to the outside.
-# Quiet tunnels show nothing, so both runs send test packets (docs/tasks/test-tunnels.md).
+# Idle tunnels show nothing, so both runs send test packets (docs/tasks/test-tunnels.md).
 # Put the changes that you intend into waivers.yml.
 set -e
 export LC_ALL=C.UTF-8 ANSIBLE_STDOUT_CALLBACK=midonet.diagnostics.quiet ANSIBLE_FORKS=50

@@ -23,7 +23,7 @@ Threshold = Literal["fail", "warn", "never"]
 # Most urgent first, which is also the display order.
 STATUSES: tuple[Status, ...] = ("error", "fail", "warn", "unknown", "info", "skipped", "pass")
 # Statuses that need no action.
-QUIET: tuple[Status, ...] = ("pass", "skipped")
+UNREPORTED: tuple[Status, ...] = ("pass", "skipped")
 # Statuses of a check that was carried out.
 EVALUATED: tuple[Status, ...] = ("pass", "info", "warn", "fail")
 
@@ -160,7 +160,7 @@ class Finding:
         return self.values.get(CONFIRMATION) == "unsettled" or self.is_inconclusive or (self.subject.kind == "flow" and self.is_doubt)
 
 
-class QuietCount(NamedTuple):
+class UnreportedCount(NamedTuple):
     """How many subjects of a check passed, or were skipped for one reason, on the hosts of one role."""
 
     check: str

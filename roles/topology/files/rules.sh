@@ -40,5 +40,5 @@ groups=$(list port_groups collection.PortGroup-v1)
 bridges=$(list bridges collection.Bridge-v4 collection.Bridge-v3 | rest_ids)
 printf '%s' "$bridges" | rest_in_time /bridges/ID/arp_table collection.IP4Mac-v1
 printf '%s' "$bridges" | rest_in_time /bridges/ID/mac_table collection.MacPort-v2
-# A MAC table forgets a quiet VM. Without Neutron, only its tap then tells its address.
+# A MAC table forgets an idle VM. Without Neutron, only its tap then tells its address.
 list hosts collection.Host-v3 collection.Host-v2 | rest_ids | rest_in_time /hosts/ID/interfaces collection.Interface-v1 | rest_lean

@@ -57,7 +57,7 @@ CASES = {
         *[[edits.OUT_OF_DATAPATH, written(age)] for age in (900, 800)],
         "incomplete",
     ),
-    "a port fails in the last round of a quiet cloud": ([TORN, WRONG_NAT], [], [], [UNBOUND], "incomplete"),
+    "a port fails in the last round of a stable cloud": ([TORN, WRONG_NAT], [], [], [UNBOUND], "incomplete"),
     "VMs keep stopping after their host's output": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE], "healthy"),
     "host and NSDB agree that it is cut off": ([TORN, WRONG_NAT], [INACTIVE], [], [INACTIVE, edits.OUT_OF_DATAPATH], "incomplete"),
     "a torn snapshot": ([TORN, WRONG_NAT], [], "healthy"),

@@ -64,7 +64,7 @@ def confirm(record: Record, later: simulate.World, reads_parts: bool) -> tuple[s
         run_round(record, confirmation, later, plan if reads_parts else plan._replace(part=[]))
     assert not confirmation.tool_errors
     results = confirmation.concluded(record, Rules.of(record)).results_so_far().values()
-    findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.not_quiet()}
+    findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.reported()}
     return " ".join(passes), (findings, confirmation.latest)
 
 

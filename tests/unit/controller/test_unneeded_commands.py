@@ -37,7 +37,7 @@ def skip_unneeded(record: Record) -> None:
 def results(record: Record) -> dict[str, Any]:
     diagnosis = pipeline.diagnose(record)
     overview = HostOverview.of(record, Rules.of(record))
-    findings = (finding for role in record.run.roles for finding in pipeline.evaluate(record, role).not_quiet())
+    findings = (finding for role in record.run.roles for finding in pipeline.evaluate(record, role).reported())
     return {
         "findings": [(finding.check, finding.subject, finding.status, finding.remedy) for finding in findings],
         "counts": diagnosis["counts"]["by_layer"],

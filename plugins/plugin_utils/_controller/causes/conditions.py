@@ -123,7 +123,7 @@ def observers(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
 
 
 def _has_failures(check: str, fleet: Fleet) -> bool:
-    return any(finding.status in FAILED for finding in fleet.of_check(check, quiet=False))
+    return any(finding.status in FAILED for finding in fleet.of_check(check, with_unreported=False))
 
 
 def agrees(finding: Finding, wanted: AllowedValues, fleet: Fleet) -> bool:

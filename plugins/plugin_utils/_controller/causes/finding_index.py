@@ -21,7 +21,7 @@ FAILED = frozenset({"fail", "warn"})
 PASSED = frozenset({"pass", "info"})
 _NO_TRAITS = ByCheck({}, Traits())
 
-QuietOf = Callable[[str], Iterable[Finding]]
+UnreportedLookup = Callable[[str], Iterable[Finding]]
 
 
 def is_historic(finding: Finding) -> bool:
@@ -48,7 +48,7 @@ class Fleet:
         findings: Sequence[Finding],
         traits: ByCheck[Traits] = _NO_TRAITS,
         labels: Labels | None = None,
-        passed_findings_of: QuietOf | None = None,
+        passed_findings_of: UnreportedLookup | None = None,
     ) -> None:
         self.traits = traits
         self.labels = labels or {}
@@ -62,10 +62,10 @@ class Fleet:
         self._partners: dict[tuple[str, str], dict[str, set[str]]] = {}
         self._member_cache: dict[str, tuple[str, ...]] = {}
 
-    def of_check(self, check: str, quiet: bool = True) -> Iterator[Finding]:
+    def of_check(self, check: str, with_unreported: bool = True) -> Iterator[Finding]:
         """All findings of one check. With quiet=False, those that passed or were skipped may be left out, which is much faster."""
         yield from self._by_check.get(check, ())
-        if quiet and self._passed_findings_of:
+        if with_unreported and self._passed_findings_of:
             yield from self._passed_findings_of(check)
 
     def on_host(self, check: str, host: str) -> Sequence[Finding]:
@@ -77,7 +77,7 @@ class Fleet:
     def failed(self, check: str, host: str) -> bool:
         """Whether the check failed on the host itself. Warnings don't count."""
         if check not in self._failed:
-            failures = (finding for finding in self.of_check(check, quiet=False) if finding.status == "fail")
+            failures = (finding for finding in self.of_check(check, with_unreported=False) if finding.status == "fail")
             self._failed[check] = {failure.subject.host for failure in failures if not is_historic(failure)}
         return host in self._failed[check]
 
@@ -126,7 +126,7 @@ class Fleet:
         """The hosts with which each host has a finding of this check and status, in either direction."""
         if (check, status) not in self._partners:
             partners = defaultdict(set)
-            for finding in self.of_check(check, quiet=False):
+            for finding in self.of_check(check, with_unreported=False):
                 if finding.status == status:
                     partners[finding.subject.host].add(finding.subject.peer)
                     partners[finding.subject.peer].add(finding.subject.host)

@@ -50,7 +50,7 @@ class Isolation:
 
 def partitions(fleet: Fleet) -> list[Partition]:
     """The groups that are cut off, the smaller side of each cut."""
-    probes = _probes(fleet, quiet=False)
+    probes = _probes(fleet, with_unreported=False)
     lost_pairs = pairs_of(probe for probe in probes if _is_lost(probe, fleet))
     if not lost_pairs or frozenset.intersection(*lost_pairs):  # one host alone is no group
         return []
@@ -75,7 +75,7 @@ def partitions(fleet: Fleet) -> list[Partition]:
 def isolated_hosts(fleet: Fleet) -> dict[str, Isolation]:
     """The hosts that answered us, but that no probe leaves or reaches while others get through."""
     lost: dict[str, list[Finding]] = {}
-    for probe in _probes(fleet, quiet=False):
+    for probe in _probes(fleet, with_unreported=False):
         if _is_lost(probe, fleet):
             lost.setdefault(probe.subject.host, []).append(probe)
             lost.setdefault(probe.subject.peer, []).append(probe)
@@ -127,10 +127,10 @@ def probing_checks(fleet: Fleet) -> list[str]:
     return sorted(signs, key=lambda check: signs[check].rank)
 
 
-def _probes(fleet: Fleet, quiet: bool = True) -> Iterator[Finding]:
+def _probes(fleet: Fleet, with_unreported: bool = True) -> Iterator[Finding]:
     """The completed probes from one host to another. With quiet=False, passed ones may be left out, which is faster."""
     for check in probing_checks(fleet):
-        for finding in fleet.of_check(check, quiet):
+        for finding in fleet.of_check(check, with_unreported):
             if has_peer(finding) and finding.status in EVALUATED:
                 yield finding
 
@@ -145,7 +145,7 @@ def _failures_across(hosts: frozenset[str], fleet: Fleet) -> Iterator[Finding]:
     for check in probing_checks(fleet):
         evaluated = fleet.evaluated_hosts(check)
         is_on_both_sides = 0 < len(hosts.intersection(evaluated)) < len(evaluated)
-        for finding in fleet.of_check(check, quiet=False):
+        for finding in fleet.of_check(check, with_unreported=False):
             subject = finding.subject
             crosses = (subject.host in hosts) != (subject.peer in hosts) if subject.peer else is_on_both_sides
             if crosses and _is_lost(finding, fleet):

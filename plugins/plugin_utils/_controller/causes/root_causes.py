@@ -30,7 +30,7 @@ from ..texts import t
 from . import titles
 from .conditions import confirmation, observers
 from .edges import Edges
-from .finding_index import FAILED, Fleet, QuietOf, is_historic
+from .finding_index import FAILED, Fleet, UnreportedLookup, is_historic
 from .graph import Graph, failed, order
 from .grouping import group_by_suspects, group_roots, is_widespread
 from .groups import FindingGroup, findings_of, merge, without
@@ -59,7 +59,7 @@ class RootCauses:
 
 
 def find(
-    findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, quiet: QuietOf | None = None, effects: Collection[str] = ()
+    findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, unreported_of: UnreportedLookup | None = None, effects: Collection[str] = ()
 ) -> RootCauses:
     """The causes to show, and the failures that are not shown as causes.
 
@@ -69,24 +69,24 @@ def find(
     quiet     check → its further findings that passed or were skipped
     effects   the checks that show only an effect
     """
-    return _Analysis(tuple(findings), edges, labels or {}, quiet, effects).root_causes()
+    return _Analysis(tuple(findings), edges, labels or {}, unreported_of, effects).root_causes()
 
 
 def symptom_lookup(
-    findings: Iterable[Finding], edges: Edges, labels: Labels, quiet: QuietOf, effects: Collection[str]
+    findings: Iterable[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup, effects: Collection[str]
 ) -> Callable[[Iterable[Finding]], list[Finding]]:
     """Return a function that lists all that follows from some of these findings. The arguments are those of find()."""
-    return _Analysis(tuple(findings), edges, labels, quiet, effects).symptoms
+    return _Analysis(tuple(findings), edges, labels, unreported_of, effects).symptoms
 
 
 class _Analysis:
     """State shared by the steps of one analysis. Findings cannot be hashed, so they are looked up by id()."""
 
-    def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, quiet: QuietOf | None, effects: Collection[str]) -> None:
+    def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup | None, effects: Collection[str]) -> None:
         self.edges = edges
         self.traits = edges.traits
         self.effects = set(effects).difference(self.traits.having("seen_directly"))
-        self.fleet = Fleet(findings, self.traits, labels, quiet)
+        self.fleet = Fleet(findings, self.traits, labels, unreported_of)
         self.confirmation_rules = self.traits.having("needs_confirmation")
         self.observers = {check: observers(rule, self.fleet) for check, rule in self.confirmation_rules.items()}
         self.graph = Graph(failed(findings), edges, self.fleet, self._may_explain)
@@ -128,7 +128,7 @@ class _Analysis:
 
     def _with_messages(self, shown: Sequence[Cause]) -> RootCauses:
         """Build the result, with log messages attached to the causes."""
-        logged = chain.from_iterable(self.fleet.of_check(check, quiet=False) for check in self.traits.having("from_log"))
+        logged = chain.from_iterable(self.fleet.of_check(check, with_unreported=False) for check in self.traits.having("from_log"))
         causes = with_quotes(shown, by_message(logged), self.fleet)
         quoted = [finding for cause in causes for message in cause.quotes for finding in message]
         return RootCauses(causes, tuple(self.unconfirmed), tuple(by_message(without(self.unexplained, quoted))))
@@ -229,7 +229,7 @@ class _Analysis:
 
     def _clues_of(self, check: str, troubled_hosts: set[str]) -> list[Finding]:
         """Return the unusual values. A value is no clue if half of the fleet has it, or if it does no harm on another host."""
-        findings = self.fleet.of_check(check, quiet=False)
+        findings = self.fleet.of_check(check, with_unreported=False)
         unusual = [finding for finding in findings if finding.status == "info"]
         if is_widespread({finding.subject.host for finding in unusual}, self.fleet):
             return []

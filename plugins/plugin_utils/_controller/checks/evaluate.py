@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
-from ..model import AFFECTED_PORTS, CONSEQUENCE, LAST_ERROR, OBSTACLE, QUIET, Evidence, Finding, Status, Subject, duration
+from ..model import AFFECTED_PORTS, CONSEQUENCE, LAST_ERROR, OBSTACLE, UNREPORTED, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
 from .expression import Frame, field_of
@@ -111,7 +111,7 @@ class Evaluation(NamedTuple):
     """The outcome of one check. quiet: the subjects that passed or were skipped; findings: all others."""
 
     findings: list[Finding]
-    quiet: list[Verdict]
+    unreported: list[Verdict]
 
 
 class Evaluator:
@@ -128,16 +128,16 @@ class Evaluator:
     def evaluate(self, check: Check) -> Evaluation:
         """Evaluate one check, in the order of the hosts. Bad facts never raise: a subject on which it crashes gets the status error."""
         findings = []
-        quiet = []
+        unreported = []
         for context in self._contexts(check):
             for verdict in self._verdicts(check, context):
-                if verdict.status in QUIET:
-                    quiet.append(verdict)
+                if verdict.status in UNREPORTED:
+                    unreported.append(verdict)
                 else:
                     findings.append(verdict.finding())
         if check.definition.fails_when_all:
-            _escalate(findings, quiet)
-        return Evaluation(findings, quiet)
+            _escalate(findings, unreported)
+        return Evaluation(findings, unreported)
 
     def _contexts(self, check: Check) -> list[Context]:
         if check.of_fleet:
@@ -168,7 +168,7 @@ def evaluate(
     fleet: Facts,
     limits: Mapping[str, Any] | None = None,
     *,
-    with_quiet: bool = True,
+    with_unreported: bool = True,
 ) -> list[Finding]:
     """The findings of these checks, in their order.
 
@@ -177,8 +177,8 @@ def evaluate(
     findings = []
     for evaluation in map(Evaluator(hosts, fleet, limits or {}).evaluate, checks):
         findings += evaluation.findings
-        if with_quiet:
-            findings += [verdict.finding() for verdict in evaluation.quiet]
+        if with_unreported:
+            findings += [verdict.finding() for verdict in evaluation.unreported]
     return findings
 
 
@@ -266,14 +266,14 @@ def _crashed(error: Exception) -> str:
     return f"the check crashed: {type(error).__name__}: {error}"
 
 
-def _escalate(findings: Sequence[Finding], quiet: Iterable[Verdict]) -> None:
+def _escalate(findings: Sequence[Finding], unreported: Iterable[Verdict]) -> None:
     """Turn warnings with a CONSEQUENCE into failures if they are true of all subjects (fails_when_all).
 
     Otherwise their CONSEQUENCE is removed. That includes a run with an unchecked subject, which may be the one that still works.
     """
     candidates = [finding for finding in findings if CONSEQUENCE in finding.values]
     others = [finding for finding in findings if CONSEQUENCE not in finding.values]
-    one_may_work = any(finding.status != "fail" for finding in others) or any(verdict.status == "pass" for verdict in quiet)
+    one_may_work = any(finding.status != "fail" for finding in others) or any(verdict.status == "pass" for verdict in unreported)
     for finding in candidates:
         if one_may_work:
             del finding.values[CONSEQUENCE]

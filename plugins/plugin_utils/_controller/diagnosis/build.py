@@ -618,8 +618,8 @@ def _next_steps(
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
             break
-    has_quiet_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
-    if not causes and has_quiet_tunnels:
+    has_idle_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
+    if not causes and has_idle_tunnels:
         steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {inputs.login}"})
     if not causes and {"api", "compute"} <= inputs.groups:
         steps.append({"why": t("next.trace"), "do": trace(inputs.login)})

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-from ..model import FUNCTIONS, QUIET, Finding, Function, Vm
+from ..model import FUNCTIONS, UNREPORTED, Finding, Function, Vm
 from ..texts import t
 from ..texts.plain import hosts, listed, natural_order
 from . import verdict
@@ -170,7 +170,7 @@ class Functions:
             finding.subject
             for findings in self._findings.values()
             for finding in findings
-            if finding.check == check and finding.status not in QUIET
+            if finding.check == check and finding.status not in UNREPORTED
         )
         return set(self._inputs.passed_on[check]).difference(*((subject.host, subject.peer) for subject in subjects))
 
@@ -199,7 +199,7 @@ class Functions:
     def _configured(self, function: Function) -> _Assessment:
         witnesses = self._witnesses(function)
         figures = next((note.message for note in self._findings.get("info", ()) if note.check in witnesses), "")
-        return _Assessment("configured", figures or t(f"function_quiet.{function}"), fix=t(f"function_fix.{function}"))
+        return _Assessment("configured", figures or t(f"function_idle.{function}"), fix=t(f"function_fix.{function}"))
 
     def _share(self, function: Function, names: Iterable[str]) -> str:
         """Such as "on 2 of 40 hosts"; empty without any."""

@@ -11,10 +11,10 @@ from typing import Any
 
 import msgspec
 
-from ..model import Finding, QuietCount, RedundancyGroup, Status, Subject, Vm
+from ..model import Finding, UnreportedCount, RedundancyGroup, Status, Subject, Vm
 
 
-class QuietSubject(msgspec.Struct, array_like=True):
+class UnreportedSubject(msgspec.Struct, array_like=True):
     """A subject that passed or was skipped. values: those that causes and pictures need."""
 
     subject: Subject
@@ -52,39 +52,39 @@ class CheckResults:
     tool_errors: list[str] = field(default_factory=list)
     hosts: int = 0
     findings: dict[str, list[Finding]] = field(default_factory=dict)
-    quiet_counts: list[QuietCount] = field(default_factory=list)
-    quiet_subjects: dict[str, list[QuietSubject]] = field(default_factory=dict)
-    followed_up: dict[str, list[QuietSubject]] = field(default_factory=dict)
+    quiet_counts: list[UnreportedCount] = field(default_factory=list)
+    quiet_subjects: dict[str, list[UnreportedSubject]] = field(default_factory=dict)
+    followed_up: dict[str, list[UnreportedSubject]] = field(default_factory=dict)
     latest: LatestState = field(default_factory=LatestState)
 
     @property
     def counts(self) -> dict[str, Counter[str]]:
         """By check, how many subjects have each status."""
         counts: dict[str, Counter[str]] = {check: Counter() for check in (*self.asserts, *self.findings)}
-        for finding in self.not_quiet():
+        for finding in self.reported():
             counts[finding.check][finding.status] += 1
         for counted in self.quiet_counts:
             counts[counted.check][counted.status] += counted.number
         return counts
 
-    def not_quiet(self, *checks: str) -> Iterator[Finding]:
+    def reported(self, *checks: str) -> Iterator[Finding]:
         """The findings that neither passed nor were skipped: of these checks, or of all."""
         for check in checks or self.findings:
             yield from self.findings.get(check, ())
 
-    def quiet_of(self, check: str) -> Iterator[Finding]:
+    def unreported_of(self, check: str) -> Iterator[Finding]:
         """The quiet findings of a check, if they were kept."""
         if not self.quiet_subjects.get(check):
             return
         [layer] = {counted.layer for counted in self.quiet_counts if counted.check == check}
-        for quiet in self.quiet_subjects[check]:
-            yield Finding(check, quiet.subject, quiet.status, layer, self.asserts[check], reason=quiet.reason, values=quiet.values)
+        for unreported in self.quiet_subjects[check]:
+            yield Finding(check, unreported.subject, unreported.status, layer, self.asserts[check], reason=unreported.reason, values=unreported.values)
 
     def passed_pairs(self, check: str) -> list[tuple[str, str]]:
         """The host and the peer of each subject that passed."""
-        return [(quiet.subject.host, quiet.subject.peer) for quiet in self.quiet_subjects.get(check, ()) if quiet.status == "pass"]
+        return [(unreported.subject.host, unreported.subject.peer) for unreported in self.quiet_subjects.get(check, ()) if unreported.status == "pass"]
 
     def __iter__(self) -> Iterator[Finding]:
-        yield from self.not_quiet()
+        yield from self.reported()
         for check in self.quiet_subjects:
-            yield from self.quiet_of(check)
+            yield from self.unreported_of(check)

@@ -20,7 +20,7 @@ from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.types import Diagnosis, FunctionStatus
 from ..diagnosis.verdict import described
 from ..diagnosis.check_descriptions import perhaps_from
-from ..model import LAYERS, Finding, QuietCount, Subject
+from ..model import LAYERS, Finding, UnreportedCount, Subject
 from ..texts import t
 from ..texts.plain import plain
 
@@ -63,10 +63,10 @@ class _Case:
         return next(kind for kind in _ELEMENTS if self.counts[kind])
 
 
-def junit(diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount] = ()) -> str:
+def junit(diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], unreported: Iterable[UnreportedCount] = ()) -> str:
     """Render `findings` and `quiet` as JUnit XML, with causes from the diagnosis. `roles` maps hosts to their roles."""
     report = JUnitXml("Diagnosis")
-    for layer, cases in _suites(diagnosis, findings, roles, quiet).items():
+    for layer, cases in _suites(diagnosis, findings, roles, unreported).items():
         if not cases:
             continue
         suite = TestSuite(layer)
@@ -81,14 +81,14 @@ def junit(diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str,
 
 
 def _suites(
-    diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], quiet: Iterable[QuietCount]
+    diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], unreported: Iterable[UnreportedCount]
 ) -> dict[str, dict[tuple[str, str], _Case]]:
     """The cases by layer, and by check and role."""
     roots, causes = _titles(diagnosis)
     doubts = _doubts(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
-    for counted in quiet:
+    for counted in unreported:
         example = Finding(counted.check, Subject("fleet"), counted.status, counted.layer, "", reason=counted.reason)
         suites[counted.layer][counted.check, counted.role].add(*_outcome(example, causes, doubts), counted.number)
     for finding in findings:

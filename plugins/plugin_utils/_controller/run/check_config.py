@@ -114,7 +114,7 @@ class Rules:
         return self.is_in_maintenance(finding.subject.host) or any(rule.covers(finding) for rule in self.waivers)
 
     @cached_property
-    def checks_with_quiet_subjects(self) -> set[str]:
+    def checks_with_unreported_subjects(self) -> set[str]:
         """The checks whose passed and skipped subjects are always kept, for root causes, the state of functions or pictures."""
         traits = self.edges.traits
         for_causes = causes.checks_to_know(self.edges, ()).union(*traits.having("ruled_out_by").values(), traits.having("shows_partition"))

@@ -15,13 +15,13 @@ from ..checks.evaluate import Evaluation, crash_finding
 from ..diagnosis.commands import with_login
 from ..diagnosis.containers import remedy_for
 from ..diagnosis.entries import FindingKey, finding_key
-from ..model import Finding, QuietCount, Status
+from ..model import Finding, UnreportedCount, Status
 from ..record.cache import Cache
-from ..record.findings import CheckResults, QuietSubject
+from ..record.findings import CheckResults, UnreportedSubject
 from ..record.record import Record
 from ..report.pictures import checks_drawn
 from .confirmation.rounds import ConfirmationRound, Confirmation
-from .diagnosis_input import checks_needing_quiet_subjects, command_line, with_suppression
+from .diagnosis_input import checks_needing_unreported_subjects, command_line, with_suppression
 from .facts import HostOverview, LoadedFacts
 from .gc_tuning import without_garbage_collection
 from .history import checks_to_follow_up
@@ -77,7 +77,7 @@ def _passed(check_ids: set[str], facts: LoadedFacts, rules: Rules) -> set[Findin
 
 def findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:
     """Evaluate the checks, and return the findings that neither passed nor were skipped."""
-    return evaluate(checks, facts.of_hosts, facts.of_fleet, rules.limits, with_quiet=False)
+    return evaluate(checks, facts.of_hosts, facts.of_fleet, rules.limits, with_unreported=False)
 
 
 def keep_results(confirmation: Confirmation, record: Record, rules: Rules) -> dict[str, CheckResults]:
@@ -142,9 +142,9 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], rules: Rules, ever
         for check in checks:
             try:
                 evaluation = facts.evaluations[check.id] = facts.evaluations.get(check.id) or evaluator.evaluate(check)
-                hosts |= _add_quiet(results, check, evaluation, host_roles, rules)
+                hosts |= _add_unreported(results, check, evaluation, host_roles, rules)
                 if check.id in followed_up:
-                    results.followed_up[check.id] = [QuietSubject(one.subject(), one.status, one.reason, {}) for one in evaluation.quiet]
+                    results.followed_up[check.id] = [UnreportedSubject(one.subject(), one.status, one.reason, {}) for one in evaluation.unreported]
             except Exception as error:  # one broken check must not take the others along
                 evaluation = Evaluation([crash_finding(check, "", error)], [])
             if evaluation.findings:
@@ -154,24 +154,24 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], rules: Rules, ever
     return by_role
 
 
-def _add_quiet(results: CheckResults, check: Check, evaluation: Evaluation, host_roles: Mapping[str, str], rules: Rules) -> set[str]:
+def _add_unreported(results: CheckResults, check: Check, evaluation: Evaluation, host_roles: Mapping[str, str], rules: Rules) -> set[str]:
     """Count the subjects that passed or were skipped, and keep those that later steps need. Returns their hosts."""
     hosts = set()
     counts: Counter[tuple[str, Status, str]] = Counter()
-    for verdict in evaluation.quiet:
+    for verdict in evaluation.unreported:
         host = verdict.host
         hosts.add(host)
         counts[host_roles.get(host, "fleet"), verdict.status, verdict.reason] += 1
-    results.quiet_counts += [QuietCount(check.id, check.layer, *key, number) for key, number in sorted(counts.items())]
-    if results.every or _needs_quiet_subjects(check.id, evaluation.findings, rules):
+    results.quiet_counts += [UnreportedCount(check.id, check.layer, *key, number) for key, number in sorted(counts.items())]
+    if results.every or _needs_unreported_subjects(check.id, evaluation.findings, rules):
         paths = None if results.every else causes.values_to_know(rules.edges, check.id).union(checks_drawn(rules.details).get(check.id, ()))
         results.quiet_subjects[check.id] = [
-            QuietSubject(verdict.subject(), verdict.status, verdict.reason, verdict.values(paths)) for verdict in evaluation.quiet
+            UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, verdict.values(paths)) for verdict in evaluation.unreported
         ]
     return hosts
 
 
-def _needs_quiet_subjects(check: str, findings: Sequence[Finding], rules: Rules) -> bool:
-    if check in rules.checks_with_quiet_subjects:
+def _needs_unreported_subjects(check: str, findings: Sequence[Finding], rules: Rules) -> bool:
+    if check in rules.checks_with_unreported_subjects:
         return True
-    return bool(findings) and check in checks_needing_quiet_subjects({check: {finding.status for finding in findings}}, rules)
+    return bool(findings) and check in checks_needing_unreported_subjects({check: {finding.status for finding in findings}}, rules)

@@ -17,7 +17,7 @@ from ..diagnosis.impact import Impact
 from ..diagnosis.inputs import DiagnosisInput
 from ..diagnosis.suppression import Suppression
 from ..diagnosis.verdict import scope, times
-from ..model import QUIET, Finding, Vm, crash_text
+from ..model import UNREPORTED, Finding, Vm, crash_text
 from ..record.findings import CheckResults, LatestState
 from ..record.playbooks import RESTRICTED_OPTIONS
 from ..record.record import ERROR_LOG, Record
@@ -43,25 +43,25 @@ class _AllResults:
         self.asserts: dict[str, str] = {}
         self.tool_errors: list[str] = []
         for role_results in results:
-            self.findings += role_results.not_quiet()
+            self.findings += role_results.reported()
             self.counts.update(role_results.counts)
             self.asserts.update(role_results.asserts)
             self.tool_errors += role_results.tool_errors
-        self._with_quiet_subjects = checks_needing_quiet_subjects(self.counts, rules)
+        self._with_unreported_subjects = checks_needing_unreported_subjects(self.counts, rules)
         self._probing_checks = rules.details.having("probes_peer")
 
-    def quiet_of(self, check: str) -> Iterator[Finding]:
+    def unreported_of(self, check: str) -> Iterator[Finding]:
         """The findings of a check that passed or were skipped, if they matter for the causes."""
-        if check in self._with_quiet_subjects:
+        if check in self._with_unreported_subjects:
             for role_results in self._results:
-                yield from role_results.quiet_of(check)
+                yield from role_results.unreported_of(check)
 
     def sightings_of(self, hosts: Collection[str]) -> Iterator[Finding]:
         """The passed or skipped findings of other hosts that probed these hosts."""
         if not hosts:
             return
         for check in self._probing_checks:
-            yield from (finding for finding in self.quiet_of(check) if finding.subject.peer in hosts)
+            yield from (finding for finding in self.unreported_of(check) if finding.subject.peer in hosts)
 
     def hosts_that_passed(self, check: str) -> set[str]:
         """The hosts on which a check passed; "" stands for the fleet. A pair of hosts counts only if it passed in both directions."""
@@ -103,7 +103,7 @@ def with_suppression(by_role: dict[str, CheckResults], record: Record, rules: Ru
     results = _AllResults(by_role.values(), rules)
     overview = HostOverview.of(record, rules)
     suppression = _suppression(record, rules, overview, results)
-    symptoms_of = causes.symptom_lookup(results.findings, rules.edges, overview.labels, results.quiet_of, suppression.effects)
+    symptoms_of = causes.symptom_lookup(results.findings, rules.edges, overview.labels, results.unreported_of, suppression.effects)
     by_check = group_by(suppression.apply(results.findings, symptoms_of), lambda finding: finding.check)
     for role_results in by_role.values():
         role_results.findings = {check: by_check.pop(check, []) for check in role_results.findings}
@@ -123,7 +123,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     errors += _not_yet_reported(overview.crashes, errors)
     effects = rules.edges.traits.having("effect")
     try:
-        roots = causes.find(map(_skipped_if_waived, results.findings), rules.edges, overview.labels, results.quiet_of, effects)
+        roots = causes.find(map(_skipped_if_waived, results.findings), rules.edges, overview.labels, results.unreported_of, effects)
         waived = causes.find([finding for finding in results.findings if finding.waiver], rules.edges)
     except Exception as error:  # then each failure stands for itself
         roots = waived = causes.RootCauses(())
@@ -198,10 +198,10 @@ def command_line(record: Record) -> dict[str, Any]:
     return given
 
 
-def checks_needing_quiet_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
+def checks_needing_unreported_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
     """The checks whose passed and skipped ("quiet") subjects matter for naming causes, given the statuses of each check's findings."""
     undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
-    with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(QUIET, _UNDECIDED)}
+    with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(UNREPORTED, _UNDECIDED)}
     edges = rules.edges
     # One probe that gets through shows that a host is not cut off.
     probing_checks = edges.traits.having("shows_partition")

@@ -204,8 +204,8 @@ def _followed_findings(results: Iterable[CheckResults], rules: Rules) -> list[Fi
     findings: list[Finding] = []
     for of_role in results:
         for check, subjects in of_role.followed_up.items():
-            findings += of_role.not_quiet(check)
-            findings += [Finding(check, quiet.subject, quiet.status, layers[check], "", reason=quiet.reason) for quiet in subjects]
+            findings += of_role.reported(check)
+            findings += [Finding(check, unreported.subject, unreported.status, layers[check], "", reason=unreported.reason) for unreported in subjects]
     return findings
 
 

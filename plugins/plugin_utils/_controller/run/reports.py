@@ -73,7 +73,7 @@ def _drawings(diagnosis: Diagnosis, record: Record) -> AffectedProjects | None:
 
 
 def _junit_report(diagnosis: Diagnosis, results: Collection[CheckResults], hosts: HostOverview) -> str:
-    findings = chain.from_iterable(role_results.not_quiet() for role_results in results)
+    findings = chain.from_iterable(role_results.reported() for role_results in results)
     quiet_counts = chain.from_iterable(role_results.quiet_counts for role_results in results)
     return junit(diagnosis, findings, hosts.roles, quiet_counts)
 
@@ -82,8 +82,8 @@ def _findings_to_draw(results: Iterable[CheckResults], details: CheckDetails) ->
     """The findings for the pictures, including those that passed."""
     for role_results in results:
         for check in checks_drawn(details):
-            yield from role_results.not_quiet(check)
-            yield from role_results.quiet_of(check)
+            yield from role_results.reported(check)
+            yield from role_results.unreported_of(check)
 
 
 def _quotes_from(record: Record) -> Quote:

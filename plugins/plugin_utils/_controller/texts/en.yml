@@ -282,7 +282,7 @@ function_detail:
   no_hosts: no host of this run provides it
   one_host: this run has only one agent
   no_servers: this run has no host of the group {group}
-function_quiet:
+function_idle:
   tunnels: no tunnel was tested in both directions
   connections: none was seen to get a reply
   outside: replies were not seen for every gateway
@@ -1065,7 +1065,7 @@ stage_text:
   silent: '{n} frames went to the VM in {seconds} s, and none came back'
   never_sent: the VM has never sent a frame on this tap
   not_sampled: nothing shows whether the VM has its address
-  quiet:
+  idle:
     - the VM sent frames ({n} in {seconds} s), but nothing shows whether it has its address
     - the VM was idle for {seconds} s, so nothing shows whether it has its address
   gateway: '{address} is {router}'

@@ -30,7 +30,7 @@ def built() -> dict[str, dict[str, Any]]:
 
 
 def _bad(every: dict[str, dict[str, Any]]) -> set[tuple[str, str, str]]:
-    found = checks.evaluate(CHECKS, list(every.values()), fleet_views(list(every.values())), LIMITS, with_quiet=False)
+    found = checks.evaluate(CHECKS, list(every.values()), fleet_views(list(every.values())), LIMITS, with_unreported=False)
     return {(one.check, one.status, one.message) for one in found if one.status in ("fail", "warn", "error")}
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether one host sent its tunnel packets while the other was counting; see docs/decisions/quiet-tunnels.md.
+"""Whether one host sent its tunnel packets while the other was counting; see docs/decisions/idle-tunnels.md.
 
 Two hosts never sample at the same instant, and a whole download fits in between. Times are in seconds, by the controller's clock.
 """

@@ -234,7 +234,7 @@ class Confirmation:
     def plan_resampling(self, rules: Rules) -> None:
         """Note the inconclusive findings that no failure explains, and that no test has ruled out."""
         results = self.results_so_far()
-        findings = (finding for of_role in results.values() for finding in of_role.not_quiet() if finding.check not in self.rests_on)
+        findings = (finding for of_role in results.values() for finding in of_role.reported() if finding.check not in self.rests_on)
         self.resampling.open = {}
         for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, rules):
             tests = product(results.values(), rules.edges.traits[finding.check].ruled_out_by)
@@ -362,7 +362,7 @@ class Confirmation:
     def _admit(self, by_topic: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
         """Open a suspicion for each disagreement that fails only now. After a gap, an object's warning may be new as well."""
         known = group_by(self._first_findings(), topic_of) | self.settled
-        ends_quiet_run = self.rounds_done == len(CONFIRMATION_ROUNDS) and not self.rounds_with_changes
+        ends_stable_run = self.rounds_done == len(CONFIRMATION_ROUNDS) and not self.rounds_with_changes
         for topic, findings in by_topic.items():
             problem = self._build_problem(findings, this_round.topology)
             may_be_old = had_gap and problem.kind == "object"
@@ -370,7 +370,7 @@ class Confirmation:
             is_known = any(counts(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(topic, ()))
             if is_known or not any(map(counts, findings)):
                 continue
-            is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not ends_quiet_run
+            is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not ends_stable_run
             self.open[topic] = replace(problem, constant=set(), obstacle="overtaken" if is_overtaken else "new")
             self.vms = this_round.vms
 
@@ -387,7 +387,7 @@ class Confirmation:
 
     def _new_failures(self, this_round: ConfirmationRound) -> dict[FindingKey, Finding]:
         """Return the failures that have begun since the first collection, and that need no confirmation."""
-        known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.not_quiet())}
+        known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.reported())}
         failures = (finding for finding in filter(_is_failure, this_round.findings) if finding.check not in self.rests_on)
         return {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
 
@@ -476,7 +476,7 @@ class Confirmation:
             return topic_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.revised
 
         def updated(results: CheckResults) -> CheckResults:
-            findings = {check: [*filter(is_current, results.not_quiet(check)), *later.get(check, ())] for check in results.asserts}
+            findings = {check: [*filter(is_current, results.reported(check)), *later.get(check, ())] for check in results.asserts}
             return replace(results, findings=findings, latest=self.latest, tool_errors=[*results.tool_errors, *self.tool_errors])
 
         return {role: updated(results) for role, results in self.results.items()}
@@ -493,7 +493,7 @@ class Confirmation:
         return replace(self, results=whole.results, rests_on=whole.rests_on, is_preliminary=False)
 
     def _first_findings(self) -> list[Finding]:
-        return [finding for results in self.results.values() for check in self.rests_on for finding in results.not_quiet(check)]
+        return [finding for results in self.results.values() for check in self.rests_on for finding in results.reported(check)]
 
     def _build_problem(self, findings: list[Finding], topology: Topology) -> UnconfirmedProblem:
         def version(uuid: str) -> int:
@@ -521,7 +521,7 @@ def _is_failure(finding: Finding) -> bool:
 def _has_passed(results: CheckResults, test: str, finding: Finding) -> bool:
     """Tell whether a test has passed on all paths of the finding's host or pair of hosts."""
     ends = finding.subject.host, finding.subject.peer
-    untested = {(other.subject.host, other.subject.peer) for other in results.not_quiet() if other.check == test}
+    untested = {(other.subject.host, other.subject.peer) for other in results.reported() if other.check == test}
     return ends in results.passed_pairs(test) and ends not in untested
 
 

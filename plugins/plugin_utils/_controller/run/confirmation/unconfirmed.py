@@ -21,7 +21,7 @@ from ..host_facts import topology_of
 from ..check_config import Rules
 
 # Neutron makes some changes in several transactions, so a reading soon after one may show half of the change.
-_QUIET_S = 30
+_SETTLED_S = 30
 _OF_TOPOLOGY = ("object", "fleet")  # the kinds of subject that rest on one reading alone
 _NEEDS_WATCH = "needs_watch"
 
@@ -119,7 +119,7 @@ def _may_have_torn_gaps(topology: Topology) -> bool:
 def is_consistent_snapshot(topology: Topology) -> bool:
     """Whether the reading is consistent: nothing was written during it, or in the _QUIET_S seconds before."""
     ages_s = chain((change.age_s for change in topology.changes), topology.copy_ages_s.values())
-    return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_S for age_s in ages_s)
+    return not topology.overlaps_writes and not topology.changing and all(age_s >= _SETTLED_S for age_s in ages_s)
 
 
 def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
@@ -131,7 +131,7 @@ def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResu
     def at_worst(finding: Finding) -> Finding:
         return replace(finding, status="fail") if finding.is_inconclusive and finding_key(finding) in doubtful else finding
 
-    findings = chain.from_iterable(of_role.not_quiet() for of_role in results.values())
+    findings = chain.from_iterable(of_role.reported() for of_role in results.values())
     try:
         found = causes.find(map(at_worst, findings), rules.edges)
     except Exception:  # the diagnosis will meet the same error and report it

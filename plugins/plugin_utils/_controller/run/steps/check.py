@@ -40,7 +40,7 @@ def show_role(run: RunState) -> None:
     if diagnosis["causes"]:
         run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured))
     run.outcome.tool_errors += diagnosis["tool_errors"]
-    run.outcome.guard = _for_verdict(run, role, _causes_first(results.not_quiet(), diagnosis))
+    run.outcome.guard = _for_verdict(run, role, _causes_first(results.reported(), diagnosis))
 
 
 def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[str, Any]:

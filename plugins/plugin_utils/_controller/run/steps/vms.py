@@ -216,7 +216,7 @@ def show_trace(run: RunState) -> None:
     verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
     if not _blames_firewall(causes):
         attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
-        firewall_findings = underlay.not_quiet(_FIREWALL_CHECK)
+        firewall_findings = underlay.reported(_FIREWALL_CHECK)
         verdict = add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
     path = render_result(verdict)
     path["fix"] = with_login(path["fix"], command_line(record))

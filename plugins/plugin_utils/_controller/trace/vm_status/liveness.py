@@ -83,7 +83,7 @@ def _by_traffic(hosted: HostedPort, tap: Link) -> Stage:
         return Stage("address", Status.SUSPECT, t("stage_text.silent", n=to_vm, seconds=round(seconds)), "guest", fix)
     if tap["rx_packets"] == 0 and not from_vm:
         return Stage("address", Status.SUSPECT, t("stage_text.never_sent"), "guest", fix)
-    return Stage("address", Status.UNCONFIRMED, t("stage_text.quiet", n=from_vm, seconds=round(seconds)), fix=fix)
+    return Stage("address", Status.UNCONFIRMED, t("stage_text.idle", n=from_vm, seconds=round(seconds)), fix=fix)
 
 
 def _samples(hosted: HostedPort, tap: Link) -> Iterator[_Frames]:

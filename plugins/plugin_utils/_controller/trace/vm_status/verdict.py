@@ -28,7 +28,7 @@ from .stage import Stage, Status
 Outcome = Literal["healthy", "faults", "incomplete"]
 
 _FAILED = (Status.BROKEN, Status.SUSPECT, Status.IN_FLUX)
-_QUIET = (Status.WORKS, Status.SKIPPED)
+_WORKS_OR_SKIPPED = (Status.WORKS, Status.SKIPPED)
 # A limit does not matter if this stage works: on another port of the server, or with a static address.
 _MADE_UP_BY = {
     "dhcp": "address",
@@ -127,7 +127,7 @@ def _stages(hosted: HostedPort, network: Network, probes: Sequence[VmProbe]) -> 
 
 def _after_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
     """The address stage. If it failed and DHCP has a problem, it takes DHCP's owner and fix, because the guest is not to blame."""
-    if address.status not in _FAILED or not dhcp or dhcp[0].status in _QUIET:
+    if address.status not in _FAILED or not dhcp or dhcp[0].status in _WORKS_OR_SKIPPED:
         return address
     return address._replace(text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), owner=dhcp[0].owner, fix=dhcp[0].fix)
 
