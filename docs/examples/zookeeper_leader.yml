@@ -13,5 +13,5 @@
         that: modes | select('in', ['leader', 'standalone']) | list | length == 1
         fail_msg: "The servers are {{ modes | join(', ') }}"
       vars:
-        modes: "{{ ansible_play_hosts | map('extract', hostvars, ['result', 'zookeeper', 'mode']) | map('default', 'silent', true) | list }}"
+        modes: "{{ ansible_play_hosts | map('extract', hostvars, ['result', 'zookeeper', 'mode']) | map('default', 'unresponsive', true) | list }}"
       run_once: true

@@ -35,7 +35,7 @@ def test_smoke_is_green_once_they_are_waived(size: int, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("has_vms", [True, False], ids=["with-vms", "empty"])
-def test_a_fourth_silent_host_stops_the_gate(size: int, has_vms: bool, tmp_path: Path) -> None:
+def test_a_fourth_unresponsive_host_stops_the_gate(size: int, has_vms: bool, tmp_path: Path) -> None:
     fleet, dead = _fleet(size)
     fourth = _live_compute(fleet)
     _switch_off(fleet, fourth, has_vms)

@@ -52,7 +52,7 @@ def shut_out(record: Record, host: str, state: Any, reason: str) -> None:
 
 @pytest.mark.parametrize("result", ["served", "failed"])
 @pytest.mark.parametrize("host", PROBES)
-def test_a_client_decides_whether_a_silent_server_is_down(host: str, result: str, edited: Any) -> None:
+def test_a_client_decides_whether_an_unresponsive_server_is_down(host: str, result: str, edited: Any) -> None:
     command_ids, target, check = PROBES[host]
     record = edited(*silenced(host, command_ids))
     assert pipeline.plan(record).params["compute1"]["remote_probes"] == [target]
@@ -107,7 +107,7 @@ def test_an_api_that_cannot_read_nsdb_is_not_said_to_serve(edited: Any) -> None:
     assert "could not query" not in screen(diagnosis, 200)
 
 
-def test_nodetool_alone_does_not_make_a_silent_cassandra_healthy(edited: Any) -> None:
+def test_nodetool_alone_does_not_make_an_unresponsive_cassandra_healthy(edited: Any) -> None:
     diagnosis = pipeline.diagnose(edited(*silenced("cas1", ["cassandra.native_handshake"])))
     assert not diagnosis["causes"]
     assert any("could not query Cassandra" in group["reason"] for group in diagnosis["unknown"])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from nova_edits import INACTIVE, NO_DOMAIN, READER, Edit, no_tap, record_with, silent
+from nova_edits import INACTIVE, NO_DOMAIN, READER, Edit, no_tap, record_with, unresponsive
 
 from .in_process import InProcess
 from .runner import AnsibleRunner
@@ -30,7 +30,7 @@ def test_a_run_with_tags_collects_until_the_port_is_settled(ansible: AnsibleRunn
 
 
 @pytest.mark.newest_only
-@pytest.mark.parametrize(("later_edits", "code"), [([], 0), ([silent("compute1")], 2)], ids=["gone", "unsettled"])
+@pytest.mark.parametrize(("later_edits", "code"), [([], 0), ([unresponsive("compute1")], 2)], ids=["gone", "unsettled"])
 def test_a_role_confirms_its_findings_too(later_edits: list[Edit], code: int, ansible: AnsibleRunner) -> None:
     replay(ansible, NOT_YET, later_edits)
     (ansible.path / "guard.yml").write_text(json.dumps(GUARD))

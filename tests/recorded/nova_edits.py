@@ -77,7 +77,7 @@ def in_nova(status: str, task: str = "", fault: str = "", unchanged_s: int = 5, 
     return lambda record: record.update_manifest({"lookup": lookup})
 
 
-def silent(host: str) -> Edit:
+def unresponsive(host: str) -> Edit:
     def edit(record: Record) -> None:
         record.forget_host_output(host)
         record.write_host_output(host, record.planned(host).groups, 1, "not_reached", "timed out", ())

@@ -13,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.collect import _AGENT_WATCH_STEP_S, WATCH_LIMIT_S
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import Round
-from nova_edits import Edit, record_with, replaced, rewritten, silent
+from nova_edits import Edit, record_with, replaced, rewritten, unresponsive
 
 HUNG = "nova-agent-hung-on-quiet-host"
 CLOCK = "1798688892 2026-12-31 03:48:12 +0000\n"
@@ -55,14 +55,14 @@ WATCHES = {
     "an old flow drops packets": ([NO_METRICS, DROPS, in_the_end("drops 5", "drops 55"), in_the_end("8421", "8471")], "incomplete"),
     "it takes only flow state": ([reported(60, 0, 55, state=5)], "faults"),
     "the datapath cannot be read again": ([reported(60, 60), in_the_end("(?s).*", "")], "incomplete"),
-    "the host falls silent": ([silent("compute1")], "incomplete"),
+    "the host stops responding": ([unresponsive("compute1")], "incomplete"),
 }
 
 
 @pytest.mark.parametrize("name", WATCHES)
 def test_what_a_watch_shows(name, tmp_path):
     edits, outcome = WATCHES[name]
-    record = record_with(tmp_path, [reported(60, 60)], [*edits, silent("192.0.2.10")], name=HUNG)
+    record = record_with(tmp_path, [reported(60, 60)], [*edits, unresponsive("192.0.2.10")], name=HUNG)
     assert pipeline.diagnose(record)["verdict"]["outcome"] == outcome
 
 

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation import rounds
-from nova_edits import INACTIVE, NO_CARRIER, NO_DOMAIN, ON_GW1, READER, UNBOUND, in_nova, no_tap, record_with, replaced, silent, written
+from nova_edits import INACTIVE, NO_CARRIER, NO_DOMAIN, ON_GW1, READER, UNBOUND, in_nova, no_tap, record_with, replaced, unresponsive, written
 from simulator import generate
 
 NOT_YET = [no_tap(), NO_DOMAIN]
@@ -46,8 +46,8 @@ CASES = {
     "it keeps changing": ([INACTIVE], [UNBOUND], [INACTIVE], [UNBOUND], "incomplete"),
     "it may have changed back": ([INACTIVE], [INACTIVE, written(1)], [], "healthy"),
     "a port that is written all the time": (*[[INACTIVE, written(age_s)] for age_s in (4, 3, 2, 1)], "agent.bindings.port_active"),
-    "the host does not answer again": ([INACTIVE], [silent("compute1")], "incomplete"),
-    "NSDB cannot be read again": ([INACTIVE], [silent(READER)], "incomplete"),
+    "the host does not answer again": ([INACTIVE], [unresponsive("compute1")], "incomplete"),
+    "NSDB cannot be read again": ([INACTIVE], [unresponsive(READER)], "incomplete"),
     "the datapath cannot be read again": ([edits.OUT_OF_DATAPATH], [replaced("compute1", "overlay.datapath", "(?s).*", "")], "incomplete"),
     "a port fails during the confirmation": ([TORN, WRONG_NAT], *[[UNBOUND]] * 3, "topology.port.bound"),
     "a VM stops twice during the confirmation": ([TORN, WRONG_NAT], [INACTIVE], [INACTIVE], [], "healthy"),

@@ -11,12 +11,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from nova_edits import INACTIVE, OUT_OF_DATAPATH, PORT, STOPPED, no_tap, nodes, record_with, replaced, rewritten, silent
+from nova_edits import INACTIVE, OUT_OF_DATAPATH, PORT, STOPPED, no_tap, nodes, record_with, replaced, rewritten, unresponsive
 from real_records import real_records
 
 COMPUTE1 = "68f0ee4d-e3e5-46ee-aa4a-4f1e90cb5b76"
 STRANGER = "7c1f52e0-94ab-4d37-8a60-3be5d90c41f2"
-OFF = [silent("compute1"), nodes({"kind": "HostAlive", "id": COMPUTE1, "remove": True})]
+OFF = [unresponsive("compute1"), nodes({"kind": "HostAlive", "id": COMPUTE1, "remove": True})]
 BOUND_TO_STRANGER = nodes(
     {"kind": "Host", "add": {"name": "compute9", "at": [STRANGER]}}, {"kind": "Port", "id": PORT, "set": {"host_id": STRANGER}}
 )
@@ -67,7 +67,7 @@ def test_novas_word_counts_and_survives_anonymising(drained, tmp_path):
         ({"maintenance": [None, {}, "["], "nova": {"idle": [[]], "disabled": 7}}, False),
     ],
 )
-def test_a_silent_host_with_bound_ports(manifest, is_green, tmp_path):
+def test_an_unresponsive_host_with_bound_ports(manifest, is_green, tmp_path):
     assert diagnosed(record_with(tmp_path, OFF), **manifest)["verdict"]["exceeded"] != is_green
 
 

@@ -83,10 +83,10 @@ def test_a_table_tells_none_from_not_reported(bgp, cells):
     assert tables.render(tables.TABLES["bgp_info"][0], {"gw1": {"bgp": bgp}}).split()[-2:] == cells
 
 
-@pytest.mark.parametrize(("silent", "expected"), [("nobody", ("", False)), ("gw*", ("incomplete", False)), ("*", ("incomplete", True))])
-def test_gather_fails_only_if_no_host_answered(silent, expected, tmp_path):
+@pytest.mark.parametrize(("unresponsive", "expected"), [("nobody", ("", False)), ("gw*", ("incomplete", False)), ("*", ("incomplete", True))])
+def test_gather_fails_only_if_no_host_answered(unresponsive, expected, tmp_path):
     record = shutil.copytree(Path(__file__).parents[3] / "tests/inventories/demo-healthy", tmp_path / "record")
-    for file in record.glob(f"hosts/{silent}/host.json"):
+    for file in record.glob(f"hosts/{unresponsive}/host.json"):
         file.write_text('{"state": "not_reached"}')
     run = state_of(Record.open(record), "gather")
     summarize_collection(run)

@@ -205,7 +205,7 @@ def test_an_operators_own_checks(record: Record) -> None:
         pipeline.diagnose(record)
 
 
-def test_hosts_that_are_silent_are_told(record: Record) -> None:
+def test_hosts_that_are_unresponsive_are_told(record: Record) -> None:
     diagnosis = pipeline.diagnose(record)
     assert [(one["host"], one["state"], one["reason"]) for one in diagnosis["coverage"]["hosts"]["incomplete"]] == [
         ("compute3", "not_reached", "ssh: timed out")

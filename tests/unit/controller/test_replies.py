@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
-from nova_edits import Edit, record_with, replaced, rewritten, silent
+from nova_edits import Edit, record_with, replaced, rewritten, unresponsive
 
 SERVER = "100.64.9.9"
 # On compute1: the datapath port, the VM's addresses, its router's MAC address, and its address and port after NAT.
@@ -120,7 +120,7 @@ def test_replies_decide(tmp_path, lines, expected):
         (samples(LOST), BLACK_HOLE),
         (samples(WORKING), UNSEEN),
         (samples([]), INCOMPLETE),
-        ([*samples(WORKING), silent("compute1")], INCOMPLETE),
+        ([*samples(WORKING), unresponsive("compute1")], INCOMPLETE),
     ],
     ids=["proven", "answered", "the traffic has stopped", "no new sample"],
 )

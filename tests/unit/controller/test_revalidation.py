@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import first_round
 from dumped_flows import sample_of
-from nova_edits import Edit, nodes, record_with, replaced, silent
+from nova_edits import Edit, nodes, record_with, replaced, unresponsive
 from run_states import state_of
 
 RECORDED = Path(__file__).parents[2] / "recorded"
@@ -141,7 +141,7 @@ CONFIRMATION_CASES = {
     ),
     "it was newer than the first snapshot": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO, HIGH_PORTS_OPEN, *ALSO_IN_NEUTRON], "healthy"),
     "the next snapshot denies it too": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO], "incomplete"),
-    "the host does not answer again": ([DENIED], [silent("compute1")], "incomplete"),
+    "the host does not answer again": ([DENIED], [unresponsive("compute1")], "incomplete"),
     "the second sample fails": ([DENIED], [printed("")], "incomplete"),
     "the second sample is cut": ([DENIED], [printed("2 of 40 flows\nin 8 ne")], "incomplete"),
     "there was no confirmation": ([DENIED], "incomplete"),

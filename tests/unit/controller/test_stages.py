@@ -174,10 +174,10 @@ def test_an_interruption_blames_no_host_and_loses_no_earlier_cause(tmp_path):
 
 
 @pytest.mark.parametrize("is_off", [True, False], ids=["switched off", "only without SSH"])
-def test_a_silent_host_is_shown_after_round_1_only_if_it_is_dead(is_off, tmp_path, screen):
+def test_an_unresponsive_host_is_shown_after_round_1_only_if_it_is_dead(is_off, tmp_path, screen):
     record = generated(tmp_path, *["C14"] * is_off)
     if not is_off:
-        edits.silent(record.hosts_in("compute")[0])(record)
+        edits.unresponsive(record.hosts_in("compute")[0])(record)
     for host in record.hosts():
         record.forget_outputs(host, ["underlay.ping", "underlay.ping_full_size"])
     pipeline.plan(record, say=screen.append)

@@ -82,8 +82,8 @@ def isolated_hosts(fleet: Fleet) -> dict[str, Isolation]:
     neighbours = _neighbours(fleet) if lost else {}
     if not neighbours:
         return {}
-    silent = {host for check in fleet.traits.having("needs_confirmation") for host in lost if fleet.failed(check, host)}
-    candidates = {host: probes for host, probes in lost.items() if host not in neighbours and host not in silent}
+    unresponsive = {host for check in fleet.traits.having("needs_confirmation") for host in lost if fleet.failed(check, host)}
+    candidates = {host: probes for host, probes in lost.items() if host not in neighbours and host not in unresponsive}
     return {host: _isolation(host, probes) for host, probes in candidates.items() if len(sorted_union(pairs_of(probes))) > _MIN_HOSTS}
 
 

@@ -68,7 +68,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
     failed_causes = _numbered(_causes(inputs, index), inputs, with_age)
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
     tool_errors = sorted({*inputs.tool_errors, *crashes})
-    silent = inputs.silent - absent_hosts(inputs.out_of_service)
+    unresponsive = inputs.unresponsive - absent_hosts(inputs.out_of_service)
     vms = _vms_by_state(inputs, index, failed_causes)
     functions = Functions(inputs, index.kept, failed_causes, vms.get("unknown", [])).statuses()
     result: Diagnosis = {
@@ -95,7 +95,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
         "unexplained": [{**_message(message), "waiver": waiver_for(message[0], inputs.today)} for message in inputs.unexplained],
         "waived": list(map(finding_dict, index.waived)),
         "waived_causes": [_cause(cause, inputs) for cause in inputs.waived],
-        "unknown": _unknown(index.of("unknown"), silent),
+        "unknown": _unknown(index.of("unknown"), unresponsive),
         "notes": [*_note_on_last_known(inputs), *_notes(index.of("info"), inputs.details)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
         "out_of_service": list(inputs.out_of_service),
@@ -106,8 +106,8 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
         "broken": list(map(finding_dict, index.of("error"))),
         "tool_errors": tool_errors,
         "functions": functions,
-        "verdict": _verdict(index, inputs, functions, silent, bool(tool_errors)),
-        "next": _next_steps(bool(tool_errors), failed_causes, functions, silent, inputs),
+        "verdict": _verdict(index, inputs, functions, unresponsive, bool(tool_errors)),
+        "next": _next_steps(bool(tool_errors), failed_causes, functions, unresponsive, inputs),
     }
     if inputs.details.own:
         result["own_checks"] = inputs.details.own
@@ -531,7 +531,7 @@ def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> st
     return f"{host_list(hosts)}: {message}"
 
 
-def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup]:
+def _unknown(findings: Sequence[Finding], unresponsive: set[str]) -> list[UnknownGroup]:
     """Unknown findings, grouped by reason and hosts."""
     by_reason: dict[tuple[str, str], list[str]] = defaultdict(list)
     for finding in findings:
@@ -545,7 +545,7 @@ def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup
             "checks": sorted(checks),
             "hosts": natural_order(hosts - {""}),
             "count": sum(len(by_reason[reason, host]) for host in hosts),
-            "no_answer": hosts <= silent,
+            "no_answer": hosts <= unresponsive,
         }
         for (reason, checks), hosts in groups.items()
     ]
@@ -554,11 +554,11 @@ def _unknown(findings: Sequence[Finding], silent: set[str]) -> list[UnknownGroup
 
 
 def _verdict(
-    index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], silent: set[str], tool_failed: bool
+    index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str], tool_failed: bool
 ) -> Verdict:
     worst = _worst_status(index, inputs.unconfirmed)
     unmet = verdict.unmet_requirements(functions)
-    gaps = _gaps(index, inputs, functions, silent) + unmet
+    gaps = _gaps(index, inputs, functions, unresponsive) + unmet
     accept_incomplete = inputs.run.accept_incomplete and not unmet
     outcome = verdict.outcome(worst, inputs.run.threshold, gaps, bool(inputs.unexplained))
     if inputs.unexplained and worst != "fail":
@@ -581,9 +581,9 @@ def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Statu
     return next(filter(index.of, _LESSER), "pass")
 
 
-def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], silent: set[str]) -> list[NotChecked]:
+def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str]) -> list[NotChecked]:
     """The reasons why the run is incomplete."""
-    gaps = verdict.gaps(index.of("unknown"), inputs.needed, silent, inputs.hosts)
+    gaps = verdict.gaps(index.of("unknown"), inputs.needed, unresponsive, inputs.hosts)
     if inputs.lacks_layers:
         gaps.insert(0, verdict.gap("other_layers", inputs.lacks_layers))
     if inputs.run.not_handed_over:
@@ -595,7 +595,7 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
                 gap["fix"] = interruption["fix"]
         gaps.insert(0, interruption)
     for finding in _in_order(inputs.unconfirmed):
-        if finding.status == "fail" and not finding.waiver and silent.isdisjoint((finding.subject.host, finding.subject.peer)):
+        if finding.status == "fail" and not finding.waiver and unresponsive.isdisjoint((finding.subject.host, finding.subject.peer)):
             gaps.append(verdict.unconfirmed(finding))
             break
     gaps = gaps or verdict.unknown_functions(functions)
@@ -605,7 +605,7 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
 
 
 def _next_steps(
-    tool_failed: bool, causes: Sequence[CauseEntry], functions: Sequence[FunctionStatus], silent: set[str], inputs: DiagnosisInput
+    tool_failed: bool, causes: Sequence[CauseEntry], functions: Sequence[FunctionStatus], unresponsive: set[str], inputs: DiagnosisInput
 ) -> list[NextStep]:
     """Suggested next steps, most useful first."""
     steps: list[NextStep] = []
@@ -613,7 +613,7 @@ def _next_steps(
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
     if causes and not inputs.run.playbook.is_role:
         steps.append({"why": t("next.after_fix"), "do": _command_after_fix(causes, inputs)})
-    for name in natural_order(silent - inputs.cut_off):
+    for name in natural_order(unresponsive - inputs.cut_off):
         command = on_hosts("uptime", [name], inputs.login)
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})

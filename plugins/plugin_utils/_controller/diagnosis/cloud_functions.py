@@ -54,7 +54,7 @@ class Functions:
         self._impact = inputs.impact
         self._waived = Counter(function for finding in inputs.findings if finding.waiver for function in self._impact.functions_of(finding))
         roots = (root["subject"] for cause in causes for root in cause["findings"])
-        self._lost_spares = set(filter(self._impact.is_spare, inputs.silent.intersection(subject["host"] for subject in roots)))
+        self._lost_spares = set(filter(self._impact.is_spare, inputs.unresponsive.intersection(subject["host"] for subject in roots)))
         self._hosts = {function: frozenset(providers or ()) for function, providers in self._impact.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
@@ -108,8 +108,8 @@ class Functions:
         needed = self._needed(function)
         unchecked = self._unchecked(function)
         if unchecked:
-            silent = inputs.silent & {finding.subject.host for finding in unchecked}
-            return _unknown_from(verdict.gaps(unchecked, needed, silent, inputs.hosts)[0])
+            unresponsive = inputs.unresponsive & {finding.subject.host for finding in unchecked}
+            return _unknown_from(verdict.gaps(unchecked, needed, unresponsive, inputs.hosts)[0])
         if inputs.impact.providers[function] is None:
             return None
         if inputs.run.not_handed_over:

@@ -56,7 +56,7 @@ def symptoms_of(cause: CauseEntry) -> Iterator[FindingEntry]:
         yield from group["findings"]
 
 
-def silent_hosts(diagnosis: Diagnosis) -> list[IncompleteHost]:
+def unresponsive_hosts(diagnosis: Diagnosis) -> list[IncompleteHost]:
     """The hosts that gave no usable answer, and should have."""
     absent = absent_hosts(diagnosis["out_of_service"])
     return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial" and host["host"] not in absent]

@@ -89,7 +89,7 @@ class DiagnosisInput:
     lacks_layers: Sequence[str] = ()  # the hosts that skipped commands which this analysis needs
 
     @property
-    def silent(self) -> set[str]:
+    def unresponsive(self) -> set[str]:
         """The hosts that gave no usable answer."""
         return {host.name for host in self.hosts if not host.responded}
 

@@ -50,7 +50,7 @@ def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplai
 
 
 def gaps(
-    unknown: Iterable[Finding], needed: Collection[str], silent: Collection[str], summaries: Sequence[HostSummary]
+    unknown: Iterable[Finding], needed: Collection[str], unresponsive: Collection[str], summaries: Sequence[HostSummary]
 ) -> list[NotChecked]:
     """The gaps that make a run incomplete, largest first: {"text", "hosts", "fix"}.
 
@@ -61,8 +61,8 @@ def gaps(
     """
     uids = {host.name: host.uid for host in summaries if host.uid is not None}
     problems = {host.name: access_problem(host.state, host.reason) for host in summaries}
-    inaccessible = set(silent)
-    unchecked = [finding for finding in unknown if finding.subject.host not in silent]
+    inaccessible = set(unresponsive)
+    unchecked = [finding for finding in unknown if finding.subject.host not in unresponsive]
     unprivileged = set()
     by_reason: dict[tuple[str, str], list[Finding]] = {}
     for finding in unchecked:
@@ -213,13 +213,13 @@ def _states_text(counts: Mapping[str, int]) -> str:
     return ", ".join(t(f"coverage.{state}", n=number) for state, number in counts.items() if number)
 
 
-def witnesses(silent: IncompleteHost) -> str:
+def witnesses(unresponsive: IncompleteHost) -> str:
     """Whether other hosts can reach a host that did not answer (an IncompleteHost)."""
-    if access_problem(silent["state"], silent["reason"]) in REFUSALS:
+    if access_problem(unresponsive["state"], unresponsive["reason"]) in REFUSALS:
         return t("coverage.refused")
-    if silent["reached_by"]:
-        return t("coverage.up", hosts=hosts(silent["reached_by"], 2))
-    missed_by = silent["missed_by"]
+    if unresponsive["reached_by"]:
+        return t("coverage.up", hosts=hosts(unresponsive["reached_by"], 2))
+    missed_by = unresponsive["missed_by"]
     if not missed_by:
         return t("coverage.no_witness")
     if len(missed_by) == 1:

@@ -262,9 +262,9 @@ def _add_resolved_names(fleet: Fleet) -> None:
 
 def _add_last_server(fleet: Fleet, group: str, addresses: Iterable[str | None]) -> None:
     """If exactly one server has no known address and one server address has no owner, match them up."""
-    silent = [host.name for host in fleet.in_group(group) if host.facts["addresses"] is None]
-    if len(silent) != 1:
+    unresponsive = [host.name for host in fleet.in_group(group) if host.facts["addresses"] is None]
+    if len(unresponsive) != 1:
         return
     ownerless = [address for address in set(addresses) if address and address not in fleet.by_address]
     if len(ownerless) == 1:
-        fleet.by_address[ownerless[0]] = silent
+        fleet.by_address[ownerless[0]] = unresponsive

@@ -181,7 +181,7 @@ def _place_in_quorum(fleet: Fleet, host: Host) -> str:
     """Accept a place in the quorum only if no client has run round 2. A server whose client threads have died keeps its place."""
     if is_observer(fleet, host) or any(agent.nsdb["zookeeper"] for agent in fleet.agents):
         return ""
-    if _leader_counts_silent_followers(fleet):
+    if _leader_counts_unresponsive_followers(fleet):
         return t("probe.in_sync")
     servers = fleet.in_group("zookeeper")
     modes = [server.zookeeper["mode"] for server in servers]
@@ -190,10 +190,10 @@ def _place_in_quorum(fleet: Fleet, host: Host) -> str:
 
 
 def _is_missed_by_leader(fleet: Fleet, host: Host) -> bool:
-    return not is_observer(fleet, host) and _leader_counts_silent_followers(fleet) is False
+    return not is_observer(fleet, host) and _leader_counts_unresponsive_followers(fleet) is False
 
 
-def _leader_counts_silent_followers(fleet: Fleet) -> bool | None:
+def _leader_counts_unresponsive_followers(fleet: Fleet) -> bool | None:
     """Tell whether the leader has all voters in sync, except those that are known not to serve. Return None without its count."""
     servers = [server for server in fleet.in_group("zookeeper") if not is_observer(fleet, server)]
     down = sum(server.zookeeper["serving"] is False and not server.zookeeper["probe_failure"] for server in servers)

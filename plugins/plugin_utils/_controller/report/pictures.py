@@ -12,7 +12,7 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import silent_hosts, symptoms_of
+from ..diagnosis.entries import unresponsive_hosts, symptoms_of
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..model import STATUSES, Finding, Status
@@ -130,7 +130,7 @@ def host_states(diagnosis: Diagnosis) -> dict[str, str]:
         at_fault.update(hosts_at_fault(cause))
         affected.update(_hosts(cause["findings"]), _suffering_hosts(cause))
     mark("cause", at_fault)
-    mark("silent", (entry["host"] for entry in silent_hosts(diagnosis)))
+    mark("silent", (entry["host"] for entry in unresponsive_hosts(diagnosis)))
     mark("affected", affected)
     mark("affected", _hosts(diagnosis["unconfirmed"]))
     mark("warning", chain.from_iterable(warning["hosts"] for warning in (*diagnosis["warnings"], *diagnosis["unexplained"])))

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from rich.cells import cell_len
 
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, silent_hosts
+from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, unresponsive_hosts
 from ..diagnosis.types import (
     Diagnosis,
     FindingEntry,
@@ -48,7 +48,7 @@ _DETAIL_LINES = 4  # a quoted message ends with its exception, which says the mo
 _ADDRESS = re.compile(r"\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
 _KINDS = 4  # kinds of symptoms per cause
 _SUSPECTS = 2  # unevaluated checks that could explain a cause
-_SILENT = 2  # reasons for which hosts did not answer
+_MAX_UNRESPONSIVE_LINES = 2  # reasons for which hosts did not answer
 _UNKNOWN = 2
 _WARNINGS = 3
 _WARNING_LINES = 3  # without a cause, warnings are the only lead
@@ -302,7 +302,7 @@ class _Screen(Page):
         for error in diagnosis["tool_errors"][:_BROKEN]:
             self.put(" !! ", t("screen.error", error=plain(error)), "magenta", most=2)
         self.more(" !! ", diagnosis["tool_errors"][_BROKEN:], "magenta")
-        self._silent(silent_hosts(diagnosis), diagnosis)
+        self._unresponsive(unresponsive_hosts(diagnosis), diagnosis)
         self._unknown(diagnosis)
         unread = diagnosis["coverage"]["unread"]
         if unread:
@@ -320,26 +320,26 @@ class _Screen(Page):
             until = min(finding["waiver"]["until"] for finding in waived if finding["waiver"])
             self.put(" -  ", t("screen.waived", n=len(waived), until=plain(until)), "dim", most=1)
 
-    def _silent(self, silent: Sequence[IncompleteHost], diagnosis: Diagnosis) -> None:
+    def _unresponsive(self, unresponsive: Sequence[IncompleteHost], diagnosis: Diagnosis) -> None:
         shown_gaps = [] if diagnosis["causes"] else diagnosis["verdict"]["not_checked"][:_GAPS]
         advised = {host for gap in shown_gaps for host in gap["hosts"]}
         by_reason: dict[tuple[str, str], list[IncompleteHost]] = {}
-        for entry in silent:
+        for entry in unresponsive:
             masked_reason = _ADDRESS.sub("…", entry["reason"].replace(entry["host"], "…"))
             by_reason.setdefault((entry["state"], masked_reason), []).append(entry)
         omitted = []
         shown_problems: set[str | None] = set()
         for number, ((state, masked_reason), entries) in enumerate(by_reason.items()):
             problem = access_problem(state, entries[0]["reason"])
-            if number < _SILENT or problem not in shown_problems:
-                self.put(" !  ", _silent_text(state, masked_reason, entries), "yellow", most=2)
+            if number < _MAX_UNRESPONSIVE_LINES or problem not in shown_problems:
+                self.put(" !  ", _unresponsive_text(state, masked_reason, entries), "yellow", most=2)
                 if entries[0]["host"] not in advised and problem not in ("silent", *shown_problems):
                     self.fix(t(f"gap.{problem}_fix"))
                 shown_problems.add(problem)
             else:
                 omitted += [entry["host"] for entry in entries]
         if omitted:
-            self.put(" !  ", t("screen.more_silent", n=len(omitted), hosts=hosts(omitted, 3)), "yellow", most=1)
+            self.put(" !  ", t("screen.more_unresponsive", n=len(omitted), hosts=hosts(omitted, 3)), "yellow", most=1)
 
     def _unknown(self, diagnosis: Diagnosis) -> None:
         groups = [group for group in diagnosis["unknown"] if not group["no_answer"]]
@@ -393,7 +393,7 @@ def _symptom_count(cause: NumberedCause) -> str:
     return t("cause.explains", n=explains["findings"], hosts=len(explains["hosts"]))
 
 
-def _silent_text(state: str, masked_reason: str, entries: Sequence[IncompleteHost]) -> str:
+def _unresponsive_text(state: str, masked_reason: str, entries: Sequence[IncompleteHost]) -> str:
     """Hosts that did not answer for one reason. A single host is shown with its exact reason, and whether others reach it."""
     is_single = len(entries) == 1
     text = f"{t(f'answer.{state}')}: {hosts(entry['host'] for entry in entries)}"

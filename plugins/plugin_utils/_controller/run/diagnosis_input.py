@@ -117,7 +117,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     overview = HostOverview.of(record, rules)
     hosts = list(overview.hosts.values())
     responsive = {host.name: host.groups for host in hosts if host.responded}
-    silent = overview.hosts.keys() - responsive.keys()
+    unresponsive = overview.hosts.keys() - responsive.keys()
 
     errors = [*_collection_errors(record), *results.tool_errors]
     errors += _not_yet_reported(overview.crashes, errors)
@@ -141,7 +141,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     return DiagnosisInput(
         run=run,
         hosts=hosts,
-        findings=[*results.findings, *results.sightings_of(silent)],
+        findings=[*results.findings, *results.sightings_of(unresponsive)],
         counts=results.counts_by_layer(rules),
         causes=root_causes,
         impact=suppression.impact,
@@ -160,7 +160,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         changes=overview.changes,
         changes_source=overview.changes_source,
         last_known=overview.last_known,
-        cut_off=frozenset(host for host in silent if run.is_interrupted and not record.failed_to_respond(host)),
+        cut_off=frozenset(host for host in unresponsive if run.is_interrupted and not record.failed_to_respond(host)),
         lacks_layers=[host for host in responsive if not unneeded.issuperset(record.host(host).skipped)],
         passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
         needed=_needed_checks(rules, suppression.impact),

@@ -13,7 +13,7 @@ import msgspec
 from ....module_utils._host.facts import SUBSYSTEMS
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.comparison import is_same_thing
-from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, silent_hosts, subject_of
+from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, unresponsive_hosts, subject_of
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch, seconds_to_watch
 from ..diagnosis.types import CauseEntry, Diagnosis, EarlierCause, FindingEntry, FixOutcome
 from ..diagnosis.verdict import times
@@ -121,7 +121,7 @@ class FollowUp:
         by_reason = {
             "left_out": needed.difference(self._record.hosts()),
             "out_of_service": needed & absent_hosts(self._diagnosis["out_of_service"]),
-            "silent": needed & {entry["host"] for entry in silent_hosts(self._diagnosis)},
+            "silent": needed & {entry["host"] for entry in unresponsive_hosts(self._diagnosis)},
         }
         return (t(f"unchecked.{reason}", hosts=plain.hosts(hosts)) for reason, hosts in by_reason.items() if hosts)
 

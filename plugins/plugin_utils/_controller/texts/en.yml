@@ -390,7 +390,7 @@ next:
 screen:
   more_causes: ["and {n:more cause} in the report, explaining {failures:failure}", "and {n:more cause} in the report"]
   more_facts: … and {n} more in the report
-  more_silent: "… and {n:more host} did not answer for other reasons: {hosts}"
+  more_unresponsive: "… and {n:more host} did not answer for other reasons: {hosts}"
   more_unknown: ["… and {checks:check} on {hosts:host}, for {n:other reason}", "… and {checks:check}, for {n:other reason}"]
   more_warnings: … and {n:more warning} in the report
   unexplained: ["unexplained, with {more} more in the report: {title}", "unexplained: {title}"]

@@ -229,7 +229,7 @@ def test_a_host_that_stays_slow_is_partial(second):
     assert (collected.outputs[0].stdout, access_problem(collected.state, collected.reason)) == ("one\n", "slow")
 
 
-def test_a_silent_host_gets_no_more_time():
+def test_an_unresponsive_host_gets_no_more_time():
     collected = host_with(lambda *_: signal.raise_signal(signal.SIGALRM)).collect(ITEMS)
     assert access_problem(collected.state, collected.reason) == "unresponsive"
 

@@ -38,7 +38,7 @@ class Broken:
 
     def __init__(self) -> None:
         self.evidence: Hosts = healthy.fleet()
-        self.silent: set[str] = set()
+        self.unresponsive: set[str] = set()
         self.without_clock: set[str] = set()
 
     def edit(self, host: str, item: str, old: str, new: str) -> None:
@@ -82,7 +82,7 @@ class Broken:
             self.edit(host, "nsdb.sessions", "(?s).+", "")
 
     def switch_off(self, host: str) -> None:
-        self.silent.add(host)
+        self.unresponsive.add(host)
         self.evidence[host] = {}
         for other in healthy.AGENTS:
             if other != host and host in healthy.AGENTS:
@@ -100,7 +100,7 @@ class Broken:
 
     def _facts(self, host: str) -> dict[str, Any]:
         about = healthy.host(host)
-        if host in self.silent:
+        if host in self.unresponsive:
             about |= {"state": "not_reached", "reason": "ssh: connection timed out", "clock": None}
         if host in self.without_clock:
             about |= {"clock": None}
@@ -228,6 +228,6 @@ def test_a_host_that_is_down(broken: Broken) -> None:
 
 
 def test_a_host_that_only_the_controller_misses(broken: Broken) -> None:
-    broken.silent.add("c2")
+    broken.unresponsive.add("c2")
     broken.evidence["c2"] = {}
     assert cards(causes(broken)) == []

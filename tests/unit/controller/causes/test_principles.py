@@ -243,29 +243,29 @@ def test_a_host_that_is_no_voter_does_not_take_the_quorum_down() -> None:
 # --- a host that does not answer
 
 
-def silent(host: str = "b") -> Finding:
+def unresponsive(host: str = "b") -> Finding:
     return finding("meta.host.answered", "fail", "b gave no evidence", host=host)
 
 
 def test_a_host_that_only_we_cannot_reach_is_no_cause() -> None:
-    naming = find([silent(), alive("pass", "b")], EDGES)
+    naming = find([unresponsive(), alive("pass", "b")], EDGES)
     assert naming.causes == ()
     assert [one.check for one in naming.unconfirmed] == ["meta.host.answered"]
 
 
 def test_one_observer_and_nsdb_make_it_down() -> None:
-    [cause] = name([silent(), ping("a", "b"), alive(host="b")], EDGES)
+    [cause] = name([unresponsive(), ping("a", "b"), alive(host="b")], EDGES)
     assert placed(cause.findings) == ["meta.host.answered@b"]
 
 
 def test_one_observer_is_not_enough() -> None:
-    [cause] = name([silent(), ping("a", "b")], EDGES)
+    [cause] = name([unresponsive(), ping("a", "b")], EDGES)
     assert placed(cause.findings) == ["underlay.ping.peer@a"]
     assert (cause.certainty, placed([one.finding for one in cause.suspects])) == ("possible", ["meta.host.answered@b"])
 
 
 def test_two_observers_and_nsdb_make_it_down() -> None:
-    findings = [silent(), ping("a", "b"), ping("c", "b"), alive(host="b")]
+    findings = [unresponsive(), ping("a", "b"), ping("c", "b"), alive(host="b")]
     [cause] = name(findings, EDGES)
     assert cause.description == "b is down: it does not answer, and a and c cannot reach it"
     assert cause.certainty == "direct evidence"
@@ -274,13 +274,13 @@ def test_two_observers_and_nsdb_make_it_down() -> None:
 
 
 def test_a_host_that_somebody_reaches_is_not_down() -> None:
-    assert ["meta.host.answered@b"] not in roots([silent(), ping("a", "b"), ping("c", "b"), ping("d", "b", "pass")])
-    assert ["meta.host.answered@b"] not in roots([silent(), ping("a", "b"), ping("c", "b"), alive("pass", "b")])
+    assert ["meta.host.answered@b"] not in roots([unresponsive(), ping("a", "b"), ping("c", "b"), ping("d", "b", "pass")])
+    assert ["meta.host.answered@b"] not in roots([unresponsive(), ping("a", "b"), ping("c", "b"), alive("pass", "b")])
 
 
 def test_servers_are_missed_by_their_clients() -> None:
     process, *others = quorum("warn")
-    findings = [silent("z1"), connect("a", "z1"), connect("c", "z1"), replace(process, status="unknown"), *others]
+    findings = [unresponsive("z1"), connect("a", "z1"), connect("c", "z1"), replace(process, status="unknown"), *others]
     assert roots(findings) == [["meta.host.answered@z1"]]
 
 

@@ -519,7 +519,7 @@
 - {check: zookeeper.quorum, host: [z1, z2], item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro], text: "This ZooKeeper instance is not currently serving requests\n", at: "", expect: fail}
 - {check: zookeeper.quorum, host: z1, item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro], text: "This ZooKeeper instance is not currently serving requests\n", at: "", expect: warn, says: z1}
 - {check: zookeeper.quorum, host: z1, item: [zookeeper.srvr, zookeeper.mntr, zookeeper.isro], text: "This ZooKeeper instance is not currently serving requests\n", at: "", expect: warn,
-   note: the others are silent, says: cannot tell whether the others have a quorum, and: [{host: [z2, z3], host_state: not_reached}]}
+   note: the others are unresponsive, says: cannot tell whether the others have a quorum, and: [{host: [z2, z3], host_state: not_reached}]}
 - {check: zookeeper.quorum, host: [z2, z3], item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro], at: "", text: "", output: {exit_code: 69, stderr: no tool for TCP here}, expect: unknown, says: no tool}
 
 - {check: zookeeper.config.ensemble, host: z1, item: zookeeper.config, expect: fail, note: other list, replace: ["server.3=10.0.0.18", "server.3=10.0.0.99"]}

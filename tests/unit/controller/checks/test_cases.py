@@ -92,10 +92,10 @@ def test_every_check_has_its_three_cases() -> None:
     assert set(seen) <= set(CHECKS)
 
 
-def test_a_silent_fleet_is_unknown_throughout() -> None:
+def test_an_unresponsive_fleet_is_unknown_throughout() -> None:
     """Nothing passes without evidence, and nothing is blamed but the silence."""
-    silent = [CollectedHost({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
-    found = evaluate(list(CHECKS), silent)
+    unresponsive = [CollectedHost({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
+    found = evaluate(list(CHECKS), unresponsive)
     assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}
     assert {one.check for one in found} == set(CHECKS)
 

@@ -92,7 +92,7 @@ def broken_fleet() -> DiagnosisInput:
         finding(check, "cassandra1", "unknown", layer="simulation", reason="nodetool did not answer within 10 s")
         for check in ("cassandra.ring", "cassandra.schema", "cassandra.load", "cassandra.compaction")
     ]
-    silent = [finding(check, "compute7", "unknown", reason="the host was not reached") for check in ("underlay.link.carrier", "api.http")]
+    unresponsive = [finding(check, "compute7", "unknown", reason="the host was not reached") for check in ("underlay.link.carrier", "api.http")]
     clocks = [finding("underlay.time.offset", host, "warn", message="the clock is 0.8 s off") for host in ("compute5", "compute6")]
     waived = finding("underlay.link.carrier", "compute8", name="eth3", kind="link", waiver=Waiver("spare port", "2027-01-31"))
     causes = [
@@ -112,7 +112,7 @@ def broken_fleet() -> DiagnosisInput:
         Cause(description="compute7 does not answer", findings=(), certainty="inferred"),
     ][:2]
     everything = [
-        disk, stopped, quorum, *sessions, *agents, *sessions_bgp, api, mtu, *path, down, *pings, *slow, *silent, *clocks, waived,
+        disk, stopped, quorum, *sessions, *agents, *sessions_bgp, api, mtu, *path, down, *pings, *slow, *unresponsive, *clocks, waived,
         *passes("underlay.link.carrier", COMPUTES[:6]), *passes("zookeeper.process", ("zk1", "zk2"), "simulation"),
     ]  # fmt: skip
     states = {"compute7": ("not_reached", "ssh: connection timed out"), "cassandra1": ("partial", "round 1: 1 of 9 items timed out")}

@@ -57,8 +57,8 @@ def test_broken_fleet() -> None:
         "tested_pairs": 0,
     }
     assert made["coverage"]["hosts"]["total"] == 16
-    (silent,) = [one for one in made["coverage"]["hosts"]["incomplete"] if one["state"] == "not_reached"]
-    assert (silent["missed_by"], silent["reached_by"]) == (["compute2", "zk1"], [])
+    (unresponsive,) = [one for one in made["coverage"]["hosts"]["incomplete"] if one["state"] == "not_reached"]
+    assert (unresponsive["missed_by"], unresponsive["reached_by"]) == (["compute2", "zk1"], [])
     assert [(one["reason"], one["count"], one["no_answer"]) for one in made["unknown"]] == [
         ("nodetool did not answer within 10 s", 4, False),
         ("the host was not reached", 2, True),
@@ -151,7 +151,7 @@ def test_a_symptom_explained_twice_counts_once() -> None:
     assert cause["symptoms"][0]["explained_by"] == ["a.middle", "a.root"]
 
 
-def test_a_silent_host_that_others_reach() -> None:
+def test_an_unresponsive_host_that_others_reach() -> None:
     found = [finding("underlay.ping.peer", "a", "pass", peer="b", kind="pair"), finding("meta.host.answered", "b")]
     made = valid(DiagnosisInput(hosts=[HostSummary("a"), HostSummary("b", state="not_reached")], findings=found, unconfirmed=[found[1]]))
     assert made["coverage"]["hosts"]["incomplete"][0]["reached_by"] == ["a"]

@@ -31,7 +31,7 @@ def without_paths(drawn: str) -> list[str]:
     return [line for line in drawn.splitlines() if "report.html" not in line and not line.startswith(("next    ", "    prove "))]
 
 
-def silent_fleet() -> DiagnosisInput:
+def unresponsive_fleet() -> DiagnosisInput:
     """Nobody answers."""
     names = [f"compute{number}" for number in range(1, 41)]
     found = [finding("meta.host.answered", name, message="ssh: connection timed out") for name in names]
@@ -54,7 +54,7 @@ def failing_tool() -> DiagnosisInput:
         ("broken", broken_fleet(), 100),
         ("broken-narrow", broken_fleet(), 72),
         ("healthy", healthy_fleet(), 100),
-        ("silent", silent_fleet(), 100),
+        ("silent", unresponsive_fleet(), 100),
         ("tool-failed", failing_tool(), 100),
     ],
 )
@@ -184,7 +184,7 @@ def test_natural_order_compares_anything() -> None:
     sorted(["", "1", "a", "a1b2", "²", "٣", "9" * 30, "a10", "a9"], key=natural)
 
 
-def test_hosts_that_are_silent_for_one_reason_are_one_line() -> None:
+def test_hosts_that_are_unresponsive_for_one_reason_are_one_line() -> None:
     hosts = [
         HostSummary(f"compute{n}", ("compute",), "not_reached", f"ssh: connect to host 192.0.2.{n} port 22: No route to host (compute{n})")
         for n in range(1, 61)

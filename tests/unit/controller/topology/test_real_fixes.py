@@ -72,7 +72,7 @@ def test_the_document_has_the_result_of_each_trial():
     assert {(trial["fault"], trial["result"]) for trial in TRIALS.values()} <= {(row[0], row[-1]) for row in rows}
 
 
-def test_a_port_that_is_active_on_a_silent_host_is_not_deleted(tmp_path, monkeypatch):
+def test_a_port_that_is_active_on_an_unresponsive_host_is_not_deleted(tmp_path, monkeypatch):
     monkeypatch.setattr(real_neutron, "_host_outputs", lambda _listings, _host: [])
     fixes = [fix for _finding, fix in real_fixes.advice(real_fixes.cloud("neutron-restored"), None, tmp_path)]
     assert any(fix.startswith("Do not delete it: a VM is running") for fix in fixes)

@@ -750,7 +750,7 @@ def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
     assert downgrade_silence_without_probes(verdict(facts)).outcome == "unknown"
 
 
-def test_the_api_stands_in_for_a_silent_host() -> None:
+def test_the_api_stands_in_for_an_unresponsive_host() -> None:
     told, facts = topology(), healthy()
     assert told["ports"] is not None
     told["ports"][1]["active"] = False

@@ -97,7 +97,7 @@ def test_python_2_7_runs_the_program(tmp_path: Path) -> None:
     assert about_upcalls([output])[0] in ("known", "not_applicable")
 
 
-def test_an_older_record_has_no_gap_but_a_silent_host_has() -> None:
+def test_an_older_record_has_no_gap_but_an_unresponsive_host_has() -> None:
     assert about_upcalls([])[0] == "not_applicable"
     assert about_upcalls([], state="not_reached")[0] == "unknown"
 

@@ -31,7 +31,7 @@ def test_times_are_the_controllers_or_without_a_clock_the_hosts_own(host: dict[s
     assert path["episodes"] == [{"start_s": start_s + 7, "end_s": start_s + 10, "samples": 3, "state": "lost"}]
 
 
-def test_a_silent_zookeeper_is_no_lost_quorum() -> None:
+def test_an_unresponsive_zookeeper_is_no_lost_quorum() -> None:
     series = series_of("zookeeper - 0 500 5 silent")
     assert (series["zookeeper"]["bad_samples"], series["quorum"]["bad_samples"]) == (5, 0)
 

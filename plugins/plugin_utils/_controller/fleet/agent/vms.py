@@ -91,8 +91,8 @@ class VmLookup:
     @cached_property
     def _unseen(self) -> list[str]:
         """The compute hosts that did not show their guests, and the agents in use that the run did not ask."""
-        silent = [host.name for host in self._fleet.in_group("compute") if not shows_all_vms(host)]
-        return sorted({*silent, *uncollected_hosts(self._fleet.topology, self._fleet.by_id)})
+        unresponsive = [host.name for host in self._fleet.in_group("compute") if not shows_all_vms(host)]
+        return sorted({*unresponsive, *uncollected_hosts(self._fleet.topology, self._fleet.by_id)})
 
 
 def shows_all_vms(host: Host) -> bool:

@@ -38,9 +38,9 @@ class Gateway(HostEntry, kw_only=True):
 class BgpSummary(Struct, kw_only=True):
     gateways: Annotated[int, "Gateways."]
     working: Annotated[list[str] | None, "Gateways with an established session."] = None
-    working_count: Annotated[int | None, "Their number; null when only silent gateways are left to have one."] = None
+    working_count: Annotated[int | None, "Their number; null when only unresponsive gateways are left to have one."] = None
     without: Annotated[list[str] | None, "Gateways without an established session."] = None
-    without_count: Annotated[int | None, "Their number; null when only silent gateways are left to lack one."] = None
+    without_count: Annotated[int | None, "Their number; null when only unresponsive gateways are left to lack one."] = None
     uses_bgp: Annotated[bool | None, "Whether any gateway has a BGP namespace or uplink."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
@@ -99,18 +99,18 @@ def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
 def _summary(gateways: list[Gateway]) -> BgpSummary:
     working = [gateway.host for gateway in gateways if gateway.established]
     without_session = [gateway.host for gateway in gateways if gateway.established == 0]
-    silent = {gateway.host: gateway.reason for gateway in gateways if gateway.established is None}
+    unknown_reasons = {gateway.host: gateway.reason for gateway in gateways if gateway.established is None}
     summary = BgpSummary(
         gateways=len(gateways),
         working=working,
-        working_count=certain(len(working), is_complete=not silent),
+        working_count=certain(len(working), is_complete=not unknown_reasons),
         without=without_session,
-        without_count=certain(len(without_session), is_complete=not silent),
+        without_count=certain(len(without_session), is_complete=not unknown_reasons),
         uses_bgp=any(gateway.namespaces or gateway.bgp_uplinks for gateway in gateways),
     )
-    if silent:
+    if unknown_reasons:
         # If a gateway did not answer, the result is unknown unless another one settles it.
         summary.uses_bgp = summary.uses_bgp or None
-        first_reason = next(iter(silent.values())) or "no session was found"
-        summary.reason = f"{', '.join(silent)}: {first_reason}"
+        first_reason = next(iter(unknown_reasons.values())) or "no session was found"
+        summary.reason = f"{', '.join(unknown_reasons)}: {first_reason}"
     return summary

@@ -129,24 +129,24 @@ class _Connections(NamedTuple):
     """The clients of all servers, and the gaps in that list."""
 
     clients: set[str]  # addresses, and the names of servers that have a client on their own host
-    silent_servers: list[Host]
+    unresponsive_servers: list[Host]
     servers_outside_inventory: list[str]
 
 
 def _connections(fleet: Fleet, servers: list[Host]) -> _Connections:
     clients: set[str] = set()
-    silent = []
+    unresponsive = []
     outside_inventory: set[str] = set()
     for host in servers:
         outside_inventory.update(server["host"] for server in configured_servers(host) if not fleet.named(server["host"]))
         addresses = _client_addresses(host)
         if addresses is None:
-            silent.append(host)
+            unresponsive.append(host)
             continue
         for address in addresses:
             # A client on the server's own host may come by the loopback address.
             clients.add(host.name if ip.is_loopback(address) else address)
-    return _Connections(clients, silent, sorted(outside_inventory))
+    return _Connections(clients, unresponsive, sorted(outside_inventory))
 
 
 def _client_addresses(host: Host) -> list[str] | None:
@@ -174,9 +174,9 @@ def _ensemble_client(host: Host, connections: _Connections) -> EnsembleClient:
 def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str | None:
     if not host.lists_all("addresses"):
         return host.why("addresses")
-    if connections.silent_servers:
-        names = ", ".join(server.name for server in connections.silent_servers)
-        first = connections.silent_servers[0]
+    if connections.unresponsive_servers:
+        names = ", ".join(server.name for server in connections.unresponsive_servers)
+        first = connections.unresponsive_servers[0]
         if first.facts["zookeeper"] is None:
             return f"{names} did not list clients: {first.why('zookeeper')}"
         return f"{names} did not list clients"

@@ -199,7 +199,7 @@ class Confirmation:
     ports: dict[str, PortState] = field(default_factory=dict)  # in the last snapshot
     host_ids: dict[str, str] = field(default_factory=dict)  # by inventory name, of the agents in NSDB
     oldest_version: int = 0  # in the first snapshot, which dates only its newest objects
-    silent: set[str] = field(default_factory=set)  # hosts that have not answered from the start
+    unresponsive: set[str] = field(default_factory=set)  # hosts that have not answered from the start
     revised: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of the checks that compare no readings
     resampling: Resampling = field(default_factory=Resampling)
     latest: LatestState = field(default_factory=LatestState)
@@ -225,7 +225,7 @@ class Confirmation:
         overview = HostOverview.of(record, rules)
         confirmation.vms = {vm.port: vm for vm in overview.vms}
         confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
-        confirmation.silent = set(filter(record.failed_to_respond, record.hosts()))
+        confirmation.unresponsive = set(filter(record.failed_to_respond, record.hosts()))
         by_topic = group_by(confirmation._first_findings(), topic_of)
         for topic in dict.fromkeys(map(topic_of, unconfirmed)):
             confirmation.open[topic] = confirmation._build_problem(by_topic[topic], topology)
@@ -254,13 +254,13 @@ class Confirmation:
         is_first = bool(self.open) and not self.rounds_done
         # In a busy cloud each pass meets new changes, so only the first that are met get a pass of their own.
         is_needed = is_first or any(problem.obstacle != "overtaken" or not self._is_busy for problem in chosen)
-        samples = self.resampling.addresses(set(available) - self.silent)
+        samples = self.resampling.addresses(set(available) - self.unresponsive)
         if not (is_needed or samples) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
         keys = [finding.subject.key for problem in chosen for finding in problem.findings]
         vm_ids = [self.vms[key].server for key in keys if key in self.vms]
         if self.of_slices:
-            hosts |= server_hosts(record).intersection(available) - self.silent
+            hosts |= server_hosts(record).intersection(available) - self.unresponsive
         return self._build_plan(chosen, sorted(hosts.union(samples)), vm_ids, samples, self._part(record, keys, hosts))
 
     def _build_plan(
@@ -503,7 +503,7 @@ class Confirmation:
         subjects = [finding.subject for finding in findings]
         hosts = {host for subject in subjects for host in (subject.host, subject.peer)}
         hosts.update(self.vms[subject.key].host for subject in subjects if subject.host and subject.key in self.vms)
-        return UnconfirmedProblem(findings, claims, set(claims), hosts - self.silent - {""})
+        return UnconfirmedProblem(findings, claims, set(claims), hosts - self.unresponsive - {""})
 
     def _claims(self, finding: Finding) -> list[str]:
         """Keys for recognising a problem in another look: its check, status, host and `rests_on` values, one key per list element."""

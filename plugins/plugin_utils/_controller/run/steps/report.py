@@ -53,12 +53,12 @@ def summarize_collection(run: RunState) -> None:
     if not record.run.left_out and not record.run.plan:  # the parts of a fleet must not delete each other
         prune(record.path, run.options.keep_records)
     run.note(short_path(record.path), "record")
-    silent = [host for host in record.hosts() if record.host(host).state not in COLLECTED]
+    unresponsive = [host for host in record.hosts() if record.host(host).state not in COLLECTED]
     outcome.fails = False
-    if silent and not record.run.plan:
+    if unresponsive and not record.run.plan:
         outcome.verdict = "incomplete"
-        outcome.fails = len(silent) == len(record.hosts())
-        outcome.summary = f"incomplete: nothing was collected from {plain.hosts(silent)}"
+        outcome.fails = len(unresponsive) == len(record.hosts())
+        outcome.summary = f"incomplete: nothing was collected from {plain.hosts(unresponsive)}"
 
 
 def _conclude(run: RunState, diagnosis: Diagnosis, stored_report: str) -> None:

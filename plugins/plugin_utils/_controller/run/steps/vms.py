@@ -84,11 +84,11 @@ def resolve_names(run: RunState) -> Iterator[Step]:
         in_inventory = {host_key(host): host for host in record.hosts()}
         vm_names.resolve_names(found, [{**vm, "host": in_inventory.get(host_key(vm["host"]))} for vm in vms])
     if found.unknown:
-        vms, silent = yield from _search_libvirt(record, found.unknown)
+        vms, unresponsive = yield from _search_libvirt(record, found.unknown)
         vm_names.resolve_names(found, vms)
-        if silent:
-            found.gaps.append(t("lookup.unlisted", n=len(silent)))
-            run.note(t("lookup.silent", hosts=list_hosts(silent)))
+        if unresponsive:
+            found.gaps.append(t("lookup.unlisted", n=len(unresponsive)))
+            run.note(t("lookup.silent", hosts=list_hosts(unresponsive)))
         if record.run.left_out:
             found.gaps.append(t("lookup.limited"))
     record.update_manifest({"lookup": found})
@@ -126,9 +126,9 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
 
 def _search_unplugged(record: Record, uuid: str, hosts_by_id: Mapping[str, str | None]) -> Iterator[Step]:
     """Save which hosts have a VM whose port is inactive or unbound, and which do not: it may be stopped, or run elsewhere."""
-    candidates, silent = yield from _search_libvirt(record, [uuid])
+    candidates, unresponsive = yield from _search_libvirt(record, [uuid])
     copies = [vm for vm in candidates if vm["id"] == uuid]
-    without_it = set(record.hosts_in("compute")).difference(silent, (vm["host"] for vm in copies))
+    without_it = set(record.hosts_in("compute")).difference(unresponsive, (vm["host"] for vm in copies))
     found = record.run.lookup
     found.names = [*(sought for sought in found.names if sought.name != uuid), SoughtName(uuid, copies)]
     found.absent[uuid] = sorted(host_id for host_id, host in hosts_by_id.items() if host in without_it)

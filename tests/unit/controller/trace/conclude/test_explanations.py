@@ -146,6 +146,6 @@ def test_a_pair_of_exactly_the_two_hosts_impairs_a_path():
     assert explains(cause("c1", kind="pair", peer="c2"), result(None, outcome="works"))
 
 
-def test_a_silent_host_has_no_rule_and_a_rule_without_remedy_keeps_the_fix():
+def test_an_unresponsive_host_has_no_rule_and_a_rule_without_remedy_keeps_the_fix():
     assert added(result(), "c2", ends=[[WALLS.sender], [forward(b_facts=None).receiver]]) == ""
     assert with_rule(result("VM_SENDS_NOTHING"), "c2", remedy="").fix == "usual"
