@@ -35,7 +35,7 @@ OTHER_HOST = "other_host"
 
 # Among the values of a service's failure: the last error in its log, and the stage at which it fails (fleet/service_blockers.py).
 LAST_ERROR = "log"
-OBSTACLE = "obstacle"
+BLOCKER = "obstacle"
 
 # Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transitional_states.py).
 TRANSITIONAL_STATE = "transit"

@@ -254,7 +254,7 @@ def test_way(outputs_by_way, way):
     assert "CANARY-42" not in collected["screen"]
 
 
-OBSTACLES = {
+BLOCKERS = {
     "sudo-wrong-password": ({**SUDO_PASS, "ansible_become_password": "wrong"}, "HostFailed", "sudo: the password is wrong"),
     "sudo-no-password": ({"ansible_user": PASS}, "HostFailed", "sudo: a password is needed and none was given"),
     "su-wrong-password": ({**SU, "ansible_user": NONE, "ansible_become_password": "wrong"}, "HostFailed", "su: the password is wrong"),
@@ -266,15 +266,15 @@ OBSTACLES = {
 
 
 @pytest.fixture(scope="module", params=[[], ["-vvvv"]], ids=["quiet", "verbose"])
-def outputs_by_obstacle(request, controller):
-    questions = {name: Question(host_vars, BECOME) for name, (host_vars, _error, _reason) in OBSTACLES.items()}
+def outputs_by_blocker(request, controller):
+    questions = {name: Question(host_vars, BECOME) for name, (host_vars, _error, _reason) in BLOCKERS.items()}
     return controller.collect_each(questions, *request.param)
 
 
-@pytest.mark.parametrize("obstacle", OBSTACLES)
-def test_what_cannot_be_done_is_said_in_one_line(outputs_by_obstacle, obstacle):
-    collected = outputs_by_obstacle[obstacle]
-    _host_vars, error, reason = OBSTACLES[obstacle]
+@pytest.mark.parametrize("blocker", BLOCKERS)
+def test_what_cannot_be_done_is_said_in_one_line(outputs_by_blocker, blocker):
+    collected = outputs_by_blocker[blocker]
+    _host_vars, error, reason = BLOCKERS[blocker]
     assert (collected.get("error"), reason in collected["reason"]) == (error, True), collected["reason"]
     assert "\n" not in collected["reason"] and PASSWORD not in collected["reason"]
 

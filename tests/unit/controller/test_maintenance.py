@@ -139,5 +139,5 @@ def test_a_large_neighbour_table_may_have_forgotten_who_got_metadata(tmp_path):
 def test_the_connectivity_test_leaves_the_host_out(drained):
     assert list(pipeline.plan_connectivity(drained, "")[1]) == ["compute1"]
     drained.update_manifest({"maintenance": ["compute1"]})
-    plan, obstacles = pipeline.plan_connectivity(drained, "")
-    assert (list(plan.agents), obstacles) == (["gw1"], {})
+    plan, blockers = pipeline.plan_connectivity(drained, "")
+    assert (list(plan.agents), blockers) == (["gw1"], {})

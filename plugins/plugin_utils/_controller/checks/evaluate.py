@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
-from ..model import AFFECTED_PORTS, CONSEQUENCE, LAST_ERROR, OBSTACLE, UNREPORTED, Evidence, Finding, Status, Subject, duration
+from ..model import AFFECTED_PORTS, CONSEQUENCE, LAST_ERROR, BLOCKER, UNREPORTED, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
 from .expression import Frame, field_of
@@ -303,7 +303,7 @@ def _finding(verdict: Verdict) -> Finding:
     finding.evidence = _evidence(verdict)
     if check.definition.log and finding.status == "fail":
         _add_last_error(finding, verdict)
-        _add_obstacle(finding, verdict)
+        _add_blocker(finding, verdict)
     return finding
 
 
@@ -360,18 +360,18 @@ def _add_last_error(finding: Finding, verdict: Verdict) -> None:
     finding.evidence = tuple(dict.fromkeys([*finding.evidence, Evidence(finding.subject.host, error.item)]))
 
 
-def _add_obstacle(finding: Finding, verdict: Verdict) -> None:
+def _add_blocker(finding: Finding, verdict: Verdict) -> None:
     """Add to a failure the first stage at which its service fails. That is the present state, so its remedy overrules the log's."""
     blocked = _entry_of_service(verdict, "obstacles")
     if blocked is None:
         return
-    obstacle = blocked.obstacle
-    if obstacle.remedy:
+    blocker = blocked.obstacle
+    if blocker.remedy:
         # It may name a process, and that name must not pass for a command.
-        finding.remedy = obstacle.remedy.replace("`", "'")
-    finding.message += f"; {obstacle.reason}"
-    finding.values[OBSTACLE] = obstacle.reason
-    finding.evidence = tuple(dict.fromkeys([*finding.evidence, Evidence(obstacle.host, obstacle.item)]))
+        finding.remedy = blocker.remedy.replace("`", "'")
+    finding.message += f"; {blocker.reason}"
+    finding.values[BLOCKER] = blocker.reason
+    finding.evidence = tuple(dict.fromkeys([*finding.evidence, Evidence(blocker.host, blocker.item)]))
 
 
 def _entry_of_service(verdict: Verdict, fact: str) -> Any:

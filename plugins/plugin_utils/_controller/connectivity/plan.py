@@ -100,13 +100,13 @@ class Plan:
 def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()) -> tuple[Plan, dict[str, str]]:
     """The plan from the facts of round 1, and for each agent host that cannot take part, the reason. Raises CannotTest."""
     in_service = [host for host in fleet.agents if host.name not in left_out]
-    obstacles = {host.name: obstacle for host in in_service if (obstacle := _obstacle(fleet, host))}
-    usable = [host for host in in_service if host.name not in obstacles]
+    blockers = {host.name: blocker for host in in_service if (blocker := _blocker(fleet, host))}
+    usable = [host for host in in_service if host.name not in blockers]
     if not usable:
-        raise CannotTest(next(iter(obstacles.values()), t("connectivity.no_agent")))
+        raise CannotTest(next(iter(blockers.values()), t("connectivity.no_agent")))
     agents = {host.name: Agent(str(host.host_id), number, _subnets(host)) for number, host in enumerate(usable, 1)}
     external = _external_port(fleet, usable, external_address) if external_address else None
-    return Plan(secrets.token_hex(4)[:7], _api_host(fleet), agents, external), obstacles
+    return Plan(secrets.token_hex(4)[:7], _api_host(fleet), agents, external), blockers
 
 
 def _api_host(fleet: Fleet) -> str:
@@ -122,7 +122,7 @@ def _can_use_api(host: Host) -> bool:
     return bool(login and login["accepted"] and host.api["reads_database"])
 
 
-def _obstacle(fleet: Fleet, host: Host) -> str:
+def _blocker(fleet: Fleet, host: Host) -> str:
     """Why the host cannot take part in the test; empty if it can."""
     if host.info["answer"] not in COLLECTED:
         return t("connectivity.silent")

@@ -29,7 +29,7 @@ from .server_ports import api_port, cassandra_port, zookeeper_port
 Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]
 
 
-class Obstacle(Struct, kw_only=True):
+class Blocker(Struct, kw_only=True):
     """What stops a service."""
 
     reason: Annotated[str, "A clause for the message."]
@@ -41,7 +41,7 @@ class Obstacle(Struct, kw_only=True):
 class BlockedService(Struct, kw_only=True):
     host: Annotated[str, "Inventory name of the host the entry is about."]
     service: Annotated[Service, "The service."]
-    obstacle: Obstacle
+    obstacle: Blocker
 
 
 PROGRAMS: dict[Service, tuple[str, ...]] = {
@@ -73,9 +73,9 @@ def build_obstacles(fleet: Fleet) -> Built[Iterable[BlockedService]]:
         for service in _services(host):
             stages = (_not_installed(fleet, host, service), _not_listening(host, service), complaints.get((host.name, service)))
             # A node that is turned away never opens its client port, so a stage with a remedy goes first.
-            obstacles = sorted(filter(None, stages), key=lambda obstacle: obstacle.remedy is None)
-            if obstacles:
-                blocked.append(BlockedService(host=host.name, service=service, obstacle=obstacles[0]))
+            blockers = sorted(filter(None, stages), key=lambda blocker: blocker.remedy is None)
+            if blockers:
+                blocked.append(BlockedService(host=host.name, service=service, obstacle=blockers[0]))
     return blocked, about()
 
 
@@ -83,7 +83,7 @@ def _services(host: Host) -> list[Service]:
     return [service for service in PROGRAMS if service in host.groups or (service == "agent" and host.is_agent)]
 
 
-def _not_installed(fleet: Fleet, host: Host, service: Service) -> Obstacle | None:
+def _not_installed(fleet: Fleet, host: Host, service: Service) -> Blocker | None:
     """An obstacle if a stopped service lacks its package, although other hosts have it."""
     state = host.agent if service == "agent" else host.api
     if service not in _PACKAGES or state["running"] is not False:
@@ -93,26 +93,26 @@ def _not_installed(fleet: Fleet, host: Host, service: Service) -> Obstacle | Non
     # A cloud that was built from source has no packages anywhere.
     other_hosts = fleet.agents[:_COMPARED_AGENTS] if service == "agent" else fleet.hosts
     package = next(filter(None, (_package(other, service) for other in other_hosts)), None)
-    return _obstacle("installed", host, "agent.packages", package=package) if package else None
+    return _blocker("installed", host, "agent.packages", package=package) if package else None
 
 
 def _package(host: Host, service: Service) -> str | None:
     return next((package["name"] for package in host.agent["packages"] or () if package["name"] in _PACKAGES[service]), None)
 
 
-def _not_listening(host: Host, service: Service) -> Obstacle | None:
+def _not_listening(host: Host, service: Service) -> Blocker | None:
     """An obstacle if another program holds the client port, or if the server runs but has not opened it."""
     if service not in _CLIENT_PORTS or not host.facts[service] or not host.sockets("tcp") or not host.is_complete("sockets"):
         return None
     port = _CLIENT_PORTS[service](host)
     sockets = _sockets(host, port)
     if intruder := _intruder(host, service, sockets):
-        return _obstacle("has_port", host, "underlay.sockets", port=str(port), program=intruder)
+        return _blocker("has_port", host, "underlay.sockets", port=str(port), program=intruder)
     age_s = host.process_age_s(*PROGRAMS[service])
     if sockets or age_s is None or _responds(host, service):
         return None
-    reason = t("obstacle.listening", port=str(port), age=duration(age_s))
-    return Obstacle(reason=reason, host=host.name, item="underlay.sockets")
+    reason = t("blocker.listening", port=str(port), age=duration(age_s))
+    return Blocker(reason=reason, host=host.name, item="underlay.sockets")
 
 
 def _responds(host: Host, service: Service) -> bool:
@@ -139,9 +139,9 @@ def _intruder(host: Host, service: Service, sockets: list[NamespaceSocket]) -> s
     return None
 
 
-def _obstacle(stage: str, host: Host, command_id: str, **values: object) -> Obstacle:
-    remedy = t(f"obstacle.fix_{stage}", host=host.name, **values)
-    return Obstacle(reason=t(f"obstacle.{stage}", **values), remedy=remedy, host=host.name, item=command_id)
+def _blocker(stage: str, host: Host, command_id: str, **values: object) -> Blocker:
+    remedy = t(f"blocker.fix_{stage}", host=host.name, **values)
+    return Blocker(reason=t(f"blocker.{stage}", **values), remedy=remedy, host=host.name, item=command_id)
 
 
 def listens_elsewhere(host: Host, service: Service, address: str, port: str) -> str | None:
@@ -156,20 +156,20 @@ def listens_elsewhere(host: Host, service: Service, address: str, port: str) -> 
     return ", ".join(f"{socket['address']}:{socket['port']}" for socket in sockets)
 
 
-def _complaints(fleet: Fleet) -> dict[tuple[str, Service], Obstacle]:
+def _complaints(fleet: Fleet) -> dict[tuple[str, Service], Blocker]:
     """By host and service, what a server has lately logged about it. A known refusal takes precedence."""
-    found: dict[tuple[str, Service], Obstacle] = {}
+    found: dict[tuple[str, Service], Blocker] = {}
     for server, service, group in _logged_complaints(fleet):
         accused = fleet.by_name.get(other_host(fleet, server, group))
         if accused is None:
             continue
         meaning = meaning_of(group["signature"])
-        remedy = t("obstacle.fix_accepted", host=accused.name, fix=meaning.remedy) if meaning.refuses else None
-        reason = t("obstacle.accepted", peer=server.name, line=group["message"].rstrip(".:"), exception=group["exception"] or "")
+        remedy = t("blocker.fix_accepted", host=accused.name, fix=meaning.remedy) if meaning.refuses else None
+        reason = t("blocker.accepted", peer=server.name, line=group["message"].rstrip(".:"), exception=group["exception"] or "")
         services: tuple[Service, ...] = ("agent", "api") if meaning.refuses == "client" else (service,)
         for refused in services:
             if remedy or (accused.name, refused) not in found:
-                found[accused.name, refused] = Obstacle(reason=reason, remedy=remedy, host=server.name, item=f"{service}.log")
+                found[accused.name, refused] = Blocker(reason=reason, remedy=remedy, host=server.name, item=f"{service}.log")
     return found
 
 

@@ -99,13 +99,13 @@ class FollowUp:
     def _with_outcome(self, cause: EarlierCause, lossy_hosts: set[str]) -> EarlierCause:
         if lossy_hosts & _ends_of(cause):
             return {**cause, "outcome": "replaced", "reason": ""}
-        if reason := next(self._obstacles(cause), ""):
+        if reason := next(self._blockers(cause), ""):
             return {**cause, "outcome": "unchecked", "reason": reason}
         if any(finding.status == "warn" for root in cause["findings"] for finding in self._results_for(root)):
             return {**cause, "outcome": "improved", "reason": ""}
         return {**cause, "outcome": "unseen" if cause["watch_s"] else "fixed", "reason": ""}
 
-    def _obstacles(self, cause: EarlierCause) -> Iterator[str]:
+    def _blockers(self, cause: EarlierCause) -> Iterator[str]:
         """Yield the reasons why this run could have missed the cause, the most basic one first."""
         if self._record.run.is_interrupted:
             yield t("unchecked.interrupted")

@@ -175,7 +175,7 @@ cause:
   similar: "1 of {n}: {example}"
 
 # The first stage at which a service fails.
-obstacle:
+blocker:
   installed: "the package {package} is not installed"
   fix_installed: "Install {package} on {host}, in the version that the other hosts have, then start it."
   has_port: "{program} has taken its port {port}"

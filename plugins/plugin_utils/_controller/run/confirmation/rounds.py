@@ -253,7 +253,7 @@ class Confirmation:
         # Even a first look that can ask nobody is taken: a record without looks is treated as one from an older version.
         is_first = bool(self.open) and not self.rounds_done
         # In a busy cloud each pass meets new changes, so only the first that are met get a pass of their own.
-        is_needed = is_first or any(problem.obstacle != "overtaken" or not self._is_busy for problem in chosen)
+        is_needed = is_first or any(problem.blocker != "overtaken" or not self._is_busy for problem in chosen)
         samples = self.resampling.addresses(set(available) - self.unresponsive)
         if not (is_needed or samples) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
@@ -306,7 +306,7 @@ class Confirmation:
         chosen = []
         hosts: set[str] = set()
         for problem in sorted(self.open.values(), key=lambda problem: worst(problem.findings)):
-            can_be_read = problem.obstacle != "unread" and problem.hosts <= available
+            can_be_read = problem.blocker != "unread" and problem.hosts <= available
             if can_be_read and len(hosts | problem.hosts) <= MAX_HOSTS:
                 chosen.append(problem)
                 hosts |= problem.hosts
@@ -330,7 +330,7 @@ class Confirmation:
         self._add_new_failures(this_round)
         self._clear_resampled(this_round)
         self._update_vms(this_round)
-        self.rounds_with_changes += any(problem.obstacle == "overtaken" for problem in self.open.values())
+        self.rounds_with_changes += any(problem.blocker == "overtaken" for problem in self.open.values())
         self.ports |= _port_states(this_round.topology)
 
     def _advance_all(self, by_topic: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
@@ -371,7 +371,7 @@ class Confirmation:
             if is_known or not any(map(counts, findings)):
                 continue
             is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not ends_stable_run
-            self.open[topic] = replace(problem, constant=set(), obstacle="overtaken" if is_overtaken else "new")
+            self.open[topic] = replace(problem, constant=set(), blocker="overtaken" if is_overtaken else "new")
             self.vms = this_round.vms
 
     def _update_vms(self, this_round: ConfirmationRound) -> None:
@@ -405,7 +405,7 @@ class Confirmation:
         if not before.hosts.issubset(this_round.collected):
             return
         if this_round.has_failed(before):
-            before.obstacle = "unread"
+            before.blocker = "unread"
         elif before.needs_watch:
             self._settle(topic, now.findings)
         else:
@@ -415,22 +415,22 @@ class Confirmation:
         """Confirm what is unchanged, clear what is gone, and keep the rest open."""
         has_eased = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
         if has_eased and this_round.could_miss(before):
-            before.obstacle = "changing" if this_round.topology.overlaps_writes else "unread"
+            before.blocker = "changing" if this_round.topology.overlaps_writes else "unread"
             return
-        was_overtaken = before.obstacle == "overtaken"  # a sighting that a change explains confirms nothing
+        was_overtaken = before.blocker == "overtaken"  # a sighting that a change explains confirms nothing
         confirmed = self._confirmed(before, now) if now.hosts.issubset(this_round.collected) and not was_overtaken else []
         if confirmed:
             self._settle(topic, confirmed)
         elif now.claims:
             is_overtaken = was_overtaken and now.claims != before.claims and this_round.is_changing(now, self.ports)
-            self.open[topic] = replace(now, constant=before.constant & now.constant, obstacle="overtaken" if is_overtaken else "changing")
+            self.open[topic] = replace(now, constant=before.constant & now.constant, blocker="overtaken" if is_overtaken else "changing")
         else:
             self._clear(topic, before, now, this_round)
 
     def _clear(self, topic: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Clear a disagreement that is no longer seen. One that only traffic shows needs evidence of health."""
         if before.kind == "flow" and not this_round.clears_flow(before.findings[0]) and not this_round.has_caught_up_with(before.findings[0]):
-            before.obstacle = "idle"
+            before.blocker = "idle"
         elif before.kind == "pair" and not self.of_slices and not this_round.follows_a_move:
             self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused
         else:
@@ -458,10 +458,10 @@ class Confirmation:
         settled = dict(self.settled)
         changes = ConcurrentChanges(record)
         for topic, problem in self.open.items():
-            if problem.obstacle == "overtaken":
+            if problem.blocker == "overtaken":
                 settled[topic] = [_gone(finding, "overtaken") for finding in problem.findings]
             elif self.rounds_done:
-                settled[topic] = [_unconfirmed(finding, problem.obstacle, rules) for finding in problem.findings]
+                settled[topic] = [_unconfirmed(finding, problem.blocker, rules) for finding in problem.findings]
             elif changes.is_overtaken(list(filter(is_problem, problem.findings))):
                 settled[topic] = [_gone(finding, "overtaken") for finding in problem.findings]
             elif changes.was_being_written(problem.findings[0]) or problem.kind in ("pair", "flow"):
@@ -541,7 +541,7 @@ def _gone(finding: Finding, how: str) -> Finding:
     return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: how})
 
 
-def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
+def _unconfirmed(finding: Finding, blocker: str, rules: Rules) -> Finding:
     """Turn a problem that no look could confirm into "unknown". obstacle: the reason, as in UnconfirmedProblem.
 
     A finding about a pair of hosts keeps its status: its packet loss was measured, even if not recently.
@@ -552,13 +552,13 @@ def _unconfirmed(finding: Finding, obstacle: str, rules: Rules) -> Finding:
         return replace(finding, remedy=t("confirmation.tunnel_fix"), values={CONFIRMATION: "unsettled"})
     if is_pair or not (is_problem(finding) or needs_watch(finding)):
         return finding
-    reason = t(f"confirmation.{obstacle}", message=finding.message)
+    reason = t(f"confirmation.{blocker}", message=finding.message)
     values = {CONFIRMATION: "unsettled"} if finding.status == "fail" else {}
     return replace(
         finding,
         status="unknown",
         message=reason,
         reason=reason,
-        remedy=t("confirmation.idle_fix" if obstacle == "idle" else "confirmation.fix"),
+        remedy=t("confirmation.idle_fix" if blocker == "idle" else "confirmation.fix"),
         values=values,
     )

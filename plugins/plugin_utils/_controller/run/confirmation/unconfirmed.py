@@ -34,7 +34,7 @@ class UnconfirmedProblem:
     claims: dict[str, list[int]]  # what they say, each with the versions of the objects that it names
     constant: set[str]  # the claims that every look has shown
     hosts: set[str]  # whose answers they rest on
-    obstacle: Literal["changing", "unread", "unasked", "idle", "new", "overtaken"] = "unasked"  # why it is still open
+    blocker: Literal["changing", "unread", "unasked", "idle", "new", "overtaken"] = "unasked"  # why it is still open
 
     @property
     def kind(self) -> str:

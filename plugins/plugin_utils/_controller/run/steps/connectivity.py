@@ -49,15 +49,15 @@ def begin_test(run: RunState) -> Iterator[Step]:
         return
     _refuse_slice(run)
     try:
-        plan, obstacles = pipeline.plan_connectivity(run.record, run.options.external_address)
+        plan, blockers = pipeline.plan_connectivity(run.record, run.options.external_address)
     except CannotTest as problem:
         _give_up(run, run.record.hosts_in("compute", "gateway"), str(problem))
         return
     _announce(run, plan)
     if run.invocation.is_check_mode:
         return
-    for host, obstacle in obstacles.items():
-        _leave_out(run, host, obstacle)
+    for host, blocker in blockers.items():
+        _leave_out(run, host, blocker)
     turn_s = 2 * _WAITS_PER_COMMAND * _patience_s(run) + run.record.run.watch_s
     lifetime_s = _api_timeout_s(run, plan) + run.record.run.turns * turn_s
     lifetime_s += _SECONDS_PER_PEER * len(plan.agents)  # a gateway has every host as a peer
@@ -113,16 +113,16 @@ def _create_network(run: RunState, test: ConnectivityTest, lifetime_s: int) -> G
     """
     plan = test.plan
     external, hosts = plan.external_parameter(), plan.hosts_parameter()
-    obstacle = t("connectivity.no_api_host")
+    blocker = t("connectivity.no_api_host")
     if plan.api_host:
         params = {"test_lifetime": lifetime_s, "test_external_port": external, "test_hosts": hosts}
         output = yield from _run_on_api_host(run, plan, "Create the test network", _CREATE, params)
         if output.exit_code not in _TRY_THE_CONTROLLER or "creating" in output.stdout:
             return output
-        obstacle = f"{plan.api_host}: {_why_failed(output)}"
+        blocker = f"{plan.api_host}: {_why_failed(output)}"
     output = _run_on_controller(run, plan, "create", str(lifetime_s), external, *hosts)
     test.is_created_by_controller = "creating" in output.stdout
-    return replace(output, reason=t("connectivity.neither", api_host=obstacle, controller=_why_failed(output)))
+    return replace(output, reason=t("connectivity.neither", api_host=blocker, controller=_why_failed(output)))
 
 
 def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -> Iterator[Step]:

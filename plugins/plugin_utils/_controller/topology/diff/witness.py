@@ -109,7 +109,7 @@ class Examiner:
         groups_differ = self.passing.undecided.flow_state.uninformed != self._decider.flow_state.uninformed
         on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
         found = self._receiver_edit(witness) or self._path_edit(passed, on_path)
-        return found or Found(self._obstacle(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
+        return found or Found(self._blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
 
     def _receiver_edit(self, witness: Witness) -> Found | None:
         """The edit if the receiver itself came or went; it outranks edits on the path. If it went, prefer the edit of its floating IP."""
@@ -127,7 +127,7 @@ class Examiner:
         pairs = sorted(product(passed, failed), key=lambda pair: len(set(pair[0].conditions) ^ set(pair[1].conditions)))
         return next(filter(None, (find_edit(self.versions, good.outcomes, bad.outcomes) for good, bad in pairs)), None)
 
-    def _obstacle(self, question: Question, assumptions: Assumptions) -> Edit:
+    def _blocker(self, question: Question, assumptions: Assumptions) -> Edit:
         """The fallback if no object on the path differs: an Edit that only says what blocks the connection."""
         decision = ask(self.failing.topology, question, assumptions, self._decider).round_trip.decision
         text = decision.text if decision else "somebody else answers"

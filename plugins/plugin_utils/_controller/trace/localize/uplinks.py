@@ -76,7 +76,7 @@ def _check_announcement(trace: Trace, gateways: Sequence[Attachment], nothing_en
     component = phrase("hop.announced", address=address)
     announced = {_gateway_announces(gateway, address) for gateway in gateways}
     if nothing_enters and True not in announced:
-        trace = trace.with_caveats(*_describe_bgp_obstacles(gateways))
+        trace = trace.with_caveats(*_describe_bgp_blockers(gateways))
     if nothing_enters and announced == {False} and trace.reason in _NO_PACKETS:
         return trace.truncate(0).extend(missed(measured, measured.sender, component, BGP, Loss(LossReason.NOT_ANNOUNCED, address=address)))
     if _gateway_announces(measured.sender, address):
@@ -120,7 +120,7 @@ def _router_announces(router: Router, address: str) -> bool | None:
     return None if router["filters_out"] else True
 
 
-def _describe_bgp_obstacles(gateways: Sequence[Attachment]) -> Iterator[Phrase]:
+def _describe_bgp_blockers(gateways: Sequence[Attachment]) -> Iterator[Phrase]:
     """Sentences about what the gateways' configuration does to hold announcements back."""
     # A gateway with several uplinks is in the list once for each.
     for host, gateway in sorted({gateway.host_label: gateway for gateway in gateways}.items()):
