@@ -150,7 +150,7 @@ class Finding:
         return self.is_doubt and SAMPLE_HOSTS in self.values
 
     @property
-    def is_in_flux(self) -> bool:
+    def is_provisional(self) -> bool:
         """Whether it is about a VM in transit (migrating, say), or is a suspected fault that a second look did not confirm."""
         return TRANSITIONAL_STATE in self.values or CONFIRMATION in self.values
 

@@ -102,7 +102,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
         "ignored_waivers": [_note(info) for info in index.of("info") if info.subject.kind == "waiver"],
         "history": [],
         "zones": list(inputs.zones),
-        "in_flux": _in_flux(index),
+        "in_flux": _provisional(index),
         "broken": list(map(finding_dict, index.of("error"))),
         "tool_errors": tool_errors,
         "functions": functions,
@@ -134,8 +134,8 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
 
 def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
     """Notes on what changed, on hosts without an agent, on the whole fleet, and the first few of the checks that ask for one."""
-    notes = _notes_on_flux(infos)
-    infos = [info for info in infos if not info.is_in_flux]
+    notes = _provisional_notes(infos)
+    infos = [info for info in infos if not info.is_provisional]
     without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
     if without_agent:
         notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
@@ -151,11 +151,11 @@ def _note_on_last_known(inputs: DiagnosisInput) -> list[Note]:
     return [{"check": "", "message": inputs.last_known, "remedy": ""}] if inputs.last_known else []
 
 
-def _in_flux(index: _FindingIndex) -> list[FindingEntry]:
-    return [finding_dict(finding) for status in STATUSES for finding in index.of(status) if finding.is_in_flux]
+def _provisional(index: _FindingIndex) -> list[FindingEntry]:
+    return [finding_dict(finding) for status in STATUSES for finding in index.of(status) if finding.is_provisional]
 
 
-def _notes_on_flux(infos: Sequence[Finding]) -> list[Note]:
+def _provisional_notes(infos: Sequence[Finding]) -> list[Note]:
     """Return at most one note: on the VMs in transition (migrating ones first), or else on the findings that did not last."""
     transitional = sorted((info for info in infos if TRANSITIONAL_STATE in info.values), key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating")
     vms = list({info.values.get("server_id") or info.subject.key: info.message for info in transitional}.values())

@@ -156,7 +156,7 @@ class FollowUp:
                 yield t("unchecked.waived")
             elif finding.status not in EVALUATED:
                 yield finding.reason or finding.status
-            elif finding.status == "fail" or finding.is_in_flux:
+            elif finding.status == "fail" or finding.is_provisional:
                 yield t("unchecked.unconfirmed")
             elif finding.status == "info" and self._rules.details[finding.check].shows:  # it saw no traffic either way
                 yield finding.message

@@ -33,7 +33,7 @@ from ...texts.plain import plain
 from ...topology.diff.history_window import Past
 from ...topology.model import Topology
 from ...trace import diagnose, topology_history
-from ...trace.conclude.causes import match_causes, unless_in_flux
+from ...trace.conclude.causes import match_causes, unless_provisional
 from ...trace.conclude.conclusion import downgrade_silence_without_probes
 from ...trace.conclude.firewall import add_firewall_rule
 from ...trace.conclude.result import render_result
@@ -212,7 +212,7 @@ def show_trace(run: RunState) -> None:
     if record.run.probe and not can_probe(source, destination, service):
         verdict = downgrade_silence_without_probes(verdict)
     diagnosis, underlay = pipeline.diagnose_for_trace(record)
-    verdict = unless_in_flux(verdict, endpoints, diagnosis["in_flux"])
+    verdict = unless_provisional(verdict, endpoints, diagnosis["in_flux"])
     verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
     if not _blames_firewall(causes):
         attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]

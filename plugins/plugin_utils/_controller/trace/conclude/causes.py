@@ -51,10 +51,10 @@ def _is_flow_between(finding: FindingEntry, endpoints: Sequence[ResolvedEndpoint
     return all(endpoint["outside"] or addresses & {*endpoint["addresses"], *endpoint["floating"]} for endpoint in endpoints)
 
 
-def unless_in_flux(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], in_flux: Iterable[FindingEntry]) -> TraceResult:
+def unless_provisional(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], provisional: Iterable[FindingEntry]) -> TraceResult:
     """The result, with the fix and a note from the finding in `in_flux` if an endpoint's VM is in transition or changed during the run."""
     ports = {endpoint["port"] for endpoint in endpoints} - {""}
-    finding = next((finding for finding in in_flux if finding["subject"]["key"] in ports), None)
+    finding = next((finding for finding in provisional if finding["subject"]["key"] in ports), None)
     if finding is None or result.outcome == "works":
         return result
     return replace(result.wrapped_in("in_flux", why=finding["message"]), fix=finding["remedy"], checks=())

@@ -58,8 +58,8 @@ class HostedPort:
 
         What the host shows wins over Nova, which calls a crashed server SHUTOFF, and may call a running one ERROR.
         """
-        if in_flux := self.faults.in_flux():
-            return [in_flux]
+        if provisional := self.faults.provisional():
+            return [provisional]
         in_nova = nova_stage(self.topology, self.vm)
         if in_nova is None:
             return self._on_host()
@@ -186,5 +186,5 @@ def _on_its_way(state: NovaState, text: str) -> Stage:
     """The stage of a server that Nova is building or working on: in flux at first, and stuck after PLUG_LIMIT_S."""
     seconds = state.unchanged_s or 0
     if seconds <= PLUG_LIMIT_S:
-        return Stage("server", Status.IN_FLUX, text, fix=t("confirmation.again"))
+        return Stage("server", Status.PROVISIONAL, text, fix=t("confirmation.again"))
     return Stage("server", Status.BROKEN, t("stage_text.stuck", state=text, time=duration(seconds)), "operator", t("stage_fix.stuck"))

@@ -79,14 +79,14 @@ class Faults:
                 stages.append(Stage(name, Status.WARNING, finding["message"], "operator", finding["remedy"]))
         return stages
 
-    def in_flux(self) -> Stage | None:
+    def provisional(self) -> Stage | None:
         """The stage "server" if the port is in transition or changed during the run, so that its own stages cannot be checked."""
         for finding in self._diagnosis["in_flux"]:
             if finding["subject"]["key"] != self._vm["port"] or finding["check"] == NEUTRON_SYNC_CHECK:
                 continue
             if finding["status"] == "fail":
                 return Stage("server", Status.BROKEN, finding["message"], "operator", finding["remedy"])
-            status = Status.IN_FLUX if finding["status"] == "info" else Status.UNKNOWN
+            status = Status.PROVISIONAL if finding["status"] == "info" else Status.UNKNOWN
             return Stage("server", status, finding["message"], fix=finding["remedy"])
         return None
 

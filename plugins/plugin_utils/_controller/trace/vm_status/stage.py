@@ -15,7 +15,7 @@ class Status(Enum):
 
     BROKEN = "broken"
     SUSPECT = "suspect"  # probably broken
-    IN_FLUX = "in_flux"  # the server is in transition (such as starting or migrating), or changed during the run
+    PROVISIONAL = "in_flux"  # the server is in transition (such as starting or migrating), or changed during the run
     UNKNOWN = "unknown"  # evidence is missing
     LIMITED = "limited"  # by a setting that may be intended
     UNCONFIRMED = "unconfirmed"  # nothing is wrong, but nothing shows it working

@@ -27,7 +27,7 @@ from .stage import Stage, Status
 
 Outcome = Literal["healthy", "faults", "incomplete"]
 
-_FAILED = (Status.BROKEN, Status.SUSPECT, Status.IN_FLUX)
+_FAILED = (Status.BROKEN, Status.SUSPECT, Status.PROVISIONAL)
 _WORKS_OR_SKIPPED = (Status.WORKS, Status.SKIPPED)
 # A limit does not matter if this stage works: on another port of the server, or with a static address.
 _MADE_UP_BY = {
@@ -153,8 +153,8 @@ def decide(stages: Sequence[Stage]) -> Verdict:
         return _verdict("faults", "certain", _first_of_each(broken, lambda stage: stage.owner))
     if suspect:
         return _verdict("incomplete", "probable", [suspect[0], *limited])
-    if in_flux := by_status[Status.IN_FLUX]:
-        return Verdict("incomplete", None, t("action.in_flux"), in_flux[:1])
+    if provisional := by_status[Status.PROVISIONAL]:
+        return Verdict("incomplete", None, t("action.in_flux"), provisional[:1])
     if unknown:
         return _verdict("incomplete", "certain", [unknown[0], *limited])
     outcome: Outcome = "incomplete" if unconfirmed else "healthy"
