@@ -71,7 +71,7 @@ class Replay(object):
         self.history_ms = snapshot.mtime_ms  # and from this time
         self.last_ms = snapshot.mtime_ms
 
-    def read_log(self, log, since_ms, room):
+    def read_log(self, log, since_ms, budget):
         """room: for the window, in bytes. If that is too little, the history begins later."""
         self.history_ms = max(self.history_ms, since_ms)
         for transaction in log:
@@ -80,10 +80,10 @@ class Replay(object):
             if not step.operations and not step.ending:
                 continue
             self.window.append(step)
-            room -= step.weight
-            while self.window and (room < 0 or self.is_before_history(self.window[0])):
+            budget -= step.weight
+            while self.window and (budget < 0 or self.is_before_history(self.window[0])):
                 oldest = self.window.popleft()
-                room += oldest.weight
+                budget += oldest.weight
                 self.apply(oldest)
                 self.begin_history_after(oldest)
             if len(self.nodes) + len(self.ended) // 8 > MAX_NODES_IN_LOG:

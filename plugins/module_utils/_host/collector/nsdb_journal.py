@@ -60,12 +60,12 @@ def count_listed(unpacked: Output) -> int:
 
 def _entries(journal: str) -> Iterator[list[str]]:
     """Yield [section, key, JSON] per entry. Raises ValueError or zlib.error at a block that is cut, malformed or beyond MAX_BYTES."""
-    room = MAX_BYTES
+    bytes_left = MAX_BYTES
     for line in journal.splitlines():
         inflater = zlib.decompressobj()
-        block = inflater.decompress(base64.b64decode(line), room + 1)
-        room -= len(block)
-        if room < 0 or not inflater.eof:
+        block = inflater.decompress(base64.b64decode(line), bytes_left + 1)
+        bytes_left -= len(block)
+        if bytes_left < 0 or not inflater.eof:
             raise ValueError("the block is cut")
         yield from (entry.split("\t") for entry in block.decode("utf-8").split("\n"))
 

@@ -39,11 +39,11 @@ def affected_projects(topology: Topology, causes: Sequence[NumberedCause]) -> Af
 def _fitting(topology: Topology, projects: Sequence[str]) -> list[str]:
     """The projects to draw, in the given order. One that would take the total above _MAX_PORTS is skipped."""
     sizes = Counter(port.project or "" for port in topology.ports.values())
-    room = _MAX_PORTS
+    ports_left = _MAX_PORTS
     fitting = []
     for project in projects:
-        if sizes[project] <= room:
-            room -= sizes[project]
+        if sizes[project] <= ports_left:
+            ports_left -= sizes[project]
             fitting.append(project)
     return fitting[:_MAX_PROJECTS]
 

@@ -220,12 +220,12 @@ class _Screen(Page):
         """Add a cause's number, title, certainty and details. Without keep_certainty, the certainty is dropped if it does not fit."""
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
-        room = self.width - 4
-        room_beside_certainty = room - cell_len(certainty) - 2
+        text_width = self.width - 4
+        width_beside_certainty = text_width - cell_len(certainty) - 2
         title = plain(cause["title"])
-        lines = wrap(title, room, most=_TITLE_LINES)
-        if keep_certainty and cell_len(lines[0]) > room_beside_certainty:
-            lines = wrap(title, room_beside_certainty, most=_TITLE_LINES)
+        lines = wrap(title, text_width, most=_TITLE_LINES)
+        if keep_certainty and cell_len(lines[0]) > width_beside_certainty:
+            lines = wrap(title, width_beside_certainty, most=_TITLE_LINES)
         style = "yellow" if cause["certainty"] == "possible" else "red"
         self.line(f" {cause['number']:<2} ", lines[0], style, right=certainty)
         for line in lines[1:]:
@@ -272,12 +272,12 @@ class _Screen(Page):
         lead = "      "
         if fact.where:
             lead += f"{shorten(with_short_ids(fact.where), self.width // 2)}  "
-        room = self.width - cell_len(lead)
-        room_beside_check = room - len(fact.check) - 2
+        text_width = self.width - cell_len(lead)
+        width_beside_check = text_width - len(fact.check) - 2
         # The check's ID is shown if the message still fits on one line, or keeps a quarter of the width.
-        shows_check = room_beside_check >= min(max(cell_len(fact.message), 1), self.width // 4)
+        shows_check = width_beside_check >= min(max(cell_len(fact.message), 1), self.width // 4)
         check = fact.check if shows_check else ""
-        lines = wrap(with_short_ids(fact.message), room_beside_check if check else room, most=2)
+        lines = wrap(with_short_ids(fact.message), width_beside_check if check else text_width, most=2)
         self.line(lead, lines[0], right=check)
         for line in lines[1:]:
             self.line(" " * cell_len(lead), line)

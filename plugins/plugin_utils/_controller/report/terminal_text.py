@@ -52,13 +52,13 @@ class Page:
         """Add wrapped text after `lead`, with a hanging indent. most: lines, unless 0. right: a note at the right edge."""
         if lead == " ok ":
             lead = f" {t('word.ok')} "
-        room = self.width - cell_len(lead)
-        room_beside_right = room - cell_len(right) - 2
-        if right and room_beside_right >= _NARROWEST_TEXT:
-            room = room_beside_right
+        text_width = self.width - cell_len(lead)
+        width_beside_right = text_width - cell_len(right) - 2
+        if right and width_beside_right >= _NARROWEST_TEXT:
+            text_width = width_beside_right
         else:
             right = ""
-        lines = wrap(text if self.is_verbose else with_short_ids(text), room, most)
+        lines = wrap(text if self.is_verbose else with_short_ids(text), text_width, most)
         self.line(lead, lines[0], style, right)
         for line in lines[1:]:
             self.line(" " * cell_len(lead), line, style)

@@ -25,7 +25,7 @@ _RECORDS_SEARCHED = 20  # for a healthy one
 _ABANDONED_S = 86400  # after which an unfinished record no longer belongs to a running playbook
 
 
-def has_room(directory: Path, hosts: int) -> bool:
+def has_free_space(directory: Path, hosts: int) -> bool:
     """Whether `directory`, which need not exist yet, has room for a record of this size. True if it is not on a disk."""
     existing = next(path for path in (directory, *directory.parents) if path.exists())
     disk = shutil.disk_usage(existing)

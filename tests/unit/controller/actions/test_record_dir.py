@@ -8,21 +8,21 @@ from collections import namedtuple
 from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.record_dir import has_room, last_healthy, prune
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.record_dir import has_free_space, last_healthy, prune
 
 Usage = namedtuple("Usage", "total used free")
 
 
-def test_room_on_a_disk(tmp_path: Path, monkeypatch) -> None:
+def test_free_space_on_a_disk(tmp_path: Path, monkeypatch) -> None:
     free = 10_000_000
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: Usage(10**10, 10**10 - free, free))
-    assert has_room(tmp_path / "not" / "there" / "yet", 10)
-    assert not has_room(tmp_path, 1000)
+    assert has_free_space(tmp_path / "not" / "there" / "yet", 10)
+    assert not has_free_space(tmp_path, 1000)
 
 
 def test_what_is_no_disk_is_refused_by_whoever_writes_to_it(monkeypatch) -> None:
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: Usage(0, 0, 0))
-    assert has_room(Path("/proc/x"), 10)
+    assert has_free_space(Path("/proc/x"), 10)
 
 
 def test_only_our_finished_records_are_pruned(tmp_path: Path) -> None:

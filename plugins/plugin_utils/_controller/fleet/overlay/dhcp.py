@@ -52,7 +52,7 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
         entry = AnnouncedMtu(
             host=host.name,
             told=_largest_vm_mtu(host, endpoint, offers, has_all_subnets),
-            room=_tunnel_room(endpoint),
+            room=_overlay_mtu(endpoint),
             link=endpoint.link,
             mtu=endpoint.mtu,
             reason=_why_unknown(fleet, host, endpoint, offers, has_all_subnets),
@@ -61,7 +61,7 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
     return entries, source
 
 
-def _tunnel_room(endpoint: Endpoint) -> int | None:
+def _overlay_mtu(endpoint: Endpoint) -> int | None:
     """The largest VM packet that fits into the host's tunnels."""
     if endpoint.mtu is None or endpoint.overhead is None:
         return None
@@ -81,8 +81,8 @@ def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_
     if known_offers == offers and has_all_subnets:
         return largest
     # One offer that is too large is a fault, whatever the unknown ones are.
-    room = _tunnel_room(endpoint)
-    if room is not None and largest > room:
+    overlay_mtu = _overlay_mtu(endpoint)
+    if overlay_mtu is not None and largest > overlay_mtu:
         return largest
     return None
 

@@ -38,7 +38,7 @@ from .. import loaders, layers, nova_lookup, topology_readers
 from .. import options as public
 from ..errors import NAME, UserError, one_line
 from ..options import Options
-from ..record_dir import free_path, has_room, last_healthy, short_path, unused_path
+from ..record_dir import free_path, has_free_space, last_healthy, short_path, unused_path
 from ..check_config import unneeded_commands
 from ..state import Invocation, RunState
 from . import slices, watch
@@ -119,7 +119,7 @@ def reopen(run: RunState) -> None:
     if len(record.hosts()) > _SLOW_HOSTS:
         run.say(t("progress.analysing", n=len(record.hosts())))
     criteria = criteria_for(run, record)
-    directory = _with_room(run, record.path, len(record.hosts()))
+    directory = _with_free_space(run, record.path, len(record.hosts()))
     if run.options.anonymise:
         parent = directory.parent if directory == record.path else directory
         run.open(_anonymise(run, record, criteria, parent))
@@ -220,15 +220,15 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
 
 def _new_path(run: RunState, hosts: int) -> Path:
     """Reserve the directory for a new record of that many hosts."""
-    return free_path(_with_room(run, public.record_dir(run.options.record_dir), hosts))
+    return free_path(_with_free_space(run, public.record_dir(run.options.record_dir), hosts))
 
 
-def _with_room(run: RunState, directory: Path, hosts: int) -> Path:
+def _with_free_space(run: RunState, directory: Path, hosts: int) -> Path:
     """The directory, or a fallback if its disk is full or read-only."""
-    if has_room(directory, hosts):
+    if has_free_space(directory, hosts):
         return directory
     for parent in ("/dev/shm", tempfile.gettempdir()):
-        if has_room(Path(parent), hosts):
+        if has_free_space(Path(parent), hosts):
             fallback = Path(tempfile.mkdtemp(prefix="midonet-", dir=parent))
             in_memory = " (in memory)" if "shm" in parent else ""
             run.note(f"{directory} is full or read-only; the record is kept in {fallback}{in_memory}")
