@@ -142,7 +142,7 @@ def build(evidence: Evidence) -> Api:
         trouble=None,
     )
     if probe.no_response is None:
-        api["trouble"] = _trouble_with_response(api, evidence.stdout(_HTTP), log)
+        api["trouble"] = _problem_with_response(api, evidence.stdout(_HTTP), log)
         if _reached_other_server(api):
             api["probe_failure"] = "the local request reached a web server without the API"
     elif server.running and _waits_for_zookeeper(log):
@@ -151,7 +151,7 @@ def build(evidence: Evidence) -> Api:
         api["probe_failure"] = None
         api["trouble"] = "is waiting for ZooKeeper"
     else:
-        api["trouble"] = _trouble_without_response(probe)
+        api["trouble"] = _problem_without_response(probe)
     if api["reads_database"] is False:  # it is broken, whatever happened to the probe
         api["probe_failure"] = None
     evidence.require_any(api, "nothing was collected about the API")
@@ -391,7 +391,7 @@ def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
 # The API's problem, worded to end a sentence about it
 
 
-def _trouble_without_response(probe: _Probe) -> str | None:
+def _problem_without_response(probe: _Probe) -> str | None:
     if probe.answers is None:
         return None
     if probe.no_response == "refused":
@@ -399,7 +399,7 @@ def _trouble_without_response(probe: _Probe) -> str | None:
     return "accepts requests but does not answer them"
 
 
-def _trouble_with_response(api: Api, response_text: str, log: logs.Log | None) -> str | None:
+def _problem_with_response(api: Api, response_text: str, log: logs.Log | None) -> str | None:
     """The problem of an API that answers, as a phrase. None if the API is healthy or its state is unknown."""
     status = api["http_status"]
     if status == NOT_FOUND:

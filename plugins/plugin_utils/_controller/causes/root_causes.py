@@ -215,28 +215,28 @@ class _Analysis:
         unexplained = [node for node in self.graph.roots() if id(self.nodes[node]) not in in_partitions]
         if not unexplained:
             return []
-        troubled_hosts: set[str] = set()
+        failing_hosts: set[str] = set()
         for finding in self.nodes:
-            troubled_hosts.update(self.fleet.centres(finding))
+            failing_hosts.update(self.fleet.centres(finding))
         clues = []
         for check in self.traits.having("circumstantial"):
-            clues += self._clues_of(check, troubled_hosts)
+            clues += self._clues_of(check, failing_hosts)
         clues.sort(key=order)
         self.node_of.update((id(clue), node) for node, clue in enumerate(clues, start=len(self.nodes)))
         clues = [replace(clue, status="warn") for clue in clues]
         self.graph.add_clues(clues, unexplained, self.edges)
         return clues
 
-    def _clues_of(self, check: str, troubled_hosts: set[str]) -> list[Finding]:
+    def _clues_of(self, check: str, failing_hosts: set[str]) -> list[Finding]:
         """Return the unusual values. A value is no clue if half of the fleet has it, or if it does no harm on another host."""
         findings = self.fleet.of_check(check, with_unreported=False)
         unusual = [finding for finding in findings if finding.status == "info"]
         if is_widespread({finding.subject.host for finding in unusual}, self.fleet):
             return []
-        harmless = {finding.message for finding in unusual if finding.subject.host not in troubled_hosts}
+        harmless = {finding.message for finding in unusual if finding.subject.host not in failing_hosts}
         clues = []
         for finding in unusual:
-            is_harmless_elsewhere = finding.subject.host in troubled_hosts and finding.message in harmless
+            is_harmless_elsewhere = finding.subject.host in failing_hosts and finding.message in harmless
             if not is_harmless_elsewhere:
                 clues.append(finding)
         return clues

@@ -18,13 +18,13 @@ from ..index import Fleet
 from ..service_blockers import PROGRAMS, Service
 
 
-class KernelTroubles(HostEntry, kw_only=True):
+class KernelProblems(HostEntry, kw_only=True):
     killed: Annotated[list[str] | None, "Programs that were killed because memory ran out, with how long ago (in words)."] = None
     programs: Annotated[list[str] | None, "Whose programs they were: agent, bgp, vm, zookeeper, cassandra, api."] = None
-    troubles: Annotated[list[str] | None, "Other trouble, in words: what, where, how long ago."] = None
-    signatures: Annotated[list[str] | None, "Ids of the kernel's messages behind that trouble; also agent_crashed, bgp_crashed, …"] = None
+    troubles: Annotated[list[str] | None, "Other problems, in words: what, where, how long ago."] = None
+    signatures: Annotated[list[str] | None, "Ids of the kernel's messages behind those problems; also agent_crashed, bgp_crashed, …"] = None
     still_down: Annotated[bool | None, "One of those programs is not known to be running again."] = None
-    serious: Annotated[bool | None, "Some of the trouble lasts, or has hit the network several times."] = None
+    serious: Annotated[bool | None, "One of the problems persists, or has hit the network several times."] = None
     losses: Annotated[list[str] | None, "Messages that keep coming and mean that packets are lost, with their rates."] = None
     log_read: Annotated[bool, "The kernel's log was read."]
 
@@ -32,7 +32,7 @@ class KernelTroubles(HostEntry, kw_only=True):
 _HOUR_S = 3600
 _DAY_S = 86400
 # Kernel log signatures that may explain a failure, with their descriptions.
-_TROUBLES = {
+_PROBLEMS = {
     "netdev_watchdog": "the network card {} stopped sending",
     "card_failed": "the network card {} overheated or had a PCIe failure",
     "hung_task": "{} hung",
@@ -78,27 +78,27 @@ def concerns_network(host: Host, message: str) -> bool:
 
 
 @fleet_fact("kernel_troubles")
-def build_kernel_troubles(fleet: Fleet) -> Built[Iterable[KernelTroubles]]:
+def build_kernel_troubles(fleet: Fleet) -> Built[Iterable[KernelProblems]]:
     """What the kernel of every host reported within the last hour."""
-    return map(_kernel_troubles, fleet.hosts), about(evidence=["underlay.kernel_log"])
+    return map(_kernel_problems, fleet.hosts), about(evidence=["underlay.kernel_log"])
 
 
-def _kernel_troubles(host: Host) -> KernelTroubles:
+def _kernel_problems(host: Host) -> KernelProblems:
     log = host.facts["kernel_log"]
     if log is None:
-        return KernelTroubles(host=host.name, log_read=False, reason=host.why("kernel_log"))
+        return KernelProblems(host=host.name, log_read=False, reason=host.why("kernel_log"))
     events = _relevant_events(host, log["events"])
     kills = list(filter(_is_oom_kill, events))
-    troubles = [event for event in events if event["signature"] in _TROUBLES]
-    signatures = {event["signature"] for event in troubles}
+    problems = [event for event in events if event["signature"] in _PROBLEMS]
+    signatures = {event["signature"] for event in problems}
     programs = sorted(_ended_programs(host, kills))
-    return KernelTroubles(
+    return KernelProblems(
         host=host.name,
         killed=[f"{kill['subject']} {_ago(kill)}" for kill in kills],
         programs=programs,
-        troubles=list(map(_describe, troubles)),
-        signatures=sorted(signatures | _crash_signatures(host, troubles)),
-        serious=any(map(_is_serious, troubles)),
+        troubles=list(map(_describe, problems)),
+        signatures=sorted(signatures | _crash_signatures(host, problems)),
+        serious=any(map(_is_serious, problems)),
         losses=[_quote(group) for group in log["messages"] if group["ongoing"] and group["signature"] in _LOSSES],
         still_down=any(host.process_age_s(*_process_names(program)) is None for program in programs),
         log_read=True,
@@ -176,7 +176,7 @@ def _process_names(program: str) -> tuple[str, ...]:
 
 
 def _describe(event: Event) -> str:
-    description = _TROUBLES[event["signature"]].format(event["subject"] or "one")
+    description = _PROBLEMS[event["signature"]].format(event["subject"] or "one")
     return f"{description} {_ago(event)}"
 
 

@@ -133,10 +133,10 @@ class HostedPort:
 
     def _binding(self) -> list[Stage]:
         fix = t("stage_fix.troubleshoot")
-        troubles = [Stage("binding", Status.BROKEN, trouble, "operator", fix) for trouble in self.vm["troubles"]]
+        endpoint_problems = [Stage("binding", Status.BROKEN, problem, "operator", fix) for problem in self.vm["troubles"]]
         found = self._disabled() or self.faults.of_port("binding")
         is_explained = any(stage.status is Status.BROKEN for stage in found)
-        problems = found if is_explained else [*troubles, *found]
+        problems = found if is_explained else [*endpoint_problems, *found]
         return problems or [Stage("binding", Status.WORKS, t("stage_text.binding", host=self.vm["host"]))]
 
     def _disabled(self) -> list[Stage]:

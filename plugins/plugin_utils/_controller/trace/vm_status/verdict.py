@@ -97,8 +97,8 @@ def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence
 
 
 def _not_a_vm(end: ResolvedEndpoint) -> VmStatus:
-    troubles = [Stage("address", Status.BROKEN, trouble) for trouble in end["troubles"]]
-    return VmStatus([[]], Verdict("faults" if troubles else "healthy", None, t("action.not_a_vm", role=end["role"]), troubles))
+    endpoint_problems = [Stage("address", Status.BROKEN, problem) for problem in end["troubles"]]
+    return VmStatus([[]], Verdict("faults" if endpoint_problems else "healthy", None, t("action.not_a_vm", role=end["role"]), endpoint_problems))
 
 
 def _portless(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:
