@@ -48,9 +48,9 @@ if [ $# -eq 1 ] && [ -n "$1" ] && ! printf '%s' "$1" | grep -Eq '^3\.[0-9]+$'; t
     choose "$1"
 fi
 
-sought=$(echo "$*" | sed 's/ / or /g')
+wanted_versions=$(echo "$*" | sed 's/ / or /g')
 # shellcheck disable=SC2046,SC2086  # each version is an argument
-[ -n "$sought" ] || set -- $tested $(seq -f 3.%g 15 30)
+[ -n "$wanted_versions" ] || set -- $tested $(seq -f 3.%g 15 30)
 half_usable=
 for wanted in "$@"; do
     is_new_enough "$wanted" || { echo "Python $wanted cannot be used; 3.11 or newer is needed" >&2 && exit 1; }
@@ -66,6 +66,6 @@ done
 if [ -n "$half_usable" ]; then
     echo "$half_usable cannot make virtual environments (on Debian and Ubuntu: apt-get install python3-venv)" >&2
 else
-    echo "no Python ${sought:-3.11 or newer} was found; install one, or name it: make PYTHON=/path/to/python3" >&2
+    echo "no Python ${wanted_versions:-3.11 or newer} was found; install one, or name it: make PYTHON=/path/to/python3" >&2
 fi
 exit 1

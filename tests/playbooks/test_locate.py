@@ -137,7 +137,7 @@ def test_silence_is_the_vms_matter_only_if_it_runs(state, probe, code, action, w
 
 
 @pytest.mark.parametrize(
-    ("to_gateway", "to_outside", "sought", "expected"),
+    ("to_gateway", "to_outside", "arp_target", "expected"),
     [
         ("accepted", "accepted", None, (Status.WORKS, None, "answers tcp/80")),
         ("forwarded", "forwarded", None, (Status.WORKS, None, "passes tcp/80 on")),
@@ -148,12 +148,12 @@ def test_silence_is_the_vms_matter_only_if_it_runs(state, probe, code, action, w
         (None, None, "10.0.1.1", (Status.SUSPECT, "operator", "MidoNet does not answer")),
     ],
 )
-def test_what_a_vms_replies_show(to_gateway, to_outside, sought, expected):
+def test_what_a_vms_replies_show(to_gateway, to_outside, arp_target, expected):
     topology = recorded_cloud.topology()
     vm = resolve_endpoint(topology, "web1")
     answers = {"10.0.1.1": to_gateway, "192.0.2.200": to_outside}
     probes = [VmProbe("tap", source, "10.0.1.11", "tcp/80", 6, 12, answer) for source, answer in answers.items()]
-    probes += [VmProbe("tap", "10.0.1.11", sought, "arp", 3, 12, None)] if sought else []
+    probes += [VmProbe("tap", "10.0.1.11", arp_target, "arp", 3, 12, None)] if arp_target else []
     stage = reply_stage(Network(topology, vm, None, simulate_needs(topology, vm, ANY, Decider(topology)), ANY), probes)
     assert (stage.status, stage.owner) == expected[:2]
     assert expected[2] in stage.text

@@ -91,7 +91,7 @@ def test_a_vm_on_a_dead_host_is_found_by_its_uuid_only(cloud):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("runs_elsewhere", "status"), [(False, "info"), (True, "fail")])
-def test_a_vm_with_an_inactive_port_is_sought_on_all_hosts(cloud, runs_elsewhere, status):
+def test_a_vm_with_an_inactive_port_is_looked_for_on_all_hosts(cloud, runs_elsewhere, status):
     vm = resolve_endpoint(topology_of(cloud.record), "t1/web1")
     if runs_elsewhere:
         domains = cloud.record.path / "hosts/compute01/vm.evidence"

@@ -248,10 +248,10 @@ def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
     commands = host.commands(LIBVIRT_COMMAND)
     collected = host.collect(commands)
     vms, is_complete = vms_on(host.name, {(output.item, output.round): output for output in collected.outputs})
-    sought = " ".join(job.names)
+    queried = " ".join(job.names)
 
     def may_fit(vm: NovaVm) -> bool:
-        return any(word.lower() in sought for word in (vm["id"], vm["name"], vm["project"]) if word)
+        return any(word.lower() in queried for word in (vm["id"], vm["name"], vm["project"]) if word)
 
     return jobs.Result(vms=list(filter(may_fit, vms)), has_all_vms=is_complete and bool(commands) and collected.state in COLLECTED)
 

@@ -54,7 +54,7 @@ class MergedSlices(Struct):
     finished: str | None = None
 
 
-class SoughtName(Struct):
+class QueriedName(Struct):
     """A name or UUID in lower case, and its servers. A server that several hosts have is listed once for each."""
 
     name: str = ""
@@ -64,7 +64,7 @@ class SoughtName(Struct):
 class Lookup(Struct):
     """What a run has found out about the servers in its question."""
 
-    names: list[SoughtName] = []
+    names: list[QueriedName] = []
     gaps: list[str] = []  # why a server may have been missed, as phrases without names
     absent: dict[str, list[str]] = {}  # by server, the IDs of the hosts that do not have it
     states: dict[str, NovaState] = {}  # by server
@@ -72,11 +72,11 @@ class Lookup(Struct):
     @property
     def unknown(self) -> list[str]:
         """The names that no server is known to have."""
-        return [sought.name for sought in self.names if not sought.vms]
+        return [queried.name for queried in self.names if not queried.vms]
 
     @property
     def vms(self) -> list[NovaVm]:
-        return [vm for sought in self.names for vm in sought.vms]
+        return [vm for queried in self.names for vm in queried.vms]
 
 
 class RecordedOptions(Struct, frozen=True):

@@ -24,10 +24,10 @@ def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
     """Fill in the matching servers for each name of the lookup that has none yet."""
     directory = Directory()
     directory.add(map(owner_of, vms))
-    for sought in lookup.names:
-        meant = set(directory.vms_named(sought.name))
+    for queried in lookup.names:
+        meant = set(directory.vms_named(queried.name))
         # The project's name may be known only from another of its servers.
-        sought.vms = sought.vms or [
+        queried.vms = queried.vms or [
             {**vm, "project": vm["project"] or directory.owner(vm["id"]).project_name}
             for vm in vms
             if vm["id"] in meant
@@ -35,7 +35,7 @@ def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
 
 
 def directory_of_lookup(lookup: Lookup) -> Directory:
-    uuids = {sought.name: sorted({str(vm["id"]) for vm in sought.vms}) for sought in lookup.names}
+    uuids = {queried.name: sorted({str(vm["id"]) for vm in queried.vms}) for queried in lookup.names}
     directory = Directory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent), states=dict(lookup.states))
     directory.add(map(owner_of, lookup.vms))
     return directory

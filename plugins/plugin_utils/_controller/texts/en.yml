@@ -1059,7 +1059,7 @@ stage_text:
   replies: 'asked on its tap, the VM {results}'
   gateway_silent: the VM asks for its gateway {address} by ARP, and MidoNet does not answer
   only_local:
-    - 'the VM answers its gateway but no outside address, and asks in vain for {sought} by ARP: its default route looks wrong'
+    - 'the VM answers its gateway but no outside address, and asks in vain for {arp_targets} by ARP: its default route looks wrong'
     - 'the VM answers its gateway but no outside address: it has no default route on this port, or its firewall admits only some'
   no_carrier: nothing is attached to its tap
   silent: '{n} frames went to the VM in {seconds} s, and none came back'

@@ -221,8 +221,8 @@ async function viewOf(asked) {
   if (ends.get(asked.get("port"))?.is_port) return portView(ends.get(asked.get("port")));
   if (projects.has(asked.get("project"))) return projectView(projects.get(asked.get("project")));
   // A bookmark of something that is gone becomes a search that finds nothing.
-  const [sought] = asked.values();
-  return sought ? searchView(sought) : startView();
+  const [searchTerm] = asked.values();
+  return searchTerm ? searchView(searchTerm) : startView();
 }
 
 async function show() {

@@ -21,7 +21,7 @@ from ...fleet.underlay.packet_filter import host_rule, link_rule
 from ...inventory.nova_vms import NovaVm
 from ...model import UUID
 from ...network.service import Service
-from ...record.manifest import Lookup, SoughtName
+from ...record.manifest import Lookup, QueriedName
 from ...record.record import COLLECTED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
 from ...report.terminal_text import Page
@@ -78,7 +78,7 @@ _Ports = Sequence[ResolvedEndpoint]
 def resolve_names(run: RunState) -> Iterator[Step]:
     """Turn the names of VMs into UUIDs, because NSDB has no such names. Only the VMs that fit enter the record."""
     record = run.record
-    found = Lookup([SoughtName(name) for name in nova_lookup.free_names(_names(run))])
+    found = Lookup([QueriedName(name) for name in nova_lookup.free_names(_names(run))])
     if found.unknown and run.invocation.has_live_host:
         vms, found.gaps = nova_lookup.fetch_vms(found.unknown, run.invocation.cloud, run.note)
         in_inventory = {host_key(host): host for host in record.hosts()}
@@ -130,7 +130,7 @@ def _search_unplugged(record: Record, uuid: str, hosts_by_id: Mapping[str, str |
     copies = [vm for vm in candidates if vm["id"] == uuid]
     without_it = set(record.hosts_in("compute")).difference(unresponsive, (vm["host"] for vm in copies))
     found = record.run.lookup
-    found.names = [*(sought for sought in found.names if sought.name != uuid), SoughtName(uuid, copies)]
+    found.names = [*(queried for queried in found.names if queried.name != uuid), QueriedName(uuid, copies)]
     found.absent[uuid] = sorted(host_id for host_id, host in hosts_by_id.items() if host in without_it)
     record.update_manifest({"lookup": found})
 

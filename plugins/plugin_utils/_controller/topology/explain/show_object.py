@@ -24,8 +24,8 @@ def port_state(topology: Topology, uuid: str) -> dict[str, Any] | None:
     """Whether the port works, and where it is bound. Empty if there is no such port, and None if it could not be read."""
     port = topology.ports.get(uuid)
     if port is None:
-        was_sought = topology.ports.is_whole or topology.is_finished_part
-        return {} if was_sought and uuid not in topology.ports.malformed else None
+        was_queried = topology.ports.is_whole or topology.is_finished_part
+        return {} if was_queried and uuid not in topology.ports.malformed else None
     host = port.host_id and (topology.hosts.resolve(port.host_id).name or port.host_id)
     return {"admin_up": port.admin_up, "active": port.active, "bound_to": host, "bindings": _bindings(topology, uuid)}
 

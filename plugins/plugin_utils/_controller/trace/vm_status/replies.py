@@ -26,14 +26,14 @@ def reply_stage(network: Network, probes: Sequence[VmProbe]) -> Stage | None:
         return None
     if any(probe.answer for probe in from_outside):
         return _services(network, from_outside)
-    sought = _unanswered_neighbours(network, probes)
-    if network.needs.gateway in sought:
+    arp_targets = _unanswered_neighbours(network, probes)
+    if network.needs.gateway in arp_targets:
         text = t("stage_text.gateway_silent", address=network.needs.gateway)
         return Stage("replies", Status.SUSPECT, text, "operator", t("stage_fix.troubleshoot"))
     if any(probe.answer for probe in requests):
         # A port without a public address may be a second one, which rightly has no default route.
         status = Status.SUSPECT if network.needs.ingress else Status.LIMITED
-        text = t("stage_text.only_local", sought=", ".join(sought[:2]))
+        text = t("stage_text.only_local", arp_targets=", ".join(arp_targets[:2]))
         return Stage("replies", status, text, "guest", t("stage_fix.only_local", gateway=network.needs.gateway))
     return _services(network, from_outside)
 
