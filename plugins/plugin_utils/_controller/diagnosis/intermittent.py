@@ -37,6 +37,6 @@ def seconds_to_watch(cause: CauseEntry, timeline: Iterable[TimelineRow], details
     return int(max(_MIN_WATCH_S, *needed)) if needed else _UNKNOWN_RHYTHM_S
 
 
-def minutes_to_watch(seconds: int, turns: int) -> int:
+def minutes_to_watch(seconds: int, fork_batches: int) -> int:
     """Return the value of midonet_minutes that gives each host these seconds, if the hosts take turns."""
-    return min(MAX_WATCH_MINUTES, math.ceil(seconds * max(1, turns) / 60))
+    return min(MAX_WATCH_MINUTES, math.ceil(seconds * max(1, fork_batches) / 60))

@@ -59,7 +59,7 @@ class Invocation:
         members = {host for group in groups for host in self.members.get(group, ())}
         return sorted(members.difference(collected))
 
-    def turns(self, host_count: int) -> int:
+    def fork_batches(self, host_count: int) -> int:
         """Return in how many turns Ansible gets to all hosts: it works on one host for each fork."""
         return math.ceil(host_count / self.forks)
 

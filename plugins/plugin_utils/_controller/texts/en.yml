@@ -471,7 +471,7 @@ unchecked:
 
 watch:
   plan: "{n:host} for {seconds} s; Ctrl-C ends it with what was seen"
-  turns: "{n:host} in {turns} turns of {seconds} s; with --forks {n} they would all be watched at once"
+  batches: "{n:host} in {fork_batches} batches of {seconds} s; with --forks {n} they would all be watched at once"
   length: ["for about {seconds} s", "for less than a second"]
   once: "{length} at {first} (once in {watched} s)"
   lasting: "from {first} to the end of the watch"

@@ -58,8 +58,8 @@ def begin_test(run: RunState) -> Iterator[Step]:
         return
     for host, blocker in blockers.items():
         _leave_out(run, host, blocker)
-    turn_s = 2 * _WAITS_PER_COMMAND * _patience_s(run) + run.record.run.watch_s
-    lifetime_s = _api_timeout_s(run, plan) + run.record.run.turns * turn_s
+    batch_s = 2 * _WAITS_PER_COMMAND * _patience_s(run) + run.record.run.watch_s
+    lifetime_s = _api_timeout_s(run, plan) + run.record.run.turns * batch_s
     lifetime_s += _SECONDS_PER_PEER * len(plan.agents)  # a gateway has every host as a peer
     _tell(run, t("connectivity.expiry", seconds=lifetime_s))
     test = run.test = ConnectivityTest(plan, time.time() + lifetime_s)

@@ -93,7 +93,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
         "left_out": len(invocation.left_out(invocation.hosts)),
         "plan": plan,
         "connectivity": invocation.tests_connectivity and not invocation.is_check_mode,
-        "turns": invocation.turns(len(hosts)),
+        "turns": invocation.fork_batches(len(hosts)),
         "watch_s": watch.seconds_per_host(invocation),
     }
 

@@ -13,15 +13,15 @@ from ..state import Invocation, RunState
 from .collect import responsive_hosts
 
 _DEFAULT_S = 600
-_MIN_TURN_S = 30
+_MIN_BATCH_S = 30
 
 
 def watch(run: RunState) -> Iterator[Step]:
     """Sample paths, links and sessions on each host, and the tunnels too if a connectivity test has given it endpoints."""
     if not run.watch:
         return
-    seconds, turns = run.record.run.watch_s, run.record.run.turns
-    run.note(t("watch.turns" if turns > 1 else "watch.plan", n=len(run.hosts), seconds=seconds, turns=turns), "watch")
+    seconds, fork_batches = run.record.run.watch_s, run.record.run.turns
+    run.note(t("watch.batches" if fork_batches > 1 else "watch.plan", n=len(run.hosts), seconds=seconds, fork_batches=fork_batches), "watch")
     of_test = run.test.params if run.test else {}
     hosts = list(filter(run.watch.get, responsive_hosts(run)))
     jobs: dict[str, Job] = {host: Watch(seconds, {**run.watch[host], **of_test.get(host, {})}) for host in hosts}
@@ -36,8 +36,8 @@ def seconds_per_host(invocation: Invocation) -> int:
     if not total_s:
         return 0
     hosts = len(invocation.hosts)
-    turns = invocation.turns(hosts)
-    if turns > 1 and total_s < turns * _MIN_TURN_S:
+    fork_batches = invocation.fork_batches(hosts)
+    if fork_batches > 1 and total_s < fork_batches * _MIN_BATCH_S:
         advice = "raise --forks or midonet_minutes, or use --limit"
-        raise UserError(f"{total_s} s is too short to watch {hosts} hosts in {turns} turns: {advice}")
-    return total_s // turns
+        raise UserError(f"{total_s} s is too short to watch {hosts} hosts in {fork_batches} batches: {advice}")
+    return total_s // fork_batches
