@@ -67,7 +67,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
             action.say(t("progress.inventory", n=len(inventory.available)))
         hosts = _hosts_to_collect(playbook, settings, default_groups)
         is_tested = _wants_connectivity(playbook, settings, criteria)
-    given = command_line_options(settings.extra_vars, task) | settings.given_limits()
+    given = command_line_options(settings.extra_vars, task) | settings.given_thresholds()
     if is_tested and not task.check_mode:
         given["midonet_connectivity"] = "true"
     return Invocation(
@@ -81,7 +81,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         available=inventory.available,
         members={**inventory.members, "all": set(task_vars.get("groups", {}).get("all", ()))},
         given=given,
-        limits=settings.limits,
+        thresholds=settings.thresholds,
         cloud=chosen_cloud(),
         forks=int(task_vars.get("ansible_forks") or C.DEFAULT_FORKS),
         width=display.width(),
@@ -202,12 +202,12 @@ class Settings:
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
         self._vars = task_vars
         self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
-        self._default_limits = loaders.default_limits()
-        public.refuse_unknown(self.extra_vars, self._default_limits)
+        self._default_thresholds = loaders.default_thresholds()
+        public.refuse_unknown(self.extra_vars, self._default_thresholds)
         self.options = public.read(Options, task_vars, action.template)
         if dry_run.is_set(task_vars, action.template) and not self.options.dry_run:
             raise UserError(dry_run.PARTIAL)
-        self.limits = public.given(task_vars, action.template, self._default_limits)
+        self.thresholds = public.given(task_vars, action.template, self._default_thresholds)
         self.inventory = Inventory(task_vars, self.options, action.template)
 
     def is_asked_for(self, field: str) -> bool:
@@ -221,9 +221,9 @@ class Settings:
                 takers = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
                 raise UserError(f"{public.variable_of(field)} only works with {takers}{ending}")
 
-    def given_limits(self) -> dict[str, Any]:
+    def given_thresholds(self) -> dict[str, Any]:
         """Return the thresholds that -e sets, as written."""
-        return {name: value for name, value in self.extra_vars.items() if name in self._default_limits}
+        return {name: value for name, value in self.extra_vars.items() if name in self._default_thresholds}
 
     def waivers(self) -> list[dict[str, Any]]:
         """The waivers as written, validated before the run."""
@@ -270,7 +270,7 @@ class Settings:
     def criteria(self) -> Criteria:
         """The criteria from this run's options and files, ignoring any record."""
         return Criteria(
-            limits=with_given(self._default_limits, self.limits),
+            limits=with_given(self._default_thresholds, self.thresholds),
             waivers=self.waivers(),
             maintenance=self.maintenance(),
             checks=self.checks(),

@@ -38,7 +38,7 @@ class ByCheck(Generic[Section]):
 class Content(NamedTuple):
     """The thresholds of a valid check file, and its checks, each after its place ("file:line")."""
 
-    limits: Mapping[str, Threshold]
+    thresholds: Mapping[str, Threshold]
     checks: list[tuple[str, Definition]]
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 from .check import Check
 from .errors import CheckError
 from .evaluate import Evaluator, evaluate
-from .load import load_checks, load_limits, with_given
+from .load import load_checks, load_thresholds, with_given
 
 __all__ = [
     "Check",

@@ -48,7 +48,7 @@ class Check:
     proof_fields: tuple[Expression, ...] = ()
     keeps: tuple[Expression, ...] = ()
     paths: frozenset[str] = frozenset()
-    limits: Mapping[str, Any] = field(default_factory=dict)
+    thresholds: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""
 
     @property

@@ -81,7 +81,7 @@ class Verdict(Struct):
         if self.frame.entry is None:
             return Subject(*fields)
         # What only names the subject does not belong among its values.
-        frame = Frame(self.frame.names, self.frame.limits, self.frame.entry)
+        frame = Frame(self.frame.names, self.frame.thresholds, self.frame.entry)
         for expression in self.check.naming:
             value = expression.run(frame) if expression else None
             fields.append("" if value is None else str(value))
@@ -117,8 +117,8 @@ class Evaluation(NamedTuple):
 class Evaluator:
     """Evaluates checks on the facts of one run. limits: the operator's thresholds; all others keep their defaults."""
 
-    def __init__(self, hosts: Iterable[Facts], fleet: Facts, limits: Mapping[str, Any]) -> None:
-        self._limits = limits
+    def __init__(self, hosts: Iterable[Facts], fleet: Facts, thresholds: Mapping[str, Any]) -> None:
+        self._thresholds = thresholds
         self._fleet = Context(fleet, {"fleet": fleet}, {})
         self._hosts = []
         for facts in hosts:
@@ -148,10 +148,10 @@ class Evaluator:
         """One for each subject; without any, one for the whole host or fleet."""
         entries = _entries(check, context)
         if isinstance(entries, _NoEntries):
-            return [Verdict(check, context, Frame(context.names, self._limits), *entries)]
+            return [Verdict(check, context, Frame(context.names, self._thresholds), *entries)]
         verdicts = []
         for entry in entries:
-            frame = Frame(_names_beside(entry, context), self._limits, entry)
+            frame = Frame(_names_beside(entry, context), self._thresholds, entry)
             try:
                 outcome = _decide(check, context, frame)
             except Exception as error:  # the other subjects are still evaluated
@@ -159,14 +159,14 @@ class Evaluator:
             if outcome:
                 verdicts.append(Verdict(check, context, frame, *outcome))
         reason = check.definition.none_reason or NOTHING_TO_CHECK
-        return verdicts or [Verdict(check, context, Frame(context.names, self._limits), "skipped", reason)]
+        return verdicts or [Verdict(check, context, Frame(context.names, self._thresholds), "skipped", reason)]
 
 
 def evaluate(
     checks: Sequence[Check],
     hosts: Iterable[Facts],
     fleet: Facts,
-    limits: Mapping[str, Any] | None = None,
+    thresholds: Mapping[str, Any] | None = None,
     *,
     with_unreported: bool = True,
 ) -> list[Finding]:
@@ -175,7 +175,7 @@ def evaluate(
     with_quiet  the other findings of each check are followed by those that passed or were skipped
     """
     findings = []
-    for evaluation in map(Evaluator(hosts, fleet, limits or {}).evaluate, checks):
+    for evaluation in map(Evaluator(hosts, fleet, thresholds or {}).evaluate, checks):
         findings += evaluation.findings
         if with_unreported:
             findings += [verdict.finding() for verdict in evaluation.unreported]

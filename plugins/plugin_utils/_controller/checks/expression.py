@@ -42,7 +42,7 @@ class Frame:
     """
 
     names: Mapping[str, Any]
-    limits: Mapping[str, Any]
+    thresholds: Mapping[str, Any]
     entry: Any = None
     reads: dict[str, Any] = field(default_factory=dict)
     guarded: tuple[str, ...] = ()
@@ -60,7 +60,7 @@ class Scope:
     """The names that an expression may use, and the thresholds with their default values."""
 
     names: Mapping[str, Shape]
-    limits: Mapping[str, Any]
+    thresholds: Mapping[str, Any]
     loop_variable: str = ""  # of the enclosing loop
     paths: set[str] = field(default_factory=set)  # collects every path that is compiled in this scope
 
@@ -422,14 +422,14 @@ def _limit(node: ast.Call, scope: Scope) -> Expression:
     if not isinstance(argument, ast.Constant) or not isinstance(argument.value, str):
         raise _error(argument, "limit takes the name of a threshold in quotes")
     name = argument.value
-    if name not in scope.limits:
-        raise _error(argument, f'no threshold "{name}"{did_you_mean(name, scope.limits)}')
+    if name not in scope.thresholds:
+        raise _error(argument, f'no threshold "{name}"{did_you_mean(name, scope.thresholds)}')
 
     path = f"limit.{name}"
-    default = scope.limits[name]
+    default = scope.thresholds[name]
 
     def run(frame: Frame) -> Any:
-        value = frame.limits.get(name, default)
+        value = frame.thresholds.get(name, default)
         frame.reads[path] = value
         return value
 
@@ -462,7 +462,7 @@ def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], nod
     if scope.loop_variable and root.id != scope.loop_variable:  # each level would multiply the time
         raise _error(loop.iter, f"a nested loop must use a list that belongs to {scope.loop_variable}")
 
-    inner = Scope({**scope.names, variable: element_shape}, scope.limits, variable, scope.paths)
+    inner = Scope({**scope.names, variable: element_shape}, scope.thresholds, variable, scope.paths)
     *filters, test = _operands([*loop.ifs, generator.elt], _BOOLEAN, inner)
     return Expression(_unless_null(summarise, _loop(source.run, variable, filters, test)), types)
 
@@ -477,7 +477,7 @@ def _loop(source: Closure, variable: str, filters: list[Closure], test: Closure)
         results: list[Any] = []
         for element in elements:
             # Reads inside the loop are many and alike: the list itself is what the verdict used.
-            inner = Frame({**frame.names, variable: element}, frame.limits, frame.entry)
+            inner = Frame({**frame.names, variable: element}, frame.thresholds, frame.entry)
             accepted = [condition(inner) for condition in filters]
             if False in accepted:
                 continue

@@ -53,13 +53,13 @@ def known_schemas() -> dict[str, Schema]:
     return {"facts": schema_of(HostFacts), "fleet": fleet_schema()}
 
 
-def load_limits(paths: Iterable[Path | str]) -> dict[str, Any]:
+def load_thresholds(paths: Iterable[Path | str]) -> dict[str, Any]:
     """Thresholds with their default values from the roles' defaults/main.yml. Raises CheckError."""
-    limits: dict[str, Any] = {}
+    thresholds: dict[str, Any] = {}
     for path in paths:
         data = read_yaml(Path(path), CheckError) or {}
-        limits |= convert(data, dict[str, Threshold], str(path), CheckError)
-    return limits
+        thresholds |= convert(data, dict[str, Threshold], str(path), CheckError)
+    return thresholds
 
 
 def with_given(defaults: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:
@@ -67,11 +67,11 @@ def with_given(defaults: Mapping[str, Any], given: Mapping[str, Any]) -> dict[st
 
     Names that are no thresholds are left out. Raises CheckError for a value that cannot be such a threshold.
     """
-    limits = dict(defaults)
+    thresholds = dict(defaults)
     for name, default in defaults.items():
         if name in given:
-            limits[name] = _convert_threshold(name, default, given[name])
-    return limits
+            thresholds[name] = _convert_threshold(name, default, given[name])
+    return thresholds
 
 
 def _convert_threshold(name: str, default: Any, value: Any) -> Any:
@@ -114,14 +114,14 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
     """
     files = [Path(path) for path in paths]
     shapes = {name: Shape(schema) for name, schema in (schemas or known_schemas()).items()}
-    limits = _default_limits(files)
+    thresholds = _default_thresholds(files)
     checks = list(loaded)
     places = {check.id: check.place for check in checks}
     for path in files:
         content = read_check_file(path, CheckError)
-        limits = {**limits, **content.limits}
+        thresholds = {**thresholds, **content.thresholds}
         for place, definition in content.checks:
-            check = _Compiler(definition, place, shapes, limits).check()
+            check = _Compiler(definition, place, shapes, thresholds).check()
             if check.id in places:
                 raise CheckError(f"{check.place}: {check.id}: this id is already used by {places[check.id]}")
             places[check.id] = check.place
@@ -129,25 +129,25 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
     return checks
 
 
-def _default_limits(check_files: Iterable[Path]) -> dict[str, Any]:
+def _default_thresholds(check_files: Iterable[Path]) -> dict[str, Any]:
     """The thresholds of the files' roles. An operator's own file has no role, and may use those of every role."""
     defaults_files = [path.parent / "defaults" / "main.yml" for path in check_files]
     existing = [path for path in defaults_files if path.is_file()]
-    limits = load_limits(existing)
+    thresholds = load_thresholds(existing)
     if existing == defaults_files:
-        return limits
-    of_all_roles = load_limits(sorted((COLLECTION / "roles").glob("*/defaults/main.yml")))
-    return {**of_all_roles, **limits}
+        return thresholds
+    of_all_roles = load_thresholds(sorted((COLLECTION / "roles").glob("*/defaults/main.yml")))
+    return {**of_all_roles, **thresholds}
 
 
 class _Compiler:
     """Turns the definition of one check into a Check; its errors name the file, the check and the key."""
 
-    def __init__(self, definition: Definition, place: str, shapes: Mapping[str, Shape], limits: Mapping[str, Any]) -> None:
+    def __init__(self, definition: Definition, place: str, shapes: Mapping[str, Shape], thresholds: Mapping[str, Any]) -> None:
         self.definition = definition
         self.place = place
         self.path = tuple(definition.subjects.split("."))
-        self.scope = Scope(self._names(shapes), limits)
+        self.scope = Scope(self._names(shapes), thresholds)
 
     def check(self) -> Check:
         definition = self.definition
@@ -176,7 +176,7 @@ class _Compiler:
             proof_fields=self._proof_fields(),
             keeps=self._kept_fields(),
             paths=frozenset(self.scope.paths),
-            limits=self.scope.limits,
+            thresholds=self.scope.thresholds,
             place=self.place,
             definition=definition,
         )

@@ -48,7 +48,7 @@ class Side:
     diagnosis: Diagnosis
     findings: Callable[[], Iterable[Finding]]
     hosts: Sequence[str]
-    limits: Mapping[str, Any] = field(default_factory=dict)
+    thresholds: Mapping[str, Any] = field(default_factory=dict)
 
     @classmethod
     def without_hosts(cls, path: str, time: datetime, version: str) -> Side:
@@ -87,9 +87,9 @@ def comparison(
         "hosts": _hosts(before, after),
         "checks": _added_and_removed(before.diagnosis["asserts"], after.diagnosis["asserts"]),
         "limits": {
-            name: {"before": before.limits.get(name), "after": after.limits.get(name)}
-            for name in sorted({*before.limits, *after.limits})
-            if before.limits.get(name) != after.limits.get(name)
+            name: {"before": before.thresholds.get(name), "after": after.thresholds.get(name)}
+            for name in sorted({*before.thresholds, *after.thresholds})
+            if before.thresholds.get(name) != after.thresholds.get(name)
         },
         "connections": connections,
         "causes": _cause_changes(before, after, pairs),

@@ -50,7 +50,7 @@ class Rules:
     checks: Sequence[Check]
     edges: causes.Edges
     details: CheckDetails
-    limits: Mapping[str, Any]
+    thresholds: Mapping[str, Any]
     waivers: Sequence[WaiverRule]
     maintenance: Sequence[str]
     today: datetime.date
@@ -68,7 +68,7 @@ class Rules:
     @classmethod
     def _load(cls, record: Record, facts_key: str, confirmations: object) -> Rules:
         run = record.run
-        limits = limits_of(record)
+        thresholds = thresholds_of(record)
         today = day_of(record)
         maintenance = [*run.maintenance, *sorted(set(run.nova.disabled).intersection(record.hosts()))]
         inputs = (
@@ -81,7 +81,7 @@ class Rules:
             run.checks,
             run.waivers,
             maintenance,
-            limits,
+            thresholds,
             str(today),
         )
         checks, edges = record.memo("checks", run.checks, lambda: _checks_for(record))
@@ -89,7 +89,7 @@ class Rules:
             checks=_assigned_to_roles(_applicable(checks, record), record),
             edges=edges,
             details=CheckDetails.with_own(check.definition for check in checks[len(collection_checks()) :]),
-            limits=limits,
+            thresholds=thresholds,
             waivers=load_waivers(run.waivers),
             maintenance=maintenance,
             today=today,
@@ -179,9 +179,9 @@ def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edge
     return checks, causes.read_edges(checks)
 
 
-def limits_of(record: Record) -> dict[str, Any]:
+def thresholds_of(record: Record) -> dict[str, Any]:
     """The thresholds: the defaults of the roles, overridden by the manifest."""
-    defaults = collection_checks()[-1].limits  # a check knows those of all files before it
+    defaults = collection_checks()[-1].thresholds  # a check knows those of all files before it
     return {**defaults, **record.run.limits}
 
 

@@ -71,13 +71,13 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, rules: Rule
 
 
 def _passed(check_ids: set[str], facts: LoadedFacts, rules: Rules) -> set[FindingKey]:
-    findings = evaluate([check for check in rules.checks if check.id in check_ids], facts.of_hosts, facts.of_fleet, rules.limits)
+    findings = evaluate([check for check in rules.checks if check.id in check_ids], facts.of_hosts, facts.of_fleet, rules.thresholds)
     return {finding_key(finding) for finding in findings if finding.status == "pass"}
 
 
 def findings_of(checks: Sequence[Check], facts: LoadedFacts, rules: Rules) -> list[Finding]:
     """Evaluate the checks, and return the findings that neither passed nor were skipped."""
-    return evaluate(checks, facts.of_hosts, facts.of_fleet, rules.limits, with_unreported=False)
+    return evaluate(checks, facts.of_hosts, facts.of_fleet, rules.thresholds, with_unreported=False)
 
 
 def keep_results(confirmation: Confirmation, record: Record, rules: Rules) -> dict[str, CheckResults]:
@@ -132,7 +132,7 @@ def _stored_results(record: Record, roles: Sequence[str], rules: Rules, every: b
 def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], rules: Rules, every: bool) -> dict[str, CheckResults]:
     facts.overview.save(facts.record, rules)
     host_roles = facts.overview.roles
-    evaluator = Evaluator(facts.of_hosts, facts.of_fleet, rules.limits)
+    evaluator = Evaluator(facts.of_hosts, facts.of_fleet, rules.thresholds)
     followed_up = checks_to_follow_up(facts.record, facts.overview.zones)
     by_role = {}
     for role in roles:

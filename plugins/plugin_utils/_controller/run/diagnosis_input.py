@@ -137,7 +137,7 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     run = record.run
     suppression = _suppression(record, rules, overview, results)
     unneeded = unneeded_commands(record)
-    login, options = as_given(command_line(record), collection_checks()[-1].limits)
+    login, options = as_given(command_line(record), collection_checks()[-1].thresholds)
     return DiagnosisInput(
         run=run,
         hosts=hosts,

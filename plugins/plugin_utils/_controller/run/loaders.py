@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ....module_utils._host.collector.command import Command
-from ..checks import load_limits
+from ..checks import load_thresholds
 from ..record.commands import load_commands
 from ..record.record import Record
 from ..schema import FileError, did_you_mean
@@ -95,6 +95,6 @@ def file_option(name: str, value: str) -> Path:
 
 
 @lru_cache(maxsize=1)
-def default_limits() -> Mapping[str, Any]:
+def default_thresholds() -> Mapping[str, Any]:
     """Return the thresholds in the defaults of our roles."""
-    return load_limits(layers.role_files("defaults", "main.yml"))
+    return load_thresholds(layers.role_files("defaults", "main.yml"))

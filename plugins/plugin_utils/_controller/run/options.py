@@ -309,15 +309,15 @@ def _evaluate(name: str, task_vars: Mapping[str, Any], template: Template) -> An
         raise UserError(f"{name} cannot be evaluated: {error}") from error
 
 
-def refuse_unknown(extra_vars: Iterable[str], limits: Iterable[str]) -> None:
+def refuse_unknown(extra_vars: Iterable[str], thresholds: Iterable[str]) -> None:
     """Raise UserError for an unknown option passed with -e."""
-    known_limits = set(limits)
+    known_thresholds = set(thresholds)
     for name in sorted(extra_vars):
         if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS):
             raise UserError(f"{name} is not an option of this collection{did_you_mean(name, OPTIONS)}")
         role = name.partition("_")[0]
-        if role in ROLES and name not in known_limits and name != fail_on_of(role):
-            close_matches = difflib.get_close_matches(name, sorted({*known_limits, fail_on_of(role)}), n=1, cutoff=0.85)
+        if role in ROLES and name not in known_thresholds and name != fail_on_of(role):
+            close_matches = difflib.get_close_matches(name, sorted({*known_thresholds, fail_on_of(role)}), n=1, cutoff=0.85)
             if close_matches:
                 raise UserError(f"{name} is not a threshold of role {role}{did_you_mean(name, close_matches)}")
 

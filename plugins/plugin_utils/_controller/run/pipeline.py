@@ -48,7 +48,7 @@ from .history import diagnose_with_history
 from .host_facts import facts_of
 from .reports import write_reports
 from .check_results import results_by_role, results_for_trace
-from .check_config import Rules, limits_of, roles_of
+from .check_config import Rules, thresholds_of, roles_of
 
 _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
@@ -229,4 +229,4 @@ def _comparison_side(record: Record) -> Side:
     results = every_finding(record).values()
     if record.confirmation_rounds():
         gc.collect()  # their topologies
-    return Side(str(record.path), _build_diagnosis(record), lambda: chain.from_iterable(results), record.hosts(), limits_of(record))
+    return Side(str(record.path), _build_diagnosis(record), lambda: chain.from_iterable(results), record.hosts(), thresholds_of(record))

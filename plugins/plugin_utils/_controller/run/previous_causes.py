@@ -132,7 +132,7 @@ class FollowUp:
             yield t("unchecked.no_check", check=root["check"])
         for path, value in root["values"].items():
             scope, _dot, name = path.partition(".")
-            if scope == "limit" and self._rules.limits.get(name, value) != value:
+            if scope == "limit" and self._rules.thresholds.get(name, value) != value:
                 yield t("unchecked.threshold", name=name)
 
     def _missing_watch(self, cause: EarlierCause) -> Iterator[str]:

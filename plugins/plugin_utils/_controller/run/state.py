@@ -40,7 +40,7 @@ class Invocation:
     available: Collection[str] = ()  # the hosts within the play and --limit
     members: Mapping[str, set[str]] = field(default_factory=dict)  # of the five groups and of "all", regardless of --limit
     given: Mapping[str, Any] = field(default_factory=dict)  # as in the manifest
-    limits: Mapping[str, Any] = field(default_factory=dict)  # the thresholds that variables set
+    thresholds: Mapping[str, Any] = field(default_factory=dict)  # the thresholds that variables set
     cloud: str = ""  # the entry of clouds.yaml
     forks: int = 1
     width: int = 100  # of the terminal

@@ -95,8 +95,8 @@ class Broken:
 
     def findings(self) -> list[Finding]:
         hosts = [self._facts(host) for host in self.evidence]
-        shipped, limits = _shipped()
-        return list(checks.evaluate(shipped, hosts, fleet_views(hosts), limits))
+        shipped, thresholds = _shipped()
+        return list(checks.evaluate(shipped, hosts, fleet_views(hosts), thresholds))
 
     def _facts(self, host: str) -> dict[str, Any]:
         about = healthy.host(host)
@@ -111,7 +111,7 @@ class Broken:
 def _shipped() -> tuple[list[Any], dict[str, Any]]:
     return (
         checks.load_checks(sorted(ROOT.glob("roles/*/checks.yml"))),
-        checks.load_limits(sorted(ROOT.glob("roles/*/defaults/main.yml"))),
+        checks.load_thresholds(sorted(ROOT.glob("roles/*/defaults/main.yml"))),
     )
 
 

@@ -16,11 +16,11 @@ HERE = Path(__file__).resolve().parent
 
 ROLES = HERE.parents[3] / "roles"
 CHECKS = {check.id: check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml")))}
-LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
+THRESHOLDS = checks.load_thresholds(sorted(ROLES.glob("*/defaults/main.yml")))
 
 
 def evaluate(ids: list[str], built: list[dict[str, Any]]) -> list[Any]:
-    return checks.evaluate([CHECKS[one] for one in ids], built, fleet_views(built), LIMITS)
+    return checks.evaluate([CHECKS[one] for one in ids], built, fleet_views(built), THRESHOLDS)
 
 
 @pytest.fixture(scope="module")

@@ -15,7 +15,7 @@ HERE = Path(__file__).resolve().parent
 
 ROLES = HERE.parents[3] / "roles"
 CHECKS = checks.load_checks(sorted(ROLES.glob("*/checks.yml")))
-LIMITS = checks.load_limits(sorted(ROLES.glob("*/defaults/main.yml")))
+THRESHOLDS = checks.load_thresholds(sorted(ROLES.glob("*/defaults/main.yml")))
 # Each command once on an agent host and once on a server.
 CASES = [
     (name, item)
@@ -30,7 +30,7 @@ def built() -> dict[str, dict[str, Any]]:
 
 
 def _bad(every: dict[str, dict[str, Any]]) -> set[tuple[str, str, str]]:
-    found = checks.evaluate(CHECKS, list(every.values()), fleet_views(list(every.values())), LIMITS, with_unreported=False)
+    found = checks.evaluate(CHECKS, list(every.values()), fleet_views(list(every.values())), THRESHOLDS, with_unreported=False)
     return {(one.check, one.status, one.message) for one in found if one.status in ("fail", "warn", "error")}
 
 

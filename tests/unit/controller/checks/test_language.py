@@ -347,7 +347,7 @@ def test_a_check_that_breaks_leaves_the_others(tmp_path: Path) -> None:
 def test_thresholds(tmp_path: Path) -> None:
     text = "limits: {site_mtu: 1500}\n" + textwrap.dedent(CHECK).replace("mtu < 1500", "mtu < limit('site_mtu')")
     assert [one.status for one in evaluate(tmp_path, text, host(links=[link(mtu=1400)]))] == ["fail"]
-    (found,) = evaluate(tmp_path, text, host(links=[link(mtu=1400)]), limits={"site_mtu": 1300})
+    (found,) = evaluate(tmp_path, text, host(links=[link(mtu=1400)]), thresholds={"site_mtu": 1300})
     assert (found.status, found.values["limit.site_mtu"]) == ("pass", 1300)
 
 

@@ -21,7 +21,7 @@ ROLES = Path(__file__).parents[4] / "roles"
 DELIVERY = "overlay.tunnel.delivery"
 LARGE = "overlay.tunnel.large"
 CHECKS = [check for check in checks.load_checks(sorted(ROLES.glob("*/checks.yml"))) if check.id in (DELIVERY, LARGE)]
-LIMITS = checks.load_limits([ROLES / "overlay/defaults/main.yml"])
+THRESHOLDS = checks.load_thresholds([ROLES / "overlay/defaults/main.yml"])
 BOOTED = 1_800_000_000
 RUNS = 60
 # In these runs, the only busy flow of the receiver ends just before its second sample.
@@ -88,7 +88,7 @@ def period(rng: Random, apart_s: float) -> tuple[float, float]:
 
 
 def statuses(*hosts: dict) -> dict[str, str]:
-    return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet_views(hosts), LIMITS)}
+    return {finding.check: finding.status for finding in checks.evaluate(CHECKS, hosts, fleet_views(hosts), THRESHOLDS)}
 
 
 @pytest.mark.slow

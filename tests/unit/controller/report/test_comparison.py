@@ -168,10 +168,10 @@ def test_values() -> None:
     ]
 
 
-def test_hosts_checks_and_limits() -> None:
-    before = side(DiagnosisInput(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), asserts={"a.b": ""}), limits={"x": 1, "y": 2})
+def test_hosts_checks_and_thresholds() -> None:
+    before = side(DiagnosisInput(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), asserts={"a.b": ""}), thresholds={"x": 1, "y": 2})
     after = side(
-        DiagnosisInput(hosts=[HostSummary("c2"), HostSummary("c3")], findings=(), asserts={"a.c": ""}), limits={"x": 1, "y": 3, "z": 4}
+        DiagnosisInput(hosts=[HostSummary("c2"), HostSummary("c3")], findings=(), asserts={"a.c": ""}), thresholds={"x": 1, "y": 3, "z": 4}
     )
     result = compared(before, after)
     assert result["hosts"] == {"added": ["c3"], "removed": ["c1"], "changed": []}
@@ -196,8 +196,8 @@ def test_each_finding_is_told_once_and_swapping_swaps(data) -> None:
 
 @pytest.mark.parametrize("width", [72, 100])
 def test_golden(width: int) -> None:
-    before = replace(side(healthy_fleet((*HOSTS, "compute9"))), limits={"underlay_disk_ratio": 0.9})
-    drawn = comparison_screen(comparison(before, side(broken_fleet(), limits={"underlay_disk_ratio": 0.95})), width)
+    before = replace(side(healthy_fleet((*HOSTS, "compute9"))), thresholds={"underlay_disk_ratio": 0.9})
+    drawn = comparison_screen(comparison(before, side(broken_fleet(), thresholds={"underlay_disk_ratio": 0.95})), width)
     path = GOLDEN / f"comparison-{width}.txt"
     if os.environ.get("GOLDEN_UPDATE"):
         path.write_text(drawn, "utf-8")

@@ -170,7 +170,7 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
     note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
     if run.options.rules == "record":
         note = f"used: {differences} that came with the record"
-        criteria.limits = with_given(loaders.default_limits(), {**recorded.limits, **run.invocation.limits})
+        criteria.limits = with_given(loaders.default_thresholds(), {**recorded.limits, **run.invocation.thresholds})
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.maintenance = criteria.maintenance or recorded.maintenance
         criteria.checks = criteria.checks or recorded.checks

@@ -145,7 +145,7 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     """The first of the worst stages decides. A limit is never healthy, because it may be what the ticket is about."""
     by_status = {status: [stage for stage in stages if stage.status is status] for status in Status}
     broken, suspect, unknown = by_status[Status.BROKEN], by_status[Status.SUSPECT], by_status[Status.UNKNOWN]
-    limited = _limits(stages)
+    limited = _limitations(stages)
     unconfirmed = by_status[Status.UNCONFIRMED]
     warnings = by_status[Status.WARNING]
     if broken:
@@ -167,11 +167,11 @@ def decide(stages: Sequence[Stage]) -> Verdict:
     return Verdict(outcome, None, t("action.nobody"), [Stage("", Status.WORKS, t("stage_text.works"), fix=t("stage_fix.works"))])
 
 
-def _limits(stages: Sequence[Stage]) -> list[Stage]:
+def _limitations(stages: Sequence[Stage]) -> list[Stage]:
     """The LIMITED stages that no working stage makes up for. "ingress" comes last, because most servers are not meant to be public."""
     working = {stage.name for stage in stages if stage.status is Status.WORKS}
-    limits = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
-    return sorted(_without_repeats(limits), key=lambda stage: stage.name == "ingress")
+    limitations = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
+    return sorted(_without_repeats(limitations), key=lambda stage: stage.name == "ingress")
 
 
 def _verdict(outcome: Outcome, wording: str, deciding: list[Stage]) -> Verdict:
