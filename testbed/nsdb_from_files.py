@@ -44,7 +44,7 @@ class NsdbSnapshot:
         self.failure, self.host, self.output = failure, host, output
         self.refusal = "" if output else failure
         self.text = output.stdout if output else ""
-        self.is_confirmed = output is not None and output.item == topology_readers.NSDB_COMMAND
+        self.is_confirmed = output is not None and output.command_id == topology_readers.NSDB_COMMAND
         if output:
             self._tree = nsdb_nodes.parse(self.text).data
             span, self._transactions = undo_log.transactions(self._tree)

@@ -67,7 +67,7 @@ def note(results: Path, date: str, commit: str, words: str) -> None:
     kept = sorted({number for kinds in faults.values() for _verdict, number in kinds.values()})
     for kinds in faults.values():
         kinds.update({kind: [verdict, kept.index(number)] for kind, (verdict, number) in kinds.items()})
-    faults = dict(sorted(faults.items()))
+    faults = dict(sorted(faults.collection_commands()))
     noted = {"runs": [runs[number] for number in kept], "faults": faults, "advice": dict(sorted(advice.items()))}
     LAST_RUN.write_text(json.dumps(noted, indent=1) + "\n", "utf-8")
 

@@ -47,7 +47,7 @@ class Role:
 
     name: str
     describes: str
-    items: list[dict[str, Any]]
+    commands: list[dict[str, Any]]
     checks: list[dict[str, Any]]
     thresholds: list[Threshold]
 
@@ -58,7 +58,7 @@ def read(path: Path) -> Role:
     return Role(
         name=path.name,
         describes=load(path / "meta" / "main.yml")["galaxy_info"]["description"],
-        items=load(path / "commands.yml").get("commands") or [],
+        commands=load(path / "commands.yml").get("commands") or [],
         checks=(load(path / "checks.yml") or {}).get("checks") or [],
         thresholds=thresholds(defaults.read_text(encoding="utf-8")) if defaults.exists() else [],
     )
@@ -152,14 +152,14 @@ def readme(role: Role) -> str:
             f"The role needs `strategy: linear` and {_effect(role)}.\n"
             "[Roles in your own playbook](../../docs/tasks/rolling-restart.md) explains `serial`, `--limit` and which hosts fail.",
         ]
-    if role.items:
+    if role.commands:
         parts += [
             "## What it collects",
             _table(
                 ("command", "output", "groups", "rounds"),
                 [
                     (f"`{one['id']}`", one["describes"], ", ".join(one.get("groups", ["all"])), ", ".join(map(str, one.get("rounds", [1]))))
-                    for one in role.items
+                    for one in role.commands
                 ],
             ),
         ]

@@ -41,7 +41,7 @@ FAULTS: dict[str, Callable[[argparse.Namespace], None]] = {
     "faults": lambda _arguments: faults.cmd_list(),
     "inject": lambda arguments: faults.cmd_inject(arguments.faults),
     "undo": lambda arguments: faults.cmd_undo(arguments.faults),
-    "look": lambda arguments: faults.cmd_look(arguments.host, arguments.item),
+    "look": lambda arguments: faults.cmd_look(arguments.host, arguments.command_or_id),
     "health": lambda _arguments: faults.cmd_health(),
 }
 
@@ -85,9 +85,9 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--keep", type=Path, metavar="DIRECTORY", help="keep the record of each run there")
     one.add_argument("--advice", action="store_true", help="also run each printed proof and fix, and confirm the fix")
     add("health", "tell whether the lab shows what health.yml says")
-    one = add("look", "what an item of evidence says on a host, or a command in quotes: for the patterns of a fault file")
+    one = add("look", "show a host's output for a command ID or a quoted shell command, to write the patterns of a fault file")
     one.add_argument("host")
-    one.add_argument("item")
+    one.add_argument("command_or_id")
     return top
 
 

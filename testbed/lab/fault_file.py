@@ -202,10 +202,10 @@ def _signs(path: Path, raw: Mapping[str, Any]) -> list[Sign]:
             raise FaultError(f'{where}: needs either "item" or "run"')
         if "healthy" not in one and "broken" not in one:
             raise FaultError(f'{where}: needs "healthy", "broken" or both')
-        if "item" in one and one["item"] not in items():
-            raise FaultError(f"{where}: there is no item {one['item']}{did_you_mean(one['item'], items())}")
+        if "item" in one and one["item"] not in collection_commands():
+            raise FaultError(f"{where}: there is no command ID {one['item']}{did_you_mean(one['item'], collection_commands())}")
         if "item" in one and one["on"] == "fabric":
-            raise FaultError(f"{where}: items are asked of hosts; of fabric, say what to run")
+            raise FaultError(f"{where}: command IDs work only on hosts; on fabric, use run")
         for key in ("healthy", "broken"):
             try:
                 re.compile(one.get(key, ""))
@@ -216,9 +216,9 @@ def _signs(path: Path, raw: Mapping[str, Any]) -> list[Sign]:
 
 
 @cache
-def items() -> dict[str, Command]:
+def collection_commands() -> dict[str, Command]:
     """All items of evidence that the collection asks for."""
-    return {item.id: item for item in load_commands(sorted((ROOT / "roles").glob("*/commands.yml")))}
+    return {command.id: command for command in load_commands(sorted((ROOT / "roles").glob("*/commands.yml")))}
 
 
 @cache

@@ -14,7 +14,7 @@ from faults import OURS, FaultError
 
 from lab.collection import did_you_mean
 from lab.commands import LabError, run
-from lab.fault_file import Fault, Sign, Step, every, items, load
+from lab.fault_file import Fault, Sign, Step, every, collection_commands, load
 from lab.fleet import AGENT_KINDS, GROUPS, Fleet
 from lab.lifecycle import running
 from lab.names import STATE
@@ -219,9 +219,9 @@ def cmd_undo(names: list[str]) -> None:
 
 def cmd_look(place: str, command: str) -> None:
     """Print the output of a collector or shell command on a host."""
-    sign = Sign(on=place, item=command) if command in items() else Sign(on=place, run=command)
+    sign = Sign(on=place, item=command) if command in collection_commands() else Sign(on=place, run=command)
     if sign.item and place == "fabric":
-        raise LabError("items are asked of hosts; of fabric, ask a command")
+        raise LabError("command IDs work only on hosts; on fabric, give a shell command")
     print(look(fleet_up(), sign).text, end="")
 
 

@@ -18,7 +18,7 @@ from faults import FaultError
 
 from lab.collection import Params, compile_script, decode
 from lab.commands import LabError
-from lab.fault_file import Sign, items
+from lab.fault_file import Sign, collection_commands
 from lab.fleet import AGENT_KINDS, Fleet
 from lab.names import FABRIC, HERE
 from lab.processes import enter, pid_of
@@ -67,7 +67,7 @@ def into(fleet: Fleet, place: str) -> list[str]:
 
 def look(fleet: Fleet, sign: Sign) -> Seen:
     """One sign, now."""
-    text = _of_item(fleet, sign) if sign.item else _of_command(fleet, sign)
+    text = _of_command_id(fleet, sign) if sign.item else _of_command(fleet, sign)
     return Seen(sign, sign.shows(text), text)
 
 
@@ -82,15 +82,15 @@ def _of_command(fleet: Fleet, sign: Sign) -> str:
     return f"{ran.stdout.decode('utf-8', 'replace')}\nexit code {ran.returncode}\n"
 
 
-def _of_item(fleet: Fleet, sign: Sign) -> str:
-    item, nonce = items()[sign.item], secrets.token_hex(16)
+def _of_command_id(fleet: Fleet, sign: Sign) -> str:
+    definition, nonce = collection_commands()[sign.item], secrets.token_hex(16)
     command = [*into(fleet, sign.on), "/bin/sh", "-s"]
-    script = compile_script([item], nonce, item.timeout_s + 5, parameters(fleet, sign.on))
+    script = compile_script([definition], nonce, definition.timeout_s + 5, parameters(fleet, sign.on))
     try:
-        ran = subprocess.run(command, input=script.encode(), capture_output=True, timeout=item.timeout_s + COMMAND_SECONDS, check=False)
+        ran = subprocess.run(command, input=script.encode(), capture_output=True, timeout=definition.timeout_s + COMMAND_SECONDS, check=False)
     except subprocess.TimeoutExpired:
-        return f"no end within {item.timeout_s + COMMAND_SECONDS:g} s\n"
-    (output,) = decode(ran.stdout, nonce, [item]).outputs
+        return f"no end within {definition.timeout_s + COMMAND_SECONDS:g} s\n"
+    (output,) = decode(ran.stdout, nonce, [definition]).outputs
     return f"{output.stdout}\n{output.stderr}\n{output.state}, exit code {output.exit_code}\n"
 
 

@@ -36,7 +36,7 @@ Evidence = dict[tuple[str, int], write.Output]
 
 def evidence(name: str, tries_nsdb: bool = True) -> Evidence:
     """A host's outputs by command and round. The caller may change the dictionary. Without `tries_nsdb`, the API tells the topology."""
-    return {(output.item, output.round): output for outputs in _host_outputs(tries_nsdb)[name] for output in outputs}
+    return {(output.command_id, output.round): output for outputs in _host_outputs(tries_nsdb)[name] for output in outputs}
 
 
 def host(name: str) -> dict[str, Any]:
@@ -118,4 +118,4 @@ def _set_agent(one: model.Host, number: int) -> None:
 
 
 if __name__ == "__main__":
-    print(*(f"--- round {number}\n{output.stdout}" for (item, number), output in evidence(sys.argv[1]).items() if item == sys.argv[2]), sep="")
+    print(*(f"--- round {number}\n{output.stdout}" for (command_id, number), output in evidence(sys.argv[1]).items() if command_id == sys.argv[2]), sep="")

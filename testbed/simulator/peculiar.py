@@ -59,11 +59,11 @@ def _hosts(fleet: Fleet, group: str) -> Iterable[Host]:
     return list(fleet.hosts.values()) if group == "all" else fleet.agents if group == "agent" else fleet.of(group)
 
 
-def edited(item: str, said: tuple[str, str, int], edits: Iterable[Mapping[str, Any]], round: int) -> tuple[str, str, int]:
+def edited(command_id: str, said: tuple[str, str, int], edits: Iterable[Mapping[str, Any]], round: int) -> tuple[str, str, int]:
     """Apply a host's edits to a command's output."""
     text, complaint, code = said
     for edit in edits:
-        if fnmatchcase(item, edit["item"]) and edit.get("round", round) == round:
+        if fnmatchcase(command_id, edit["item"]) and edit.get("round", round) == round:
             if "fails" in edit:
                 text, complaint, code = "", edit["fails"], 1
             if "says" in edit:

@@ -135,7 +135,7 @@ def host_outputs(
         second += [one for one in _zookeeper(world, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
         first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
         first, second = (
-            [(item, edited(item, said, host.edits, round)) for item, said in one] for round, one in enumerate((first, second), 1)
+            [(command_id, edited(command_id, said, host.edits, round)) for command_id, said in one] for round, one in enumerate((first, second), 1)
         )
         yield name, (_outputs(first, 1, fleet, name, lose), _outputs(second, 2, fleet, name, lose))
 
@@ -236,26 +236,26 @@ def _outputs(said: CommandOutputs, round: int, fleet: Fleet, name: str, lose: fl
     whose = (fleet.seed, name)
     # A record holds the time by the host's clock.
     moment = int(system.local_time(fleet.hosts[name].clock).timestamp()) + (round - 1) * BETWEEN_ROUNDS
-    for item, (text, complaint, code) in said:
+    for command_id, (text, complaint, code) in said:
         output = Output(
-            item=item,
+            command_id=command_id,
             round=round,
             state="failed" if code else "ok",
             exit_code=code,
-            duration_ms=drawn_between(4, 400, "duration", *whose, item, round),
+            duration_ms=drawn_between(4, 400, "duration", *whose, command_id, round),
             stdout=text,
             stderr=complaint,
             reason="" if not code else complaint.rstrip("\n").rpartition("\n")[2] or f"exit code {code}",
             started=_instant(moment, "Z"),
         )
-        if _is_lost(fleet, name, item, round, lose):
+        if _is_lost(fleet, name, command_id, round, lose):
             output = replace(output, state="timeout", exit_code=None, stdout="", stderr="", reason="still running after 5 s")
         outputs.append(output)
     return outputs
 
 
-def _is_lost(fleet: Fleet, name: str, item: str, round: int, share: float) -> bool:
-    return drawn("lost", fleet.seed, name, item, round) < share
+def _is_lost(fleet: Fleet, name: str, command_id: str, round: int, share: float) -> bool:
+    return drawn("lost", fleet.seed, name, command_id, round) < share
 
 
 def _ok(text: str) -> Said:
@@ -403,7 +403,7 @@ def _topology(world: World, lose: float, heavy: bool, tries_nsdb: bool) -> dict[
         if failure:
             found[host.name].append(("topology.rest", failure))
         else:
-            found[host.name] += [(item, _ok(printer(api))) for item, printer in printers.items()]
+            found[host.name] += [(command_id, _ok(printer(api))) for command_id, printer in printers.items()]
             is_read = True
     return found
 

@@ -35,7 +35,7 @@ def merged(world: World, whole: Record, way: str, count: int, with_plan: bool = 
         params = pipeline.plan(record, slices["plan"] if with_plan else None).params
         for name in record.hosts():
             host_params, outputs = params.get(name, {}), whole.outputs(name).values()
-            second = [one for one in outputs if one.round == 2 and one.item not in ("underlay.ping", "underlay.ping_full_size")]
+            second = [one for one in outputs if one.round == 2 and one.command_id not in ("underlay.ping", "underlay.ping_full_size")]
             if second and "tunnel_payload" in host_params:
                 second += pings(world, name, host_params["tunnel_address"], host_params["tunnel_peers"], int(host_params["tunnel_payload"]) + 28)
             if second:

@@ -155,7 +155,7 @@ def _topology_of(bodies: Listings) -> Topology:
     copy = {path: body for path, body in bodies.items() if path.startswith("/neutron/")}
     rest = {path: body for path, body in bodies.items() if path not in copy}
     parts = {"topology.rest": rest, "topology.neutron_copy": copy}
-    return recorded_cloud.from_outputs([Output(item, exit_code=0, stdout=recorded_cloud.as_output(part)) for item, part in parts.items()])
+    return recorded_cloud.from_outputs([Output(command_id, exit_code=0, stdout=recorded_cloud.as_output(part)) for command_id, part in parts.items()])
 
 
 def _shifted(address: str, by: int) -> str:

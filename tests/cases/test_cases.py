@@ -198,7 +198,7 @@ def _edit(record: Path, host: str, edit: dict[str, Any], directory: Path) -> Non
     file = record / "hosts" / host / f"{edit['item'].split('.')[0]}.evidence"
     before = text.load(file.read_text("utf-8", "surrogateescape")).outputs
     rounds = edit.get("rounds", (1, 2))
-    after = [_edited(one, edit, directory) if one.item == edit["item"] and one.round in rounds else one for one in before]
+    after = [_edited(one, edit, directory) if one.command_id == edit["item"] and one.round in rounds else one for one in before]
     if list(before) == after:
         raise LookupError(f"{host}: nothing changed in {edit['item']}")
     file.write_text(text.append("", after, host), "utf-8", "surrogateescape")
@@ -213,7 +213,7 @@ def _redact(record: Path, host: str) -> None:
         of_round = [output for output in outputs if output.round == round_number]
         clean += Pseudonymiser(b"key").scrub_all(of_round, COMMANDS, 60)
     for file in files:
-        of_role = [output for output in clean if output.item.split(".")[0] == file.stem]
+        of_role = [output for output in clean if output.command_id.split(".")[0] == file.stem]
         file.write_text(text.append("", of_role, host), "utf-8", "surrogateescape")
 
 

@@ -92,11 +92,11 @@ def collect(guest: Guest, commands: list[Command]) -> dict[str, Output]:
     patient = [replace(command, timeout_s=120) for command in commands]
     nonce = secrets.token_hex(16)
     result = guest.run(invocation(nonce), stdin=compile_script(patient, nonce, 500, PARAMETERS))
-    return {output.item: output for output in decode(result, nonce, patient).outputs}
+    return {output.command_id: output for output in decode(result, nonce, patient).outputs}
 
 
 def facts_of(outputs: dict[str, Output]) -> facts.HostFacts:
-    first_round = {(item, 1): output for item, output in outputs.items()}
+    first_round = {(command_id, 1): output for command_id, output in outputs.items()}
     return facts.build(first_round, {"name": HOST, "groups": ["compute"], "state": "complete"})
 
 
@@ -122,7 +122,7 @@ def test_nothing_loads_a_module_on_a_bare_host(guest: Guest, tmp_path: Path) -> 
         outputs = collect(guest, READS)
         flows = run_tasks(guest, [{"midonet.diagnostics.flows_info": {}}], tmp_path)
 
-    ended = {item for item, output in outputs.items() if output.state in ("ok", "failed")}
+    ended = {command_id for command_id, output in outputs.items() if output.state in ("ok", "failed")}
     conditional = {command.id for command in READS if command.after}
     assert ended | conditional == {command.id for command in READS}
     assert f"### {SILENT_PEER} arping" in outputs["underlay.ping"].stdout

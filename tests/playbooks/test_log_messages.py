@@ -67,10 +67,10 @@ def record_of(directory: Path, *logged: Logged, fault: str = "", release: str = 
     fleet, answers, aliases = generated(fault)
 
     def edited(host: str, output: Output) -> Output:
-        if output.item == "agent.packages" and release:
+        if output.command_id == "agent.packages" and release:
             return replace(output, stdout=re.sub(r"5\.\d\.\d", release, output.stdout))
         for entry in logged:
-            if output.item == "agent.log" and aliases.get(entry.host, entry.host) == host:
+            if output.command_id == "agent.log" and aliases.get(entry.host, entry.host) == host:
                 output = entry.appended_to(output)
         return output
 

@@ -42,7 +42,7 @@ def record_with(directory: Path, first: list[Edit], *confirmation_rounds: list[E
 
 def rewritten(host: str, command: str, rewrite: Callable[[str], str], rounds: tuple[int, ...] = (1, 2)) -> Edit:
     def edit(record: Record) -> None:
-        outputs = [output for output in record.outputs(host).values() if output.item == command]
+        outputs = [output for output in record.outputs(host).values() if output.command_id == command]
         edited = [replace(output, stdout=rewrite(output.stdout)) if output.round in rounds else output for output in outputs]
         assert edited != outputs
         record.forget_outputs(host, [command])

@@ -66,7 +66,7 @@ def snapshot_of(tree: nsdb.Tree) -> list[Output]:
 
 
 def from_outputs(outputs: list[Output]) -> Topology:
-    by_command = {(output.item, output.round): output for output in outputs}
+    by_command = {(output.command_id, output.round): output for output in outputs}
     loaded = loading.load([(by_command, {"name": "api1", "groups": ["api"], "state": "complete"})])
     assert loaded.origin.host, loaded.origin.readers
     return loaded

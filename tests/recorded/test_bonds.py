@@ -51,11 +51,11 @@ def facts_with_bond(status: str) -> facts.HostFacts:
     evidence = healthy.evidence("c1")
     for key, output in evidence.items():
         text = output.stdout
-        if output.item == "underlay.ip_link" and recorded:
+        if output.command_id == "underlay.ip_link" and recorded:
             text = re.sub(r"(?m)^\d+: eth1: .*\n(?: .*\n)*", "", text) + recorded.replace(f"bond{number}", "eth1")
-        elif output.item == "underlay.resources":
+        elif output.command_id == "underlay.resources":
             text += f"### bond eth1\n{status}"
-        elif output.item == "underlay.system":
+        elif output.command_id == "underlay.system":
             text = re.sub(r"(?m)^[\d.]+ [\d.]+$", "3600.00 3000.00", text)
         evidence[key] = replace(output, stdout=text)
     return CollectedHost(evidence, healthy.host("c1"))

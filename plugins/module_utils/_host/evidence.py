@@ -158,7 +158,7 @@ class Evidence:
     def rounds_of(self, command_id: str) -> list[int]:
         """The rounds that have an output of the command, in order."""
         self.command_ids.add(command_id)
-        return sorted(round_number for item, round_number in self._outputs if item == command_id)
+        return sorted(round_number for output_id, round_number in self._outputs if output_id == command_id)
 
     def seconds_between(self, command_id: str) -> float | None:
         """Seconds from a command's first to its second sample by the host's own clock; None when not known or not positive."""

@@ -113,7 +113,7 @@ class Evidence(NamedTuple):
     """Where a value was read: enough to find it in the record with grep."""
 
     host: str
-    item: str
+    command_id: str
 
 
 @dataclass(frozen=True, slots=True)

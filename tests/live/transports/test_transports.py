@@ -49,14 +49,14 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         result = super().run(tmp, task_vars)
-        items = [Command("test." + name, "test", name, {"any": command}, cap_bytes=500000,
+        commands = [Command("test." + name, "test", name, {"any": command}, cap_bytes=500000,
                          lane="slow" if name.startswith("slow") else "serial")
                  for name, command in self._task.args["commands"].items()]
         said = {}
         try:
-            answer = Transport(self, task_vars).run(items, {}, float(self._task.args.get("deadline", 20)))
+            answer = Transport(self, task_vars).run(commands, {}, float(self._task.args.get("deadline", 20)))
             said = dict(complete=answer.complete, reason=answer.reason, clock=answer.clock,
-                        outputs={o.item[5:]: [o.state, o.exit_code, o.stdout, o.stderr, o.reason] for o in answer.outputs})
+                        outputs={o.command_id[5:]: [o.state, o.exit_code, o.stdout, o.stderr, o.reason] for o in answer.outputs})
         except (TransportError, UserError) as error:
             said = dict(error=type(error).__name__, reason=str(error))
         except Exception:

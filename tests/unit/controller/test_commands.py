@@ -66,10 +66,10 @@ def test_fields_and_defaults(write):
 def test_select(write):
     read_only, changing = load_commands([write(GOOD)])
     assert select([read_only, changing], ["gateway"], params={"servers": ["a"]}) == [read_only]
-    items = load_commands([write(GOOD.replace("effect: changes", "effect: reads"))])
+    commands = load_commands([write(GOOD.replace("effect: changes", "effect: reads"))])
 
     def names(*arguments, **more):
-        return [item.id for item in select(items, *arguments, **more)]
+        return [command.id for command in select(commands, *arguments, **more)]
 
     assert names(["gateway"]) == ["underlay.one"]
     assert names(["gateway"], params={"servers": ["a"]}) == ["underlay.one", "underlay.two"]
@@ -129,13 +129,13 @@ def test_files_that_are_not_there_or_not_text(tmp_path):
         load_commands([tmp_path / "bytes.yml"])
 
 
-def test_the_items_of_the_roles_load():
-    items = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
-    assert len({item.id for item in items}) == len(items) > 30
-    assert all(item.id.startswith(f"{item.role}.") for item in items)
+def test_the_commands_of_the_roles_load():
+    commands = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
+    assert len({command.id for command in commands}) == len(commands) > 30
+    assert all(command.id.startswith(f"{command.role}.") for command in commands)
     tools = {"vm.ask", "vm.capture", "vm.debug", "vm.mm_trace", "vm.probe", "vm.undo"}
-    connectivity_test = {item.id for item in items if item.role == "connectivity"}
-    assert {item.id for item in items if item.effect != "reads"} == tools | connectivity_test
+    connectivity_test = {command.id for command in commands if command.role == "connectivity"}
+    assert {command.id for command in commands if command.effect != "reads"} == tools | connectivity_test
 
 
 def test_a_script_includes_programs_without_their_comments(write):

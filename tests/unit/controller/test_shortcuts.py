@@ -26,14 +26,14 @@ def with_damage(texts: list[str]) -> Iterator[str]:
 
 
 @pytest.mark.parametrize(
-    ("module", "pattern", "read", "item"),
+    ("module", "pattern", "read", "command_id"),
     [
         (text, "_WRITTEN_PREAMBLE", text.load, ""),
         (logs, "_USUAL", logs.parse.__wrapped__, "zookeeper.log"),
     ],
 )
-def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, item: str) -> None:
-    recorded = [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.item.startswith(item)] if item else EVIDENCE
+def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, command_id: str) -> None:
+    recorded = [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.command_id.startswith(command_id)] if command_id else EVIDENCE
     assert any(map(getattr(module, pattern).search, recorded)), "real hosts never print the usual form"
     fixtures = sorted((ROOT / "tests/fixtures" / read.__module__.rpartition(".")[2]).rglob("*.txt"))
     texts = list(with_damage([*recorded, *(path.read_text("utf-8", "surrogateescape") for path in fixtures)]))

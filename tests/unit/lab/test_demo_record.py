@@ -81,8 +81,8 @@ def test_the_healthy_fleet_stays_healthy(generation: Generation, from_nsdb: bool
     record = Record.for_writing(path)
     host, outputs = record.host("api1"), record.outputs("api1")
     del outputs["topology.nsdb", 1]
-    for item, text in api_host_outputs(generation, from_nsdb).items():
-        outputs[item, 1] = replace(outputs.get((item, 1), outputs["topology.rest", 1]), item=item, stdout=text)
+    for command_id, text in api_host_outputs(generation, from_nsdb).items():
+        outputs[command_id, 1] = replace(outputs.get((command_id, 1), outputs["topology.rest", 1]), command_id=command_id, stdout=text)
     for file in path.glob("hosts/api1/*.evidence"):
         file.unlink()
     for number in host.rounds:

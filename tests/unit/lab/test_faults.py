@@ -79,9 +79,9 @@ def test_no_cause_is_forbidden_by_its_own_file(path: Path) -> None:
         ({"evidence": [{"on": "compute1", "broken": "x"}]}, 'lab.evidence[1]: needs either "item" or "run"'),
         ({"evidence": [{"on": "compute1", "run": "x", "item": "underlay.ip_link", "broken": "x"}]}, 'lab.evidence[1]: needs either "item" or "run"'),
         ({"evidence": [{"on": "compute1", "run": "x"}]}, 'lab.evidence[1]: needs "healthy", "broken" or both'),
-        ({"evidence": [{"on": "c", "item": "underlay.ip_lnk", "broken": "x"}]}, 'lab.evidence[1]: there is no item underlay.ip_lnk (did you mean "underlay.ip_link"?)'),
+        ({"evidence": [{"on": "c", "item": "underlay.ip_lnk", "broken": "x"}]}, 'lab.evidence[1]: there is no command ID underlay.ip_lnk (did you mean "underlay.ip_link"?)'),
         ({"evidence": [{"on": "c", "run": "x", "broken": "("}]}, "lab.evidence[1].broken: is not a regular expression: missing ), unterminated subpattern"),
-        ({"evidence": [{"on": "fabric", "item": "underlay.ip_link", "broken": "x"}]}, "lab.evidence[1]: items are asked of hosts; of fabric, say what to run"),
+        ({"evidence": [{"on": "fabric", "item": "underlay.ip_link", "broken": "x"}]}, "lab.evidence[1]: command IDs work only on hosts; on fabric, use run"),
         ({"inject": [{"on": "c", "run": "iptables --dports 1", "2 -j DROP": None}]},
          'lab.inject[1]: unknown key "2 -j DROP" (known: on, run); in braces, a command with a comma stands in quotes'),
         ({"parts": ["X01"]}, "lab.parts: X01 is a part of X01"),
@@ -322,9 +322,9 @@ def test_every_step_of_an_undo_is_taken(fault: fault_file.Fault, monkeypatch: py
     assert faults.undo(FLEET, both) == ["mend failed", "mend failed"]
 
 
-def test_the_health_of_the_lab_can_be_read_and_names_items_that_exist() -> None:
+def test_the_health_of_the_lab_can_be_read_and_names_commands_that_exist() -> None:
     collected = {one["item"] for one in yaml.safe_load(observe.HEALTH.read_text()) if "item" in one}
-    assert collected and collected <= set(fault_file.items())
+    assert collected and collected <= set(fault_file.collection_commands())
 
 
 class Tried:

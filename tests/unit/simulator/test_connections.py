@@ -82,7 +82,7 @@ def test_each_host_behaves_like_the_real_one(record: str, tmp_path: Path) -> Non
     path = real_records()[record].unpack(tmp_path)
     for host in HOSTS.values():
         outputs = text.load((path / "hosts" / host / "overlay.evidence").read_text("utf-8")).outputs
-        real = with_names([output.stdout for output in outputs if output.item in (DATAPATH, SAMPLE)], HOSTS)
+        real = with_names([output.stdout for output in outputs if output.command_id in (DATAPATH, SAMPLE)], HOSTS)
         assert behaviour(generated(record)[host]) == behaviour(real), host
 
 

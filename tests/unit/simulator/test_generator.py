@@ -48,7 +48,7 @@ def heavy(generation: Generation, hosts: int = HOSTS) -> HostOutputs:
 
 def texts(told: HostOutputs) -> dict[tuple[str, str, int], tuple[str, str, int | None]]:
     return {
-        (host, one.item, one.round): (one.stdout, one.stderr, one.exit_code)
+        (host, one.command_id, one.round): (one.stdout, one.stderr, one.exit_code)
         for host, rounds in told.items()
         for outputs in rounds
         for one in outputs
@@ -57,7 +57,7 @@ def texts(told: HostOutputs) -> dict[tuple[str, str, int], tuple[str, str, int |
 
 def parts_read_whole(host: Host, rounds: tuple[list[Output], list[Output]]) -> dict[str, str]:
     """The state of each part of a host's facts. Fails if a parser left a line unread."""
-    outputs = {(one.item, one.round): one for outputs in rounds for one in outputs}
+    outputs = {(one.command_id, one.round): one for outputs in rounds for one in outputs}
     about = {"name": host.name, "groups": list(host.groups), "state": "complete", "reason": "", "clock": {}}
     told = facts.build(outputs, about)["about"]
     assert {part: (one["unread"], one["crash"]) for part, one in told.items() if one["unread"] or one["crash"]} == {}, host.name
@@ -91,29 +91,29 @@ def test_a_fault_changes_the_evidence_and_parsers_read_every_line(generation: Ge
 @pytest.mark.parametrize("generation", GENERATIONS)
 @pytest.mark.parametrize("hosts", [3, 8, HOSTS])
 def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) -> None:
-    items = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
+    commands = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
     fleet = world(generation, hosts=hosts).fleet
-    needs = {need: "x" for item in items for need in item.needs}
+    needs = {need: "x" for command in commands for need in command.needs}
     told = host_outputs(generation, hosts=hosts)
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
     # some hosts ping the servers. No simulated agent serves metadata.
     sometimes = {"topology.nsdb", "nsdb.remote_probes", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
-    printed = {item.id for item in items} - {"bgp.paths", "overlay.path", "overlay.flow_sample", "api.keystone", *topology_readers.API_DETAILS}
+    printed = {command.id for command in commands} - {"bgp.paths", "overlay.path", "overlay.flow_sample", "api.keystone", *topology_readers.API_DETAILS}
     printed -= sometimes
-    assert [one.item for first, _second in told.values() for one in first].count("topology.nsdb") == 1
+    assert [one.command_id for first, _second in told.values() for one in first].count("topology.nsdb") == 1
     for name, rounds in told.items():
         for number, outputs in enumerate(rounds, start=1):
-            wanted = {item.id for item in select(items, fleet.hosts[name].groups, number, params=needs)}
-            said = [one.item for one in outputs]
+            wanted = {command.id for command in select(commands, fleet.hosts[name].groups, number, params=needs)}
+            said = [one.command_id for one in outputs]
             assert set(said) - sometimes == wanted & printed, (name, number)
             assert len(said) == len(set(said))
 
 
 @pytest.mark.parametrize("generation", GENERATIONS)
-def test_every_item_of_the_collection_is_printed(generation: Generation) -> None:
+def test_every_command_of_the_collection_is_printed(generation: Generation) -> None:
     """But for what only a person asks for: one network of a long table, flows of two machines, zebra, tools that are not there."""
-    printed = {one.item for rounds in heavy(generation).values() for outputs in rounds for one in outputs}
-    declared = {item.id for item in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if item.effect == "reads"}
+    printed = {one.command_id for rounds in heavy(generation).values() for outputs in rounds for one in outputs}
+    declared = {command.id for command in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if command.effect == "reads"}
     assert declared - printed == {
         "agent.nova_connect",
         "api.keystone",

@@ -23,9 +23,9 @@ def test_each_change_is_seen(name: str, generation: Generation, monkeypatch: pyt
     idle = {(change["hosts"], change["item"]) for change in peculiar.every()[name]["changes"] if "item" in change}
     edited = peculiar.edited
 
-    def noted(item: str, said: Said, edits: list[dict[str, Any]], round: int) -> Said:
-        idle.difference_update((one["hosts"], one["item"]) for one in edits if edited(item, said, [one], round) != said)
-        return edited(item, said, edits, round)
+    def noted(command_id: str, said: Said, edits: list[dict[str, Any]], round: int) -> Said:
+        idle.difference_update((one["hosts"], one["item"]) for one in edits if edited(command_id, said, [one], round) != said)
+        return edited(command_id, said, edits, round)
 
     monkeypatch.setattr(write, "edited", noted)
     assert list(write.host_outputs(fleet(14, generation, 1, oddity=name)[0]))

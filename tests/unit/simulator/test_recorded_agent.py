@@ -35,9 +35,9 @@ def fleet_of(generation: Generation = "v5", version: str = "5.6.0") -> Fleet:
     return fleet
 
 
-def printed(fleet: Fleet, host: Host, item: str) -> str:
+def printed(fleet: Fleet, host: Host, command_id: str) -> str:
     first_round, _second = dict(write.host_outputs(simulate.world(fleet)))[host.name]
-    return next(output.stdout for output in first_round if output.item == item)
+    return next(output.stdout for output in first_round if output.command_id == command_id)
 
 
 def anonymous(text: str) -> str:
@@ -76,10 +76,10 @@ def test_a_compute_has_the_recorded_links() -> None:
     assert links(printed(fleet, fleet.of("compute")[0], "underlay.ip_link")) == links(recorded("ip/link.compute1.txt"))
 
 
-@pytest.mark.parametrize(("item", "file"), [("underlay.ip_addr", "ip/addr.gw1.txt"), ("bgp.addresses", "ip/addr.bgp-namespace.txt")])
-def test_a_gateway_has_the_recorded_links(item: str, file: str) -> None:
+@pytest.mark.parametrize(("command_id", "file"), [("underlay.ip_addr", "ip/addr.gw1.txt"), ("bgp.addresses", "ip/addr.bgp-namespace.txt")])
+def test_a_gateway_has_the_recorded_links(command_id: str, file: str) -> None:
     fleet = fleet_of()
-    assert link_heads(printed(fleet, fleet.of("gateway")[0], item)) == link_heads(recorded(file))
+    assert link_heads(printed(fleet, fleet.of("gateway")[0], command_id)) == link_heads(recorded(file))
 
 
 def test_every_agent_has_the_same_recirculation_route() -> None:
@@ -140,15 +140,15 @@ def test_a_port_that_is_administratively_down_stays_active() -> None:
 
 
 @pytest.mark.parametrize(
-    ("group", "item", "file", "entries"),
+    ("group", "command_id", "file", "entries"),
     [
         ("gateway", "agent.log", "midolman", old_logs.of_agent("v5", is_gateway=True)),
         ("api", "api.log", "midonet-cluster", old_logs.CLUSTER),
         ("zookeeper", "zookeeper.log", "zookeeper", old_logs.ZOOKEEPER),
     ],
 )
-def test_healthy_logs_hold_recorded_errors(group: str, item: str, file: str, entries: tuple[old_logs.Entry, ...]) -> None:
+def test_healthy_logs_hold_recorded_errors(group: str, command_id: str, file: str, entries: tuple[old_logs.Entry, ...]) -> None:
     fleet = fleet_of()
-    for log in (recorded(f"log/{file}.healthy.txt"), printed(fleet, fleet.of(group)[0], item)):
+    for log in (recorded(f"log/{file}.healthy.txt"), printed(fleet, fleet.of(group)[0], command_id)):
         for entry in entries:
             assert re.search(".*".join(map(re.escape, entry)), log), entry

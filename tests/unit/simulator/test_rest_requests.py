@@ -15,7 +15,7 @@ from simulator.printers import rest as printer
 from support import Run
 
 ROOT = Path(__file__).resolve().parents[3]
-ITEMS = {one.id: one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"])}
+COMMANDS = {one.id: one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"])}
 
 PRINTERS = {
     "topology.rest": printer.lists,
@@ -33,8 +33,8 @@ def test_the_collector_gets_what_the_generator_prints(generation: Generation, tm
     # Hosts of 5.x are told apart by their packages, which this machine has not.
     printers = PRINTERS | ({"topology.host_bindings": printer.host_bindings} if generation == "legacy" else {})
     with served(api, tmp_path):
-        commands = [ITEMS[name] for name in printers]
-        got = {one.item: one for one in Run(commands, env={"HOME": str(tmp_path)}).collected.outputs}
+        commands = [COMMANDS[name] for name in printers]
+        got = {one.command_id: one for one in Run(commands, env={"HOME": str(tmp_path)}).collected.outputs}
     for name, printed in printers.items():
         assert (got[name].state, got[name].stderr) == ("ok", ""), name
         assert got[name].stdout.split("\n") == printed(api).split("\n"), name

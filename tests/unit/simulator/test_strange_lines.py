@@ -55,7 +55,7 @@ def test_a_line_that_is_not_understood_is_told(generation: Any) -> None:
     seen: set[str] = set(FREE)
     silent = []
     for name, rounds in (*write.host_outputs(made, tries_nsdb=False), *write.host_outputs(made)):
-        outputs = {(output.item, number): output for number, said in enumerate(rounds, 1) for output in said}
+        outputs = {(output.command_id, number): output for number, said in enumerate(rounds, 1) for output in said}
         host = {"name": name, "groups": list(made.fleet.hosts[name].groups), "state": "complete", "reason": "", "clock": {}}
         known = _facts(outputs, host)
         for key, output in outputs.items():

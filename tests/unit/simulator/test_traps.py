@@ -37,11 +37,11 @@ class Said:
     outputs: dict[tuple[str, str, int], tuple[str, str, int | None]]
     dumps: dict[str, str]
 
-    def texts(self, item: str, round: int = 1) -> Iterator[str]:
-        return (text for (_host, name, number), (text, _error, _code) in self.outputs.items() if (name, number) == (item, round))
+    def texts(self, command_id: str, round: int = 1) -> Iterator[str]:
+        return (text for (_host, name, number), (text, _error, _code) in self.outputs.items() if (name, number) == (command_id, round))
 
-    def any(self, item: str, pattern: str) -> bool:
-        return any(re.search(pattern, text, re.MULTILINE) for text in self.texts(item))
+    def any(self, command_id: str, pattern: str) -> bool:
+        return any(re.search(pattern, text, re.MULTILINE) for text in self.texts(command_id))
 
     def both(self, one: str, other: str) -> Iterator[tuple[str, str]]:
         """The texts of two items of the same host."""
@@ -50,17 +50,17 @@ class Said:
             (self.outputs[host, one, 1][0], self.outputs[host, other, 1][0]) for host in sorted(hosts) if (host, other, 1) in self.outputs
         )
 
-    def twice(self, item: str) -> Iterator[tuple[str, str]]:
+    def twice(self, command_id: str) -> Iterator[tuple[str, str]]:
         """Each host's output in both rounds."""
         return ((text, self.outputs[host, name, 2][0]) for (host, name, number), (text, *_rest) in self.outputs.items()
-                if name == item and number == 1 and (host, name, 2) in self.outputs)  # fmt: skip
+                if name == command_id and number == 1 and (host, name, 2) in self.outputs)  # fmt: skip
 
 
 @cache
 def said(generation: Generation, seed: int, laid: bool = True) -> Said:
     world, _expected = generate.fleet(HOSTS, generation, seed, (), None if laid else ())
     outputs = {
-        (host, one.item, one.round): (one.stdout, one.stderr, one.exit_code)
+        (host, one.command_id, one.round): (one.stdout, one.stderr, one.exit_code)
         for host, rounds in write.host_outputs(world)
         for told in rounds
         for one in told

@@ -83,7 +83,7 @@ class Output:
     started    ISO 8601 in UTC by the clock of the host, empty when not known
     """
 
-    item: str
+    command_id: str
     round: int = 1
     state: State = "ok"
     exit_code: int | None = None

@@ -29,7 +29,7 @@ def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any
     collected = read(stream, nonce)
     # Ansible may log or print these facts.
     clean = pseudonymiser.scrub_all(collected.outputs, commands(), timeout_s)
-    outputs = {(output.item, 1): output for output in clean}
+    outputs = {(output.command_id, 1): output for output in clean}
     about = {"name": os.uname().nodename, "groups": (), "state": "complete", "reason": "", "clock": {}}
     return result(host_facts.build(outputs, {**about, "generation": collected.generation}), wanted)
 

@@ -208,7 +208,7 @@ def _output(command: Command, round: int, frames: _Frames, why_incomplete: str, 
     truncated = len(frames.stdout) > command.cap_bytes
     state, reason = _state(command, frames, truncated, why_incomplete)
     return Output(
-        item=command.id,
+        command_id=command.id,
         round=round,
         state=state,
         exit_code=frames.exit_code,

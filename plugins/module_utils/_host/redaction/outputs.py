@@ -82,12 +82,12 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
         by_id = {command.id: command for command in commands}
         end = time.process_time() + deadline_s
         outputs = list(outputs)
-        ranks = [_scrub_rank(output, by_id[output.item]) for output in outputs]
+        ranks = [_scrub_rank(output, by_id[output.command_id]) for output in outputs]
         clean = {}
         others: list[str] = []
         for position in sorted(range(len(outputs)), key=ranks.__getitem__):
             output = outputs[position]
-            command = by_id[output.item]
+            command = by_id[output.command_id]
             try:
                 with _time_limit(end - time.process_time()):
                     clean[position] = self.scrub(output, command, others)
@@ -96,7 +96,7 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
                     if command.redact not in _LOGS:
                         others.append(clean[position].stdout[:_HUGE])
             except TimeoutError:
-                clean[position] = Output(output.item, output.round, "not_run", reason=TOO_MUCH)
+                clean[position] = Output(output.command_id, output.round, "not_run", reason=TOO_MUCH)
         return [clean[position] for position in range(len(outputs))]
 
     def scrub(self, output: Output, command: Command, others: Sequence[str] = ()) -> Output:

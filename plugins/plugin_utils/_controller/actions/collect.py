@@ -247,7 +247,7 @@ def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
     """Return the host's VMs that may match the names. Nothing is saved, because most hosts are not involved."""
     commands = host.commands(LIBVIRT_COMMAND)
     collected = host.collect(commands)
-    vms, is_complete = vms_on(host.name, {(output.item, output.round): output for output in collected.outputs})
+    vms, is_complete = vms_on(host.name, {(output.command_id, output.round): output for output in collected.outputs})
     queried = " ".join(job.names)
 
     def may_fit(vm: NovaVm) -> bool:

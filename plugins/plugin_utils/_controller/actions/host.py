@@ -124,7 +124,7 @@ class TaskHost:
     def add_to_round_1(self, record: Record, collected: HostOutput) -> tuple[Output, ...]:
         """Save and return further outputs. A host that has answered before keeps its state, because another may stand in for it."""
         if record.host(self.name).rounds:
-            record.forget_outputs(self.name, [output.item for output in collected.outputs])
+            record.forget_outputs(self.name, [output.command_id for output in collected.outputs])
             record.add_evidence(self.name, collected.outputs)
         else:
             self.save(record, 1, collected)
@@ -143,8 +143,8 @@ def _missed_deadline(output: Output) -> bool:
 
 def _commands_to_repeat(commands: list[Command], collected: HostOutput) -> list[Command]:
     """Return the commands that missed the deadline, change nothing, and do not depend on one that has failed."""
-    missed = {output.item for output in collected.outputs if _missed_deadline(output)}
-    failed = {output.item for output in collected.outputs if output.state != "ok"} - missed
+    missed = {output.command_id for output in collected.outputs if _missed_deadline(output)}
+    failed = {output.command_id for output in collected.outputs if output.state != "ok"} - missed
     # The collector leaves out a command whose prerequisite did not finish.
     missed |= {command.id for command in commands if command.after in missed}
     return [command for command in commands if command.id in missed and command.effect == "reads" and command.after not in failed]
@@ -154,12 +154,12 @@ def _merge(first: HostOutput, second: HostOutput, repeated: list[Command]) -> Ho
     """Combine two calls. If a command has finished in neither, its longer output is kept."""
     if not second.outputs:
         return replace(first, reason=f"{first.reason}; then {second.reason}")
-    left_out = {command.id for command in repeated} - {output.item for output in second.outputs}
-    outputs = {output.item: output for output in first.outputs if output.item not in left_out}
+    left_out = {command.id for command in repeated} - {output.command_id for output in second.outputs}
+    outputs = {output.command_id: output for output in first.outputs if output.command_id not in left_out}
     for output in second.outputs:
-        earlier = outputs.get(output.item)
+        earlier = outputs.get(output.command_id)
         if earlier is None or output.state in FINISHED or len(output.stdout) >= len(earlier.stdout):
-            outputs[output.item] = output
+            outputs[output.command_id] = output
     reason = describe_unfinished(outputs.values())
     clock = min(filter(None, (first.clock, second.clock)), key=itemgetter("skew_error_s"), default=None)
     return HostOutput("partial" if reason else "complete", reason, tuple(outputs.values()), clock, first.generation or second.generation)
@@ -226,8 +226,8 @@ def describe_unfinished(outputs: Iterable[Output]) -> str:
     unfinished = [output for output in outputs if output.state not in FINISHED]
     if not unfinished:
         return ""
-    unfinished.sort(key=lambda output: (output.state == "not_run", output.item))  # those that started come first
-    names = ", ".join(output.item for output in unfinished[:_COMMANDS_NAMED])
+    unfinished.sort(key=lambda output: (output.state == "not_run", output.command_id))  # those that started come first
+    names = ", ".join(output.command_id for output in unfinished[:_COMMANDS_NAMED])
     if len(unfinished) > _COMMANDS_NAMED:
         names += f" and {len(unfinished) - _COMMANDS_NAMED} more"
     reason = f"{len(unfinished)} of {len(outputs)} commands timed out or were not run: {names}"
@@ -253,13 +253,13 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
 def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
     """An older record has Neutron's lists in round 2."""
     late = recorded.get((topology_readers.NEUTRON_COMMAND, 2))
-    return {(late.item, 1): replace(late, round=1), **recorded} if late else recorded
+    return {(late.command_id, 1): replace(late, round=1), **recorded} if late else recorded
 
 
 def _with_retired_listings(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
     """An older record of locate or trace has the rules under commands that no longer exist. Replay them as today's."""
-    retired = [output for output in recorded.values() if output.item in RETIRED]
+    retired = [output for output in recorded.values() if output.command_id in RETIRED]
     if not retired or (RULES, 1) in recorded:
         return recorded
-    rules = replace(retired[0], item=RULES, round=1, stdout="\n".join(output.stdout for output in retired))
+    rules = replace(retired[0], command_id=RULES, round=1, stdout="\n".join(output.stdout for output in retired))
     return {**recorded, (RULES, 1): rules}

@@ -372,7 +372,7 @@ class QueryRun:
         if command.id != topology_readers.NEUTRON_COMMAND or self._host.options.replay:
             return False
         output = list_neutron_on_controller(command, self._host.options)
-        self._outputs[output.item, output.round] = output
+        self._outputs[output.command_id, output.round] = output
         return neutron.has_lists(output)
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
@@ -380,7 +380,7 @@ class QueryRun:
         run = self._host.as_reader().run if reads_nsdb else self._host.collect
         collected = run(commands, round_number, params)
         for output in collected.outputs:
-            self._outputs[output.item, output.round] = output
+            self._outputs[output.command_id, output.round] = output
         return collected
 
     @without_garbage_collection()

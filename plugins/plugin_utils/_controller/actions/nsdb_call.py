@@ -41,14 +41,14 @@ def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callabl
     """Run any commands. If one of them reads NSDB, its output is unpacked, and `say` gets its progress. Raises the errors of `call`."""
     collected = _unpacked(call(commands, deadline_s))
     # The output of a reader that only counted the objects, and stopped for lack of time.
-    count = next((output for output in collected.outputs if output.item in _READERS and output.exit_code == _NEEDS_MORE_TIME), None)
+    count = next((output for output in collected.outputs if output.command_id in _READERS and output.exit_code == _NEEDS_MORE_TIME), None)
     if count is None:
         return collected
     objects = max(0, min(nsdb_journal.count_listed(count), _MAX_OBJECTS))
     for_files_s = max(0, min(get_int(nsdb_journal.header_of(count), "seconds") or 0, _MAX_FOR_FILES_S))
     more_s = for_files_s or objects / _OBJECTS_PER_S
     more_bytes = round(more_s * _OBJECTS_PER_S) * _MAX_BYTES_PER_OBJECT
-    reader = next(command for command in commands if command.id == count.item)
+    reader = next(command for command in commands if command.id == count.command_id)
     patient = replace(reader, timeout_s=reader.timeout_s + more_s, cap_bytes=reader.cap_bytes + more_bytes)
     with _showing_progress(objects, say):
         retry = call([patient], deadline_s + more_s)
@@ -58,11 +58,11 @@ def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callabl
 
 def time_to_redact_s(outputs: Iterable[Output], deadline_s: float) -> float:
     """The host's deadline, and more for a large reading of NSDB."""
-    return deadline_s + sum(len(output.stdout) for output in outputs if output.item in _READERS) / _REDACTED_BYTES_PER_S
+    return deadline_s + sum(len(output.stdout) for output in outputs if output.command_id in _READERS) / _REDACTED_BYTES_PER_S
 
 
 def _unpacked(collected: CollectorOutput) -> CollectorOutput:
-    return replace(collected, outputs=[nsdb_journal.unpack(output) if output.item in _READERS else output for output in collected.outputs])
+    return replace(collected, outputs=[nsdb_journal.unpack(output) if output.command_id in _READERS else output for output in collected.outputs])
 
 
 @contextlib.contextmanager

@@ -63,7 +63,7 @@ class TopologyReader:
         record = self._record
         progress.is_replayed = True
         progress.is_final = not loaders.open_record(host.options.replay).confirmation_rounds()
-        wanted = [item for item in (topology_readers.NEUTRON_COMMAND, topology_readers.FILES_COMMAND) if not record.has_output(host.name, item)]
+        wanted = [command_id for command_id in (topology_readers.NEUTRON_COMMAND, topology_readers.FILES_COMMAND) if not record.has_output(host.name, command_id)]
         record.add_evidence(host.name, host.run(host.commands(*wanted)).outputs)
 
     def _list_neutron(self, host: TaskHost) -> None:
@@ -88,7 +88,7 @@ class TopologyReader:
         missing = [command_id for command_id in (*topology_readers.API_LISTS, *topology_readers.API_DETAILS) if (command_id, 1) not in earlier]
         commands = host.commands(*missing)
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
-        has_listed = any(output.item == topology_readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
+        has_listed = any(output.command_id == topology_readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
         progress.add(host.name, "api", outputs, succeeded=has_listed)
         if has_listed and progress.nsdb_failure:
             host.action.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
@@ -145,7 +145,7 @@ class TopologyReader:
         elif accepts == "unconfirmed":
             host.add_to_round_1(self._record, collected)
         else:
-            self._store_snapshot(host, accepts, replace(collected, outputs=(replace(output, item=topology_readers.NSDB_COMMAND),)), progress)
+            self._store_snapshot(host, accepts, replace(collected, outputs=(replace(output, command_id=topology_readers.NSDB_COMMAND),)), progress)
 
     def _store_snapshot(self, host: TaskHost, source: topology_readers.Source, collected: HostOutput, progress: topology_readers.Progress) -> None:
         progress.add(host.name, "nsdb", host.add_to_round_1(self._record, collected), succeeded=True)

@@ -19,6 +19,6 @@ __all__ = [
     "Evaluator",
     "evaluate",
     "load_checks",
-    "load_limits",
+    "load_thresholds",
     "with_given",
 ]

@@ -42,7 +42,7 @@ UNMEASURED = Measured()
 
 class SharedEvidence(TypedDict):
     host: Annotated[str, "Inventory name."]
-    item: Annotated[str, "Id of the item."]
+    item: Annotated[str, "ID of the command."]
 
 
 class Provenance(TypedDict):
@@ -50,7 +50,7 @@ class Provenance(TypedDict):
 
     state: Annotated[Literal["known", "unknown", "not_applicable"], "known, unknown or not_applicable."]
     reason: Annotated[str | None, "Why it is not known."]
-    evidence: Annotated[list[str], "Items that were read on each entry's own host."]
+    evidence: Annotated[list[str], "IDs of the commands that ran on each entry's own host."]
     shared: Annotated[list[SharedEvidence], "Evidence that was read elsewhere."]
 
 

@@ -298,7 +298,7 @@ class Record:
             for problem in evidence.problems:
                 self._add_problem(f"{path}: {problem}")
             for output in evidence.outputs:
-                outputs[output.item, output.round] = output
+                outputs[output.command_id, output.round] = output
         return outputs
 
     def has_output(self, name: str, command_id: str) -> bool:
@@ -338,7 +338,7 @@ class Record:
         """Drop what `host` has answered so far, to make way for a newer answer. keep: commands whose output stays."""
         directory = safe_name(host)
         has_any = any(self.has_output(host, command_id) for command_id in keep)
-        kept = [output for output in self.outputs(host).values() if output.item in keep] if has_any else []
+        kept = [output for output in self.outputs(host).values() if output.command_id in keep] if has_any else []
         for file in self.evidence_files(directory):
             self.write_text(f"hosts/{directory}/{file}", text.append("", [], host))
         self.add_evidence(host, kept)
@@ -350,7 +350,7 @@ class Record:
         for file in set(map(evidence_file_of, command_ids)).intersection(self.evidence_files(directory)):
             path = f"hosts/{directory}/{file}"
             outputs = text.load(self.read_text(path)).outputs
-            kept = [output for output in outputs if output.item not in command_ids]
+            kept = [output for output in outputs if output.command_id not in command_ids]
             if len(kept) < len(outputs):
                 self.write_text(path, text.append("", kept, host))
 
@@ -358,7 +358,7 @@ class Record:
         """Add outputs, and leave the host's state as it is."""
         by_file: dict[str, list[Output]] = {}
         for output in outputs:
-            by_file.setdefault(evidence_file_of(output.item), []).append(output)
+            by_file.setdefault(evidence_file_of(output.command_id), []).append(output)
         directory = safe_name(host)
         existing_files = self.evidence_files(directory)
         for file, new_outputs in sorted(by_file.items()):

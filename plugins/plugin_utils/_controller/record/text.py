@@ -126,7 +126,7 @@ def _load_any(text: str) -> EvidenceText:
 
 
 def _format_section(output: Output) -> str:
-    words = [f"==== {output.item}", f"round={output.round}", f"state={output.state}"]
+    words = [f"==== {output.command_id}", f"round={output.round}", f"state={output.state}"]
     if output.exit_code is not None:
         words.append(f"rc={output.exit_code}")
     words.append(f"ms={output.duration_ms}")
@@ -201,7 +201,7 @@ class _Reader:
         elif name == "end":
             self.ended = True
         else:
-            self.problems.append(f"line {self.line_number}: a stderr section that follows no item")
+            self.problems.append(f"line {self.line_number}: a stderr section that follows no command")
         self.takes_stderr = is_command
         self.line_number += 1
         self.check_lines(body, is_output=is_command or is_stderr)
@@ -221,7 +221,7 @@ class _Reader:
     def finish(self) -> EvidenceText:
         if self.by_program and not self.ended:
             # Truncated output would make the lost ports or processes appear to be missing.
-            lost = self.outputs.pop().item if self.outputs else "nothing"
+            lost = self.outputs.pop().command_id if self.outputs else "nothing"
             self.problems.append(f"the end line is missing: the file was cut off; left out: {lost}")
         return EvidenceText(tuple(self.outputs), self.host, tuple(self.problems))
 
@@ -254,7 +254,7 @@ class _Reader:
                 exit_code = 0
 
         return Output(
-            item=command_id,
+            command_id=command_id,
             round=round_number or 1,
             state=state,
             exit_code=exit_code,

@@ -41,4 +41,4 @@ def _encoded(names: Iterable[str]) -> str:
 
 def has_part(outputs: Iterable[Output]) -> bool:
     """Whether only a part of NSDB was read. An old release or a replay returns all of it, which would take seconds to load."""
-    return any("part" in nsdb_journal.header_of(output) for output in outputs if output.item == NSDB_COMMAND)
+    return any("part" in nsdb_journal.header_of(output) for output in outputs if output.command_id == NSDB_COMMAND)

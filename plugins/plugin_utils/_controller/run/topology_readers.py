@@ -182,7 +182,7 @@ def _brief(listing: Command) -> Command:
 
 def has_read_nsdb(outputs: Iterable[Output]) -> bool:
     """Whether the outputs include all of NSDB's topology."""
-    return any(output.item == NSDB_COMMAND and output.state == "ok" and not output.truncated for output in outputs)
+    return any(output.command_id == NSDB_COMMAND and output.state == "ok" and not output.truncated for output in outputs)
 
 
 def _candidates(record: Record, available: Collection[str], group: str) -> list[str]:

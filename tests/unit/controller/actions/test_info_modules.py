@@ -81,7 +81,7 @@ def test_what_is_returned_is_what_is_documented(name, record):
             jsonschema.Draft202012Validator(SCHEMA[subsystem]).validate(result[subsystem])
             known += result[subsystem] is not None
         known += bool(info.QUERIES[name].view)
-    recorded = {item for host in Record.open(record).hosts() for item, _round in Record.open(record).outputs(host)}
+    recorded = {command_id for host in Record.open(record).hosts() for command_id, _round in Record.open(record).outputs(host)}
     # Items may be younger than the record.
     assert known or not recorded & info.commands_of(info.QUERIES[name])
 
@@ -106,7 +106,7 @@ def test_what_the_facts_look_for_was_asked(name, monkeypatch):
     replay = task_host.collect_or_replay
 
     def collect(face, task_vars, host, wanted, *rest):
-        collected.update(item.id for item in wanted)
+        collected.update(command.id for command in wanted)
         return replay(face, task_vars, host, wanted, *rest)
 
     monkeypatch.setattr(task_host, "collect_or_replay", collect)
@@ -125,7 +125,7 @@ def test_what_the_facts_look_for_was_asked(name, monkeypatch):
 )
 def test_slow_programs_are_started_only_where_they_are_needed(name, programs):
     ids = info.commands_of(info.QUERIES[name])
-    commands = [str(item.commands) for item in loaders.commands() if item.id in ids]
+    commands = [str(command.commands) for command in loaders.commands() if command.id in ids]
     slow = [one for one in commands if any(tool in one for tool in ("mm-dpctl", "nodetool", "midonet-cli"))]
     assert len(slow) == programs
 
@@ -153,8 +153,8 @@ def test_a_host_that_could_not_be_asked(monkeypatch):
 
 
 def test_a_command_that_is_not_there_is_no_failure(monkeypatch):
-    item = next(one for one in loaders.commands() if one.id == "overlay.datapath")
-    output = Output(item.id, 1, "failed", 127, 1, "", "sh: mm-dpctl: not found")
+    command = next(one for one in loaders.commands() if one.id == "overlay.datapath")
+    output = Output(command.id, 1, "failed", 127, 1, "", "sh: mm-dpctl: not found")
     monkeypatch.setattr(task_host, "collect_or_replay", lambda *_arguments: HostOutput("complete", outputs=(output,)))
     result = run_module("datapath_info", {"inventory_hostname": "a"})
     assert result["datapath"] is None
@@ -176,7 +176,7 @@ def test_servers_are_connected_to_only_when_they_are_known(monkeypatch):
     replay = task_host.collect_or_replay
 
     def collect(face, task_vars, host, wanted, number, params, options):
-        calls.append((number, sorted(item.id for item in wanted), params))
+        calls.append((number, sorted(command.id for command in wanted), params))
         return replay(face, task_vars, host, wanted, number, params, options)
 
     monkeypatch.setattr(task_host, "collect_or_replay", collect)
@@ -258,7 +258,7 @@ def test_the_paths_to_a_network_are_asked_for_in_a_second_call(monkeypatch):
     calls = []
 
     def collect(face, task_vars, host, wanted, number, params, options):
-        calls.append((number, [item.id for item in wanted], params))
+        calls.append((number, [command.id for command in wanted], params))
         return HostOutput("complete")
 
     monkeypatch.setattr(task_host, "collect_or_replay", collect)

@@ -110,8 +110,8 @@ def test_secrets_are_taken_out_and_nothing_else(patient_script, tmp_path, monkey
 
 def test_the_script_is_the_one_of_a_controller():
     """But for what the first line gives: nonce, keys and deadline."""
-    items = select(load_commands(sorted((ROOT / "roles").glob("*/commands.yml"))), ("compute", "gateway", "zookeeper", "cassandra", "api"))
-    sent = compile_script(items, NONCE, 30.0, {}, token_key="cd" * 32)
+    commands = select(load_commands(sorted((ROOT / "roles").glob("*/commands.yml"))), ("compute", "gateway", "zookeeper", "cassandra", "api"))
+    sent = compile_script(commands, NONCE, 30.0, {}, token_key="cd" * 32)
     made = on_host.script(NONCE, 30.0, "cd" * 32)
     assert made.split("\n", 1)[1] == sent.split("\n", 1)[1]
 

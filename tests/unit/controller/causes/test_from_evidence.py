@@ -41,10 +41,10 @@ class Broken:
         self.unresponsive: set[str] = set()
         self.without_clock: set[str] = set()
 
-    def edit(self, host: str, item: str, old: str, new: str) -> None:
+    def edit(self, host: str, command_id: str, old: str, new: str) -> None:
         """Replace text in all rounds of an item; it must be there."""
-        keys = [key for key in self.evidence[host] if key[0] == item]
-        assert any(re.search(old, self.evidence[host][key].stdout) for key in keys), f"{old} is not in {item} of {host}"
+        keys = [key for key in self.evidence[host] if key[0] == command_id]
+        assert any(re.search(old, self.evidence[host][key].stdout) for key in keys), f"{old} is not in {command_id} of {host}"
         for key in keys:
             output = self.evidence[host][key]
             self.evidence[host][key] = replace(output, stdout=re.sub(old, new, output.stdout))
@@ -53,10 +53,10 @@ class Broken:
         self._lose("underlay.ping", 20, host, peer)
         self._lose("underlay.ping_full_size", 2, host, peer)
 
-    def _lose(self, item: str, sent: int, host: str, peer: str) -> None:
+    def _lose(self, command_id: str, sent: int, host: str, peer: str) -> None:
         address = re.escape(tunnel(peer))
         answered = rf"(--- {address} ping.*\n.*), {sent} received, 0% packet loss.*\nrtt.*\nrc=0"
-        self.edit(host, item, answered, r"\1, 0 received, 100% packet loss, time 2002ms\nrc=1")
+        self.edit(host, command_id, answered, r"\1, 0 received, 100% packet loss, time 2002ms\nrc=1")
 
     def set_link(self, host: str, link: str, flags: str) -> None:
         self.edit(host, "underlay.ip_link", rf"{link}: <\S+>(.*)state UP", rf"{link}: <{flags}>\1state DOWN")
@@ -72,8 +72,8 @@ class Broken:
 
     def stop_zookeeper(self, server: str) -> None:
         self.edit(server, "agent.processes", "(?s).+", "")
-        for item in ("ruok", "srvr", "mntr", "isro"):
-            self.edit(server, f"zookeeper.{item}", "(?s).+", "")
+        for word in ("ruok", "srvr", "mntr", "isro"):
+            self.edit(server, f"zookeeper.{word}", "(?s).+", "")
         for client in (*healthy.AGENTS, "a1"):
             self.connects(client, server, "refused")
 
@@ -169,11 +169,11 @@ def lose_quorum(broken: Broken) -> None:
     broken.stop_zookeeper("z1")
     broken.stop_zookeeper("z3")
     broken.edit("z3", "underlay.filesystems", r"\d+ +\d\d%(?= /var/lib)", "0     100%")
-    for item, text in (
+    for word, text in (
         ("srvr", "This ZooKeeper instance is not currently serving requests\n"),
         ("mntr", "This ZooKeeper instance is not currently serving requests\n"),
     ):
-        broken.edit("z2", f"zookeeper.{item}", "(?s).+", text)
+        broken.edit("z2", f"zookeeper.{word}", "(?s).+", text)
     broken.lose_sessions()
     for host in ("g1", "g2"):
         broken.edit(host, "bgp.namespaces", r"\d+ /usr/lib/quagga.*\n", "")

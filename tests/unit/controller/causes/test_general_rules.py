@@ -77,7 +77,7 @@ def losing(output: Output, is_lost: Callable[[str], bool]) -> str:
         sent = re.findall(r"(\d+) packets transmitted", run[0])[0]
         return f"{head}\n--- {run[1]} ping statistics ---\n{sent} packets transmitted, 0 received, 100% packet loss, time 9ms\nrc=1\n"
 
-    if output.item.startswith("underlay.ping"):
+    if output.command_id.startswith("underlay.ping"):
         return re.sub(r"(?ms)^### ([\d.]+)(?: small)?\nPING .*?^rc=\d+\n", lose_ping, output.stdout)
     connection = r"(?m)^connect (\S+) (\d+) open"
     return re.sub(connection, lambda line: f"connect {line[1]} {line[2]} timeout" if is_lost(line[1]) else line[0], output.stdout)
@@ -97,7 +97,7 @@ def test_one_bad_spine_is_one_cause(cloud: Cloud, paths: int) -> None:
     racks = {host.address: host.rack for host in cloud.world.fleet.hosts.values()}
 
     def edit(host: Host, output: Output) -> str:
-        return losing(output, lambda peer: racks.get(peer) != host.rack and hashed_to_bad_path(host.name, peer, output.item, paths=paths))
+        return losing(output, lambda peer: racks.get(peer) != host.rack and hashed_to_bad_path(host.name, peer, output.command_id, paths=paths))
 
     cause = only_cause(cloud.diagnose(edit))
     assert cause["title"].startswith("one of several paths")
@@ -111,7 +111,7 @@ def test_one_bad_member_of_a_bond_is_found_on_its_host(cloud: Cloud) -> None:
 
     def edit(host: Host, output: Output) -> str:
         return losing(
-            output, lambda peer: victim.address in (host.address, peer) and hashed_to_bad_path(host.name, peer, output.item, paths=2)
+            output, lambda peer: victim.address in (host.address, peer) and hashed_to_bad_path(host.name, peer, output.command_id, paths=2)
         )
 
     assert f"paths to and from {victim.name} is bad" in only_cause(cloud.diagnose(edit))["title"]
@@ -126,13 +126,13 @@ def test_a_host_that_loses_at_random_has_no_bad_path(cloud: Cloud) -> None:
     def lose_some(host: Host, output: Output, run: re.Match[str]) -> str:
         peer, sent = run[1], int(run[2])
         is_lucky = hashed_to_bad_path(*sorted((host.address, peer)), paths=3)
-        if victim.address not in (host.address, peer) or is_lucky != (output.item == "underlay.ping_full_size"):
+        if victim.address not in (host.address, peer) or is_lucky != (output.command_id == "underlay.ping_full_size"):
             return run[0]
         lost = 1 if is_lucky else 2
         return run[0].replace(f"{sent} received, 0%", f"{sent - lost} received, {100 * lost // sent}%")
 
     def edit(host: Host, output: Output) -> str:
-        if output.item not in ("underlay.ping", "underlay.ping_full_size"):
+        if output.command_id not in ("underlay.ping", "underlay.ping_full_size"):
             return output.stdout
         return re.sub(r"(?ms)^### ([\d.]+)\n.*?^(\d+) packets transmitted.*?$", lambda run: lose_some(host, output, run), output.stdout)
 
@@ -144,7 +144,7 @@ def test_a_second_ping_that_is_answered_marks_a_hashed_path(cloud: Cloud) -> Non
     sender = cloud.of("compute")[0]
 
     def edit(host: Host, output: Output) -> str:
-        if host is not sender or output.item != "underlay.ping":
+        if host is not sender or output.command_id != "underlay.ping":
             return output.stdout
         first_run = output.stdout[: output.stdout.index("rc=0\n") + 5]
         peer = first_run.split()[1]
@@ -163,12 +163,12 @@ def test_a_host_that_is_cut_off_explains_all_that_it_fails_to_reach(cloud: Cloud
 
     def edit(host: Host, output: Output) -> str:
         text = losing(output, lambda peer: victim.address in (host.address, peer))
-        if output.item == "underlay.ip_neigh":
+        if output.command_id == "underlay.ip_neigh":
             address = r"[\d.]+" if host is victim else re.escape(victim.address)
             return re.sub(rf"(?m)^({address} dev \S+) .*", r"\1  FAILED", text)
-        if host is victim and output.item == "underlay.names":
+        if host is victim and output.command_id == "underlay.names":
             return text + "### zookeeper.example.org\n"
-        return "" if host is victim and output.item == "nsdb.sessions" else text
+        return "" if host is victim and output.command_id == "nsdb.sessions" else text
 
     cause = only_cause(cloud.diagnose(edit))
     assert cause["title"].startswith(f"{victim.name} is cut off")
@@ -182,7 +182,7 @@ def test_a_server_that_is_cut_off_explains_what_it_fails_to_reach(cloud: Cloud) 
 
     def edit(host: Host, output: Output) -> str:
         text = losing(output, lambda peer: (host is victim) != (peer == victim.address))
-        return text + "### zookeeper.example.org\n" * (host is victim and output.item == "underlay.names")
+        return text + "### zookeeper.example.org\n" * (host is victim and output.command_id == "underlay.names")
 
     cause = only_cause(cloud.diagnose(edit))
     assert victim.name in cause["title"]
@@ -195,11 +195,11 @@ def test_a_host_that_still_reaches_its_servers_is_not_cut_off(cloud: Cloud) -> N
     victim = cloud.of("compute")[-1]
 
     def edit(host: Host, output: Output) -> str:
-        if output.item in ("underlay.ping", "underlay.ping_full_size"):
+        if output.command_id in ("underlay.ping", "underlay.ping_full_size"):
             return losing(output, lambda peer: victim.address in (host.address, peer))
-        if output.item == "overlay.datapath":
+        if output.command_id == "overlay.datapath":
             return output.stdout.partition("### tunnels")[0]
-        return output.stdout + "### zookeeper.example.org\n" * (host is victim and output.item == "underlay.names")
+        return output.stdout + "### zookeeper.example.org\n" * (host is victim and output.command_id == "underlay.names")
 
     causes = cloud.diagnose(edit)["causes"]
     assert sorted(cause["findings"][0]["check"] for cause in causes) == ["underlay.name.resolves", "underlay.ping.peer"]
@@ -215,11 +215,11 @@ def test_a_wrong_address_in_the_zone_is_not_a_route_on_every_agent(cloud: Cloud)
     wrong = "198.18.7.7"
 
     def edit(host: Host, output: Output) -> str:
-        if output.item == "topology.nsdb":
+        if output.command_id == "topology.nsdb":
             return output.stdout.replace(f'"ip":"{victim.address}"', f'"ip":"{wrong}"')
-        if output.item == "underlay.ip_route":
+        if output.command_id == "underlay.ip_route":
             return f"unreachable 198.18.0.0/15\n{output.stdout}"
-        if output.item in ("underlay.ping", "underlay.ping_full_size"):
+        if output.command_id in ("underlay.ping", "underlay.ping_full_size"):
             return re.sub(rf"{re.escape(victim.address)}\b", wrong, losing(output, victim.address.__eq__)) * (host is not victim)
         return output.stdout
 
@@ -229,7 +229,7 @@ def test_a_wrong_address_in_the_zone_is_not_a_route_on_every_agent(cloud: Cloud)
 
 def test_a_name_that_resolves_nowhere_is_accused(cloud: Cloud) -> None:
     def edit(host: Host, output: Output) -> str:
-        return output.stdout + "### zookeper.example.org\n" * (host.is_agent and output.item == "underlay.names")
+        return output.stdout + "### zookeper.example.org\n" * (host.is_agent and output.command_id == "underlay.names")
 
     cause = only_cause(cloud.diagnose(edit))
     assert cause["remedy"].startswith("Check first that zookeper.example.org is right")
@@ -248,7 +248,7 @@ def test_the_api_of_another_cloud_is_not_many_unregistered_agents(cloud: Cloud) 
 
 def young_sessions(drops: int) -> Edit:
     def edit(_host: Host, output: Output) -> str:
-        if output.item == "bgp.summary":
+        if output.command_id == "bgp.summary":
             return re.sub(r"(?m)\S+( +\d+(?: +\d+)?(?: N/A)?)$(?<!^)", _just_established, output.stdout)
         return re.sub(r"established \d+; dropped \d+", f"established {drops + 1}; dropped {drops}", output.stdout)
 
@@ -284,7 +284,7 @@ def test_drops_towards_a_vm_are_seen_although_the_counters_of_taps_are_usually_s
     victim = cloud.of("compute")[-1]
 
     def edit(host: Host, output: Output) -> str:
-        if host is not victim or (output.item, output.round) != ("underlay.ip_link", 2):
+        if host is not victim or (output.command_id, output.round) != ("underlay.ip_link", 2):
             return output.stdout
         return re.sub(r"(?s)( tap[^\n]*LOWER_UP.*?TX: [^\n]*\n +\d+ +\d+ +\d+ +)\d+", r"\g<1>9000000", output.stdout, count=1)
 
@@ -295,12 +295,12 @@ def test_drops_towards_a_vm_are_seen_although_the_counters_of_taps_are_usually_s
 
 def test_a_vm_that_takes_no_packet_at_all_is_a_fault_without_libvirt(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
-    before = next(output.stdout for output in dict(cloud.host_outputs)[victim.name][0] if output.item == "underlay.ip_link")
+    before = next(output.stdout for output in dict(cloud.host_outputs)[victim.name][0] if output.command_id == "underlay.ip_link")
 
     def edit(host: Host, output: Output) -> str:
-        if host is victim and output.item == "vm.libvirt":
+        if host is victim and output.command_id == "vm.libvirt":
             return '{"installed":false}\n'
-        if host is not victim or (output.item, output.round) != ("underlay.ip_link", 2):
+        if host is not victim or (output.command_id, output.round) != ("underlay.ip_link", 2):
             return output.stdout
         tap = re.compile(r"(?s)( tap[^\n]*LOWER_UP.*?TX: [^\n]*\n +\d+ +\d+ +\d+ +)(\d+)")
         counters, dropped = tap.findall(before)[0]

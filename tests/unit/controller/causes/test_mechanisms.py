@@ -25,8 +25,8 @@ def to(path: str, value: object, host: str = "A") -> Changes:
     return [{"host": host, "set": path, "to": value}]
 
 
-def edit(item: str, old: str, new: str, host: str = "A") -> Changes:
-    return [{"host": host, "item": item, "regex": [(old, new)]}]
+def edit(command_id: str, old: str, new: str, host: str = "A") -> Changes:
+    return [{"host": host, "item": command_id, "regex": [(old, new)]}]
 
 
 def restarts(code: int, host: str = "A") -> Changes:

@@ -13,7 +13,7 @@ import yaml
 from simulator import healthy, nsdb_edits
 
 CASES: list[dict[str, Any]] = yaml.load(Path(__file__).with_name("cases.yml").read_text("utf-8"), yaml.CSafeLoader)
-_API_ITEMS = ("topology.rest", "topology.host_bindings", "topology.subnets", "topology.neutron_copy", "topology.rules")
+_API_COMMANDS = ("topology.rest", "topology.host_bindings", "topology.subnets", "topology.neutron_copy", "topology.rules")
 
 HostEvidence = tuple[healthy.Evidence, dict[str, Any]]  # the arguments of facts.build()
 
@@ -21,7 +21,7 @@ HostEvidence = tuple[healthy.Evidence, dict[str, Any]]  # the arguments of facts
 def changed_outputs(case: dict[str, Any]) -> dict[str, HostEvidence]:
     """By name, the answers of the hosts that the case touches."""
     changes = [*case.get("and", []), case]
-    queries_api = any(item in _API_ITEMS for change in changes for item in _items(change))
+    queries_api = any(command_id in _API_COMMANDS for change in changes for command_id in _command_ids(change))
     by_host: dict[str, HostEvidence] = {}
     for change in changes:
         for name in change["host"] if isinstance(change["host"], list) else [change["host"]]:
@@ -30,7 +30,7 @@ def changed_outputs(case: dict[str, Any]) -> dict[str, HostEvidence]:
     return by_host
 
 
-def _items(change: dict[str, Any]) -> list[str]:
+def _command_ids(change: dict[str, Any]) -> list[str]:
     return [change["item"]] if isinstance(change.get("item"), str) else change.get("item", [])
 
 
@@ -41,10 +41,10 @@ def _changed_host(name: str, evidence: healthy.Evidence, change: dict[str, Any])
         evidence.clear()
     if "clock" in change:
         host["clock"] = change["clock"]
-    for item in _items(change):
+    for command_id in _command_ids(change):
         if "text" in change and "round" in change:
-            evidence.setdefault((item, change["round"]), replace(evidence["underlay.ip_link", change["round"]], item=item))
-        for key in [key for key in evidence if key[0] == item and key[1] == change.get("round", key[1])]:
+            evidence.setdefault((command_id, change["round"]), replace(evidence["underlay.ip_link", change["round"]], command_id=command_id))
+        for key in [key for key in evidence if key[0] == command_id and key[1] == change.get("round", key[1])]:
             evidence[key] = _changed_output(evidence[key], change, name)
     return evidence, host
 

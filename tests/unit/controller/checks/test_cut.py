@@ -18,9 +18,9 @@ CHECKS = checks.load_checks(sorted(ROLES.glob("*/checks.yml")))
 THRESHOLDS = checks.load_thresholds(sorted(ROLES.glob("*/defaults/main.yml")))
 # Each command once on an agent host and once on a server.
 CASES = [
-    (name, item)
+    (name, command_id)
     for names in (("c1", "g1"), ("a1", "k1", "z1"))
-    for item, name in {item: name for name in names for item, number in healthy.evidence(name) if number == 1}.items()
+    for command_id, name in {command_id: name for name in names for command_id, number in healthy.evidence(name) if number == 1}.items()
 ]
 
 
@@ -35,15 +35,15 @@ def _bad(every: dict[str, dict[str, Any]]) -> set[tuple[str, str, str]]:
 
 
 @pytest.mark.sweep
-@pytest.mark.parametrize(("name", "item"), CASES)
-def test_nothing_fails_because_a_text_was_cut(built: dict[str, dict[str, Any]], name: str, item: str) -> None:
+@pytest.mark.parametrize(("name", "command_id"), CASES)
+def test_nothing_fails_because_a_text_was_cut(built: dict[str, dict[str, Any]], name: str, command_id: str) -> None:
     evidence = healthy.evidence(name)
-    output = evidence[item, 1]
+    output = evidence[command_id, 1]
     ends = [at + 1 for at, sign in enumerate(output.stdout) if sign == "\n"]
     seen = []
     for at in {ends[0], ends[len(ends) // 2] - 2, ends[len(ends) * 2 // 3], ends[-1] - 2} if ends else ():
-        evidence[item, 1] = replace(output, stdout=output.stdout[: max(at, 0)], truncated=True)
+        evidence[command_id, 1] = replace(output, stdout=output.stdout[: max(at, 0)], truncated=True)
         changed = CollectedHost(evidence, healthy.host(name))
-        if changed not in seen or item.startswith("topology."):
+        if changed not in seen or command_id.startswith("topology."):
             seen.append(changed)
             assert _bad({**built, name: changed}) == set(), f"cut at {at} of {len(output.stdout)}"

@@ -30,7 +30,7 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
     lists = (RECORDED / "neutron-lists.txt").read_text().replace(old, new)
     copy = (RECORDED / f"midonet-{release}/neutron-copy.txt").read_text()
     output = Output("topology.neutron", 2, stdout=f"{lists}{copy}### changing\n")
-    api = CollectedHost({(output.item, 2): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
+    api = CollectedHost({(output.command_id, 2): output}, {"name": "api1", "groups": ["api"], "state": "complete"})
     assert [one["difference"] for one in fleet_facts([api])["neutron_differences"] if one["difference"]] == expected
 
 
@@ -45,7 +45,7 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
 )
 def test_why_nothing_was_compared(output: dict[str, Any], reason: str) -> None:
     copy = Output("topology.neutron_copy", stdout=(RECORDED / "midonet-5.6.0/neutron-copy.txt").read_text())
-    outputs = {("topology.neutron", 2): Output("topology.neutron", 2, **output), (copy.item, 1): copy}
+    outputs = {("topology.neutron", 2): Output("topology.neutron", 2, **output), (copy.command_id, 1): copy}
     about = fleet_facts([CollectedHost(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
     assert (about["state"], reason in about["reason"]) == ("unknown", True)
 
@@ -54,7 +54,7 @@ def test_a_cloud_without_neutron_is_not_told_that_it_was_not_compared() -> None:
     copy = Output(
         "topology.neutron_copy", stdout="".join(f"### /neutron/{name}\nHTTP/1.1 200 OK\n\n[]\n" for name in ("networks", "ports"))
     )
-    outputs = {("topology.neutron", 1): Output("topology.neutron", stderr="no credentials"), (copy.item, 1): copy}
+    outputs = {("topology.neutron", 1): Output("topology.neutron", stderr="no credentials"), (copy.command_id, 1): copy}
     about = fleet_facts([CollectedHost(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})])["about"]["neutron_differences"]
     assert about["state"] == "not_applicable"
 

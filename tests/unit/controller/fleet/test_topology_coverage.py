@@ -20,13 +20,13 @@ WHOLE = {"complete": True, "reason": None, "has_broken_nodes": False, "nsdb_fail
 
 
 def coverage(outputs: list[Output]) -> dict[str, Any]:
-    api = CollectedHost({(output.item, 1): output for output in outputs}, {"name": "api1", "groups": ["api"], "state": "complete"})
+    api = CollectedHost({(output.command_id, 1): output for output in outputs}, {"name": "api1", "groups": ["api"], "state": "complete"})
     return fleet_facts([api])["topology_coverage"]
 
 
 def through_api(bodies: recorded_cloud.Listings) -> dict[str, Any]:
     lists, copy = recorded_cloud.outputs_of(bodies)
-    return coverage([lists, copy, replace(lists, item="topology.rules")])
+    return coverage([lists, copy, replace(lists, command_id="topology.rules")])
 
 
 def without(bodies: recorded_cloud.Listings, path_pattern: str) -> recorded_cloud.Listings:
@@ -87,7 +87,7 @@ def test_a_deleted_group_is_not_an_unread_one() -> None:
 )
 def test_a_failed_request_for_neutrons_copy_is_named(damage: Callable[[Output], Output]) -> None:
     lists, copy = recorded_cloud.outputs_of(recorded_cloud.listings())
-    found = coverage([lists, damage(copy), replace(lists, item="topology.rules")])
+    found = coverage([lists, damage(copy), replace(lists, command_id="topology.rules")])
     assert found["reason"].startswith("MidoNet's copy of Neutron's objects could not be read")
 
 

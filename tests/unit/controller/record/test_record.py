@@ -48,9 +48,9 @@ HOSTILE_NAMES = [
 ]
 
 
-def output(item: str = "underlay.ip_link", stdout: str = "1: lo\n", round: int = 1) -> Output:
+def output(command_id: str = "underlay.ip_link", stdout: str = "1: lo\n", round: int = 1) -> Output:
     return Output(
-        item=item,
+        command_id=command_id,
         round=round,
         state="ok",
         exit_code=0,
@@ -243,7 +243,7 @@ def test_garbage_instead_of_evidence(record: Record) -> None:
     (record.path / "hosts/compute1/agent.evidence").write_bytes(os.urandom(5000))
     (record.path / "hosts/compute1/bgp.evidence").mkdir()
     read = Record.open(record.path)
-    assert "underlay.ip_link" in {item for item, _ in read.outputs("compute1")}
+    assert "underlay.ip_link" in {command_id for command_id, _ in read.outputs("compute1")}
     assert any("bgp.evidence" in problem for problem in read.problems)
 
 
@@ -261,7 +261,7 @@ def test_a_malicious_record_cannot_reach_out(tmp_path: Path, record: Record) -> 
     (record.path / "manifest.json").write_text(json.dumps(changed))
 
     read = Record.open(record.path)
-    assert {item for item, _ in read.outputs("compute1")} == {"underlay.ip_link", "agent.config"}
+    assert {command_id for command_id, _ in read.outputs("compute1")} == {"underlay.ip_link", "agent.config"}
     for host in ("compute2", "compute3"):
         assert read.outputs(host) == {}
         assert read.host(host).state == "not_reached"

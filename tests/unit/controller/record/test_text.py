@@ -50,7 +50,7 @@ HOSTILE = [
 @pytest.mark.parametrize("stdout", HOSTILE)
 @pytest.mark.parametrize("stderr", HOSTILE)
 def test_any_output_survives(stdout: str, stderr: str) -> None:
-    said = [output(stdout=stdout, stderr=stderr), output(item="underlay.routes", stdout=stderr, stderr=stdout)]
+    said = [output(stdout=stdout, stderr=stderr), output(command_id="underlay.routes", stdout=stderr, stderr=stdout)]
     loaded = text.load(text.append("", said, "compute1"))
     assert loaded.outputs == tuple(said)
     assert (loaded.host, loaded.problems) == ("compute1", ())
@@ -88,7 +88,7 @@ def test_rounds_are_appended() -> None:
 
 def test_written_by_hand() -> None:
     loaded = text.load("# edited by me\n\n==== zookeeper.ruok\nimok\n==== zookeeper.mntr rc=1\n")
-    assert [(one.item, one.round, one.state, one.exit_code, one.stdout, one.truncated) for one in loaded.outputs] == [
+    assert [(one.command_id, one.round, one.state, one.exit_code, one.stdout, one.truncated) for one in loaded.outputs] == [
         ("zookeeper.ruok", 1, "ok", 0, "imok\n", False),
         ("zookeeper.mntr", 1, "failed", 1, "", False),
     ]
@@ -101,14 +101,14 @@ def test_windows_line_ends_in_headers() -> None:
 
 
 def test_cut_off() -> None:
-    whole = text.append("", [output(), output(item="underlay.routes", stdout="default via 10.0.0.1\n10.0.0.0/8 dev eth0\n")], "c")
+    whole = text.append("", [output(), output(command_id="underlay.routes", stdout="default via 10.0.0.1\n10.0.0.0/8 dev eth0\n")], "c")
     cut = text.load(whole[: whole.index("0/8 dev")])
-    assert [one.item for one in cut.outputs] == ["underlay.ip_link"]
+    assert [one.command_id for one in cut.outputs] == ["underlay.ip_link"]
     assert cut.problems == ("the end line is missing: the file was cut off; left out: underlay.routes",)
 
 
 def test_every_cut_is_readable() -> None:
-    whole = text.append("", [output(stderr="e"), output(item="a.b", reason="why\nnot", stdout="====\n")], 'ho"st')
+    whole = text.append("", [output(stderr="e"), output(command_id="a.b", reason="why\nnot", stdout="====\n")], 'ho"st')
     for length in range(len(whole)):
         text.load(whole[:length])
 
@@ -117,7 +117,7 @@ def test_nonsense_is_reported_and_the_rest_read() -> None:
     loaded = text.load(
         "what is this\n==== stderr\nlost\n==== a.b round=x state=fine rc=1e9 ms= more words\nkept\n======\nkept too\n==== c.d\nlast"
     )
-    assert [(one.item, one.stdout) for one in loaded.outputs] == [("a.b", "kept\n======\nkept too\n"), ("c.d", "last\n")]
+    assert [(one.command_id, one.stdout) for one in loaded.outputs] == [("a.b", "kept\n======\nkept too\n"), ("c.d", "last\n")]
     assert len(loaded.problems) == 8
 
 

@@ -26,7 +26,7 @@ def finding(check: str, host: str = "", status: str = "fail", message: str = "",
         status=status,
         layer=layer,
         message=message or f"{check} {status}",
-        evidence=tuple(Evidence(host, item) for item in more.pop("items", ())),
+        evidence=tuple(Evidence(host, command_id) for command_id in more.pop("command_ids", ())),
         **more,
     )
 
@@ -61,9 +61,9 @@ def broken_fleet() -> DiagnosisInput:
     """ZooKeeper without quorum for two reasons, a low MTU, a host that is down, one that is slow."""
     disk = finding(
         "underlay.resource.disk", "zk2", message="/var/lib/zookeeper is 100 % full, 0 B free", kind="filesystem", name="/var/lib/zookeeper",
-        remedy="Free space there.", values={"used_ratio": 1.0, "available_bytes": 0}, items=("underlay.filesystems",),
+        remedy="Free space there.", values={"used_ratio": 1.0, "available_bytes": 0}, command_ids=("underlay.filesystems",),
     )  # fmt: skip
-    stopped = finding("zookeeper.process", "zk3", message="the process is not running", layer="simulation", items=("agent.processes",))
+    stopped = finding("zookeeper.process", "zk3", message="the process is not running", layer="simulation", command_ids=("agent.processes",))
     quorum = finding("zookeeper.quorum", kind="ensemble", message="1 of 3 servers serves, 2 are needed", layer="simulation")
     sessions = [
         finding("nsdb.zookeeper.connect", host, layer="simulation", name=f"10.0.0.{number}:2181", peer=f"zk{number}", kind="pair")
@@ -76,7 +76,7 @@ def broken_fleet() -> DiagnosisInput:
     mtu = finding(
         "underlay.mtu.consistent", "compute4", message="eth1 has MTU 1400, its 7 peers 1500", kind="link", name="eth1",
         remedy="ip link set eth1 mtu 1500 on compute4, and in its network configuration", values={"mtu": 1400, "wanted_mtu": 1500},
-        items=("underlay.ip_link",),
+        command_ids=("underlay.ip_link",),
     )  # fmt: skip
     path = [
         finding("underlay.mtu.path", *ends, kind="pair", peer=peer)

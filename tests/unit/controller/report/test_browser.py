@@ -56,7 +56,7 @@ def side(inputs: DiagnosisInput) -> Side:
 def test_what_a_person_sees(tmp_path: Path) -> None:
     pages = {
         "broken": html(diagnosis(broken_fleet()), quote, LABELS, PROBES),
-        "evil": html(diagnosis(evil()), lambda _host, _item: (EVIL, EVIL * 3), LABELS, PROBES),
+        "evil": html(diagnosis(evil()), lambda _host, _command_id: (EVIL, EVIL * 3), LABELS, PROBES),
         "changed": comparison_html(comparison(side(healthy_fleet()), side(broken_fleet()))),
     }
     pages["dark"] = pages["broken"].replace("screen and (prefers-color-scheme: dark)", "screen")

@@ -36,8 +36,8 @@ OUTPUT = {
     ],
 )
 def test_marked_lines(check: str, more: dict, marked: list[str]) -> None:
-    found = finding_dict(finding(check, "a", items=OUTPUT, **more))
-    (quoted,) = quotes_of(found, lambda _host, item: ("file", OUTPUT[item]), CheckDetails())
+    found = finding_dict(finding(check, "a", command_ids=OUTPUT, **more))
+    (quoted,) = quotes_of(found, lambda _host, command_id: ("file", OUTPUT[command_id]), CheckDetails())
     assert [line["text"] for line in quoted["lines"] if line["marked"]] == marked
 
 
@@ -47,4 +47,4 @@ def test_proofs_name_commands_and_modules_that_exist() -> None:
         proof = CheckDetails()[check.id].proof
         assert not proof.output or f"id: {proof.output}\n" in commands, check.id
         assert (COLLECTION / "plugins" / "modules" / f"{proof.module.split()[0]}.py").exists(), check.id
-        assert quotes_of(finding_dict(finding(check.id, "a")), lambda _host, _item: ("", ""), CheckDetails()) == []
+        assert quotes_of(finding_dict(finding(check.id, "a")), lambda _host, _command_id: ("", ""), CheckDetails()) == []

@@ -55,17 +55,17 @@ class Page(HTMLParser):
             self.text += data
 
 
-def quote(host: str, item: str) -> tuple[str, str]:
-    return f"hosts/{host}/{item.partition('.')[0]}.evidence", DF if item == "underlay.filesystems" else ""
+def quote(host: str, command_id: str) -> tuple[str, str]:
+    return f"hosts/{host}/{command_id.partition('.')[0]}.evidence", DF if command_id == "underlay.filesystems" else ""
 
 
 def evil() -> DiagnosisInput:
     said = dict.fromkeys(("message", "kind", "name", "peer", "key", "remedy", "reason"), EVIL)
     found = [
-        finding("underlay.link.carrier", EVIL, status, values={EVIL: EVIL}, items=(EVIL,), **said)
+        finding("underlay.link.carrier", EVIL, status, values={EVIL: EVIL}, command_ids=(EVIL,), **said)
         for status in ("fail", "warn", "unknown", "error")
     ]
-    effect = finding("operator.check", EVIL, message=EVIL, items=(EVIL,))
+    effect = finding("operator.check", EVIL, message=EVIL, command_ids=(EVIL,))
     return DiagnosisInput(
         hosts=[HostSummary(EVIL, (EVIL,), "not_reached", EVIL, (EVIL,)), HostSummary("b", (), "partial", EVIL, (EVIL,))],
         findings=[*found, effect],
@@ -81,7 +81,7 @@ def evil() -> DiagnosisInput:
 @pytest.mark.parametrize("inputs", [broken_fleet(), healthy_fleet(), evil(), DiagnosisInput(hosts=[], findings=[])])
 def test_one_file_without_external_references(inputs: DiagnosisInput) -> None:
     text = html(
-        diagnosis(inputs), lambda host, item: (EVIL, EVIL * 3) if inputs.run.kind == EVIL else quote(host, item), LABELS, PROBES
+        diagnosis(inputs), lambda host, command_id: (EVIL, EVIL * 3) if inputs.run.kind == EVIL else quote(host, command_id), LABELS, PROBES
     )
     text.encode("utf-8")
     page = Page(text)

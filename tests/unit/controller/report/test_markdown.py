@@ -14,7 +14,7 @@ EVIL = "*a* [b](http://x.test) ![c](//x.test/c.png) <img src=x> `d` ``e`` @every
 
 
 def test_a_ticket_has_what_it_takes_to_act() -> None:
-    text = markdown(diagnosis(broken_fleet()), lambda host, item: ("file", "/dev/sdb1 10G 10G 0 100% /var/lib/zookeeper\n"))
+    text = markdown(diagnosis(broken_fleet()), lambda host, command_id: ("file", "/dev/sdb1 10G 10G 0 100% /var/lib/zookeeper\n"))
     for words in ("## Diagnosis: 2 causes", "- **Fix:** ", "- **Confirm:** `ansible", "/dev/sdb1 10G 10G 0 100%", "- **Hosts:** zk2, zk3"):
         assert words in text
     assert len(text.splitlines()) < 60
@@ -23,9 +23,9 @@ def test_a_ticket_has_what_it_takes_to_act() -> None:
 
 def test_words_of_hosts_stay_words() -> None:
     renderer = pytest.importorskip("markdown_it").MarkdownIt("gfm-like", {"linkify": False})
-    found = finding("underlay.link.carrier", EVIL, message=EVIL, name=EVIL, items=("a",), remedy=EVIL)
+    found = finding("underlay.link.carrier", EVIL, message=EVIL, name=EVIL, command_ids=("a",), remedy=EVIL)
     inputs = DiagnosisInput(hosts=[HostSummary(EVIL, (), "failed", EVIL)], findings=[found], causes=[Cause(EVIL, (found,), remedy=EVIL)])
-    page = renderer.render(markdown(diagnosis(inputs), lambda host, item: ("file", f"{EVIL}\n")))
+    page = renderer.render(markdown(diagnosis(inputs), lambda host, command_id: ("file", f"{EVIL}\n")))
     assert {*re.findall(r"<(\w+)", page)} == {"h2", "h3", "p", "ul", "li", "strong", "code"}
     outside_code = re.sub(r"<code>.*?</code>", "", page)
     assert "*a* [b](http" in outside_code

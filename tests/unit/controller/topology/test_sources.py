@@ -153,7 +153,7 @@ def test_of_two_cut_snapshots_the_longer_one_is_used():
     whole = snapshot(TREES[0])
     cuts = {"api1": "### Network", "api2": "### Rule\n"}
     outputs = {host: replace(whole, stdout=whole.stdout.partition(cut)[0], truncated=True) for host, cut in cuts.items()}
-    topology = loading.load(({(output.item, 1): output}, {"name": host, "groups": ["api"]}) for host, output in outputs.items())
+    topology = loading.load(({(output.command_id, 1): output}, {"name": host, "groups": ["api"]}) for host, output in outputs.items())
     assert (topology.origin.host, {chain["rules"] for chain in as_data(topology.chains) if chain["rules"] != []}) == ("api2", {None})
 
 

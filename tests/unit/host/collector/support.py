@@ -38,7 +38,7 @@ def available_shells() -> list[str]:
     return [name for name, command in SHELLS.items() if shutil.which(command[0])]
 
 
-def item(name: str, command: str, timeout_s: float = PATIENCE_S, **more: object) -> Command:
+def make_command(name: str, command: str, timeout_s: float = PATIENCE_S, **more: object) -> Command:
     """A command for a test. Give it a timeout only if the test is about that."""
     return Command(id=f"test.{name}", role="test", describes=name, commands={"any": command}, timeout_s=timeout_s, **more)  # type: ignore[arg-type]
 
@@ -75,11 +75,11 @@ def processes_with(word: str) -> list[str]:
 class Run:
     """One run of the collector: what came back, how long it took, what it left behind."""
 
-    def __init__(self, items, shell="dash", deadline_s=2 * PATIENCE_S, params=None, path=None, env=None, mark=True, prefix="", **more):
-        items = list(map(patient, items))
+    def __init__(self, commands, shell="dash", deadline_s=2 * PATIENCE_S, params=None, path=None, env=None, mark=True, prefix="", **more):
+        commands = list(map(patient, commands))
         nonce = secrets.token_hex(16)
         self.nonce = nonce
-        self.script = NORMAL_PRIORITY + prefix + compile_script(items, nonce, deadline_s, params, **more)
+        self.script = NORMAL_PRIORITY + prefix + compile_script(commands, nonce, deadline_s, params, **more)
         libraries = {name: os.environ[name] for name in ("LD_LIBRARY_PATH",) if name in os.environ}
         environment = {**libraries, "HOME": "/", "PATH": path or os.environ["PATH"], **(env or {})}
         key = process_key(nonce)
@@ -103,8 +103,8 @@ class Run:
             self.files_left = [path.name for path in Path(directory).iterdir()]
         self.raw = done.stdout
         self.noise = done.stderr.decode(errors="replace")
-        self.collected: CollectorOutput = decode(done.stdout, nonce, items)
-        self.outputs = {output.item.removeprefix("test."): output for output in self.collected.outputs}
+        self.collected: CollectorOutput = decode(done.stdout, nonce, commands)
+        self.outputs = {output.command_id.removeprefix("test."): output for output in self.collected.outputs}
         # Who was killed a moment ago may not have gone yet.
         self.left = processes_with(key)
         for _ in range(20):

@@ -16,8 +16,8 @@ COMMANDS = {command.id: command for command in load_commands(sorted((ROOT / "rol
 RECORDS = {name: Record.open(str(ROOT / "tests/inventories" / name)) for name in ("demo-healthy", "demo-record")}
 
 
-def cut(item: str, text: str) -> str:
-    command = COMMANDS[item]
+def cut(command_id: str, text: str) -> str:
+    command = COMMANDS[command_id]
     return (
         allowlists.arguments(text, command.arguments)
         if command.arguments is not None
@@ -32,11 +32,11 @@ def test_no_fact_is_lost(name: str, host: str) -> None:
     entry = record.host(host)
     about = {"name": host, "groups": entry.groups, "state": entry.state, "reason": "", "clock": {}}
     less = {
-        (item, number): replace(output, stdout=cut(item, output.stdout))
-        if COMMANDS[item].settings is not None or COMMANDS[item].arguments is not None
+        (command_id, number): replace(output, stdout=cut(command_id, output.stdout))
+        if COMMANDS[command_id].settings is not None or COMMANDS[command_id].arguments is not None
         else output
-        for (item, number), output in outputs.items()
-        if item in COMMANDS
+        for (command_id, number), output in outputs.items()
+        if command_id in COMMANDS
     }
     assert facts.build(less, about) == facts.build(outputs, about)
 

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp import vtysh_rib
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from support import Run, available_shells, item
+from support import Run, available_shells, make_command
 
 ROOT = Path(__file__).resolve().parents[4]
 TABLES = sorted((ROOT / "tests" / "fixtures" / "vtysh_rib").glob("*.txt"))
@@ -23,7 +23,7 @@ def paths(table: Path, network: str, shell: str = "dash") -> Any:
     command = COMMAND.replace("$(bgp_routers)", "mbgp0_ns").replace("bgp_shell \"$router\" 'show ip bgp'", f"cat {table}")
     assert str(table) in command and "bgp_routers" not in command
     prefix = "bgp_prefix='{} {}'\n".format(*network.split("/"))
-    head, text = Run([item("paths", command)], shell, prefix=prefix).outputs["paths"].stdout.split("\n", 1)
+    head, text = Run([make_command("paths", command)], shell, prefix=prefix).outputs["paths"].stdout.split("\n", 1)
     assert head == "### mbgp0_ns"
     return vtysh_rib.parse_part(text)
 

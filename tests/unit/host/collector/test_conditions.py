@@ -8,7 +8,7 @@ import re
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.script import sections
-from support import Run, available_shells, item
+from support import Run, available_shells, make_command
 from test_allowlists import COMMANDS
 
 
@@ -16,14 +16,14 @@ from test_allowlists import COMMANDS
 @pytest.mark.parametrize(("code", "asked"), [(0, ["first", "then"]), (1, ["first"]), (130, ["first"])])
 def test_what_follows_from_an_exit_code(shell, code, asked):
     commands = [
-        item("first", f"exit {code}"),
-        item("then", "echo then", after="test.first"),
+        make_command("first", f"exit {code}"),
+        make_command("then", "echo then", after="test.first"),
     ]
     assert sorted(Run(commands, shell).outputs) == sorted(asked)
 
 
 def test_without_the_earlier_one_there_is_no_condition():
-    assert set(Run([item("then", "echo then", after="test.first")]).outputs) == {"then"}
+    assert set(Run([make_command("then", "echo then", after="test.first")]).outputs) == {"then"}
 
 
 def test_every_command_that_starts_java_checks_the_memory():

@@ -21,8 +21,8 @@ TESTS = Path(__file__).parents[3]
 FORMS = [line for line in Path(__file__).with_name("secret_forms.txt").read_text().splitlines() if not line.startswith("#")]
 
 
-def scrubbed(text: str, item: str = "agent.log", other: str = "") -> str:
-    outputs = [Output(item, stdout=text), Output("underlay.system", stdout=other)]
+def scrubbed(text: str, command_id: str = "agent.log", other: str = "") -> str:
+    outputs = [Output(command_id, stdout=text), Output("underlay.system", stdout=other)]
     return Pseudonymiser(b"k").scrub_all(outputs, COMMANDS.values(), 30)[0].stdout
 
 
@@ -34,7 +34,7 @@ def test_a_word_is_removed_from_a_log_whatever_surrounds_it(secret: str) -> None
 
 
 @pytest.mark.parametrize(
-    ("item", "form"),
+    ("command_id", "form"),
     [
         ("agent.log", "Login as user with § failed"),
         ("agent.log", "Cannot parse '§'"),
@@ -54,15 +54,15 @@ def test_a_word_is_removed_from_a_log_whatever_surrounds_it(secret: str) -> None
         ("topology.rest", '{"other":["§"],"name":"marzipan root/§","bgpStatus":"link\\n Description: §\\nHostname: marzipan"}'),
     ],
 )
-def test_free_text_loses_even_ordinary_words_and_numbers(item: str, form: str) -> None:
+def test_free_text_loses_even_ordinary_words_and_numbers(command_id: str, form: str) -> None:
     for secret in ("marmalade", "master", "cisco123", "73920184"):
-        assert scrubbed(form.replace("§", secret), item) == form.replace("§", "***")
+        assert scrubbed(form.replace("§", secret), command_id) == form.replace("§", "***")
 
 
 def test_errors_keep_only_known_words() -> None:
     text = "sh: line 41: marmalade: command not found"
     failed = Output("underlay.ip_link", state="failed", stderr=text, reason=text)
-    clean = Pseudonymiser(b"k").scrub(failed, COMMANDS[failed.item])
+    clean = Pseudonymiser(b"k").scrub(failed, COMMANDS[failed.command_id])
     assert clean.stderr == clean.reason == text.replace("marmalade", "***")
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from support import Run, available_shells, item
+from support import Run, available_shells, make_command
 
 ROOT = Path(__file__).resolve().parents[4]
 COMMANDS = {
@@ -27,7 +27,7 @@ ORDINARY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups"]
 @pytest.mark.parametrize("name", sorted(COMMANDS))
 def test_what_is_hidden_is_told(name: str, shell: str, tmp_path: Path) -> None:
     for file, told in ((tmp_path / "stat", True), (Path("/proc/self/stat"), False)):
-        said = Run([item("list", COMMANDS[name].replace("/proc/1/stat", str(file)))], shell).outputs["list"]
+        said = Run([make_command("list", COMMANDS[name].replace("/proc/1/stat", str(file)))], shell).outputs["list"]
         assert str(file) in COMMANDS[name].replace("/proc/1/stat", str(file))
         assert ("hidepid" in said.stderr) is told
         assert said.state in ("ok", "failed")

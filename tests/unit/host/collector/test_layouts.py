@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from support import Run, item
+from support import Run, make_command
 
 COMMANDS = {command.id: command for command in load_commands(sorted(Path(__file__).parents[4].glob("roles/*/commands.yml")))}
 WORDS = ("marmalade", "window")
@@ -177,7 +177,7 @@ def test_a_password_does_not_leave_the_host(name, newline, tmp_path):
     files = {f"file{number}": file_with(form, layout, "password", newline) for number, layout in enumerate(form.layouts)}
     for file, text in files.items():
         (tmp_path / file).write_bytes(text.encode())
-    run = Run([item(file, f"cat {tmp_path / file}", scrub=COMMANDS[form.command].scrub) for file in files], "dash")
+    run = Run([make_command(file, f"cat {tmp_path / file}", scrub=COMMANDS[form.command].scrub) for file in files], "dash")
     sent = {text: run.outputs[file].stdout for file, text in files.items()}
     assert not [clean for text, clean in sent.items() if not is_masked(text, clean)]
     assert not [clean for text, clean in sent.items() if not is_masked(text, on_controller(form, clean))]

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import watchdog_log
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import log_summary, log_times, logs
-from support import Run, item
+from support import Run, make_command
 
 NOW_S = 1795598168  # 2026-11-25 09:16:08 UTC
 LAYOUTS = {
@@ -37,7 +37,7 @@ def write_log(path: Path, text: str, age_s: int) -> None:
 
 
 def collect(command: str, host_zone: str, **params: str) -> str:
-    return Run([item("log", f"echo {clock(host_zone)}; {command}")], params=params).outputs["log"].stdout
+    return Run([make_command("log", f"echo {clock(host_zone)}; {command}")], params=params).outputs["log"].stdout
 
 
 def ages(log: logs.Log) -> list[float]:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from support import Run, available_shells, item
+from support import Run, available_shells, make_command
 
 ROOT = Path(__file__).resolve().parents[4]
 COMMAND = next(one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"]) if one.id == "topology.neutron").commands["any"]
@@ -30,13 +30,13 @@ def test_lists_with_the_credentials_of_the_file(tmp_path: Path, shell: str) -> N
     )
     command = COMMAND.replace("/root/adminrc", str(credentials)).replace("/root/", f"{tmp_path}/none/")
     path = f"{tmp_path / 'bin'}:/usr/bin:/bin"
-    run = Run([item("neutron", command)], shell, path=path)
+    run = Run([make_command("neutron", command)], shell, path=path)
     assert run.outputs["neutron"].stdout == "admin at http://127.0.0.1:5000/v3 with 10\n"
     assert b"Canary9x7Q" not in run.raw and not (tmp_path / "ran").exists()
 
 
 def test_no_credentials() -> None:
-    output = Run([item("neutron", COMMAND)], path="/usr/bin:/bin").outputs["neutron"]
+    output = Run([make_command("neutron", COMMAND)], path="/usr/bin:/bin").outputs["neutron"]
     assert (output.exit_code, output.stdout) == (0, "")
     assert "no credentials for Neutron" in output.stderr
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from support import Run, available_shells, item
+from support import Run, available_shells, make_command
 
 VRFS = """Type  Id     routerId          #PeersCfg  #PeersEstb  Name
              L3-VNI            RouterMAC              Interface
@@ -40,7 +40,7 @@ def run(tools: Path, commands: dict[str, str], shell: str = "dash", **programs: 
     for name, text in programs.items():
         (tools / name).write_text(f"#!/bin/sh\n{text}\n")
         (tools / name).chmod(0o755)
-    done = Run([item(name, command) for name, command in commands.items()], shell, path=f"{tools}:{os.environ['PATH']}")
+    done = Run([make_command(name, command) for name, command in commands.items()], shell, path=f"{tools}:{os.environ['PATH']}")
     return {name: output.stdout + output.stderr for name, output in done.outputs.items()}
 
 

@@ -76,7 +76,7 @@ def collect(directory: Path, shell: str = "dash") -> Output:
 def about_upcalls(outputs: list[Output], state: str = "complete") -> tuple[str, str]:
     """The state of the facts, and its reason."""
     scrubbed = Pseudonymiser(b"key").scrub_all(outputs, [COMMAND], 30)
-    built = facts.build({(output.item, 1): output for output in scrubbed}, {"name": "c1", "groups": ["compute"], "state": state})
+    built = facts.build({(output.command_id, 1): output for output in scrubbed}, {"name": "c1", "groups": ["compute"], "state": state})
     return built["about"]["upcalls"]["state"], built["about"]["upcalls"]["reason"]
 
 

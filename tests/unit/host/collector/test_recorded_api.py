@@ -19,14 +19,14 @@ from support import Run
 from test_rest_words import path_without_curl
 
 ROOT = Path(__file__).resolve().parents[4]
-ITEMS = {one.id: one for one in load_commands([ROOT / "roles" / role / "commands.yml" for role in ("topology", "api")])}
+COMMANDS = {one.id: one for one in load_commands([ROOT / "roles" / role / "commands.yml" for role in ("topology", "api")])}
 RELEASES = ("midonet-5.6.0", "midonet-2015.06")
 
 
 def collect(home: Path, *names: str, path: str | None = None) -> dict:
     """The facts of an API host that was asked these items."""
-    run = Run([ITEMS[name] for name in names], env={"HOME": str(home)}, path=path)
-    outputs = {(one.item, 1): one for one in Pseudonymiser(b"k").scrub_all(run.collected.outputs, ITEMS.values(), 30)}
+    run = Run([COMMANDS[name] for name in names], env={"HOME": str(home)}, path=path)
+    outputs = {(one.command_id, 1): one for one in Pseudonymiser(b"k").scrub_all(run.collected.outputs, COMMANDS.values(), 30)}
     host = {"name": "api1", "groups": ["api"], "state": "complete"}
     return with_topology(facts.build(outputs, host), outputs, host)
 

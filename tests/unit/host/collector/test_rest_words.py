@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Chain, Port
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.decoding import decode
-from support import Run, available_shells, item
+from support import Run, available_shells, make_command
 
 ROOT = Path(__file__).resolve().parents[4]
 FIXTURES = ROOT / "tests" / "fixtures"
@@ -106,14 +106,14 @@ def path_without_curl(directory: Path) -> str:
     return str(directory)
 
 
-ITEM = next(one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"]) if one.id == "topology.rest")
+COMMAND = next(one for one in load_commands([ROOT / "roles" / "topology" / "commands.yml"]) if one.id == "topology.rest")
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("curl", [pytest.param(True, marks=pytest.mark.skipif(not shutil.which("curl"), reason="no curl here")), False])
 @pytest.mark.parametrize("shell", available_shells())
 def test_a_login_and_lists(api, tmp_path, shell, curl):
-    run = Run([ITEM], shell, env={"HOME": str(tmp_path)}, path=None if curl else path_without_curl(tmp_path / "bin"))
+    run = Run([COMMAND], shell, env={"HOME": str(tmp_path)}, path=None if curl else path_without_curl(tmp_path / "bin"))
     output = run.outputs["topology.rest"]
     assert output.stderr == "" and output.state == "ok"
     parts = dict(part.split("\n", 1) for part in ("\n" + output.stdout).split("\n### ")[1:])
@@ -134,48 +134,48 @@ def test_a_login_and_lists(api, tmp_path, shell, curl):
 
 @pytest.mark.parametrize("shell", available_shells())
 @pytest.mark.parametrize(("password", "state"), [(PASSWORD, "ok"), ("wrong", "failed")])
-def test_one_login_serves_all_items(api, tmp_path, shell, password, state):
+def test_one_login_serves_all_commands(api, tmp_path, shell, password, state):
     write_rc(tmp_path, api.server_port, password)
-    items = [item(name, "rest_login && rest_get /hosts | grep -q alive", lane="slow") for name in "abc"]
-    run = Run(items, shell, env={"HOME": str(tmp_path)})
+    commands = [make_command(name, "rest_login && rest_get /hosts | grep -q alive", lane="slow") for name in "abc"]
+    run = Run(commands, shell, env={"HOME": str(tmp_path)})
     assert (api.logins, [output.state for output in run.outputs.values()]) == (1, [state] * 3)
     assert TOKEN not in run.raw.decode() + run.noise
 
 
 def test_a_login_that_hangs_is_not_repeated(api, tmp_path):
-    items = [item("a", "c_rest() { sleep 60; }; rest_login", lane="slow", timeout_s=1.5), item("b", "rest_login", lane="slow")]
-    run = Run(items, env={"HOME": str(tmp_path)})
+    commands = [make_command("a", "c_rest() { sleep 60; }; rest_login", lane="slow", timeout_s=1.5), make_command("b", "rest_login", lane="slow")]
+    run = Run(commands, env={"HOME": str(tmp_path)})
     assert (api.logins, [output.state for output in run.outputs.values()]) == (0, ["timeout", "failed"])
 
 
 def test_names_that_look_like_links_are_kept(tmp_path):
     rows = [{"name": name, "uri": "http://api/x"} for name in ("http://shop.example", 'see "http://wiki"', 'a "http://wiki')]
     (tmp_path / "answer").write_text(f"HTTP/1.1 200 OK\n\n{json.dumps(rows)}\n")
-    said = Run([item("a", f"c_responses /x <{tmp_path}/answer")]).outputs["a"].stdout
+    said = Run([make_command("a", f"c_responses /x <{tmp_path}/answer")]).outputs["a"].stdout
     assert json.loads(said.splitlines()[-1]) == [{**row, "uri": ""} for row in rows]
 
 
 def test_no_file_of_the_client_and_a_wrong_password(api, tmp_path):
     write_rc(tmp_path, api.server_port, "wrong")
-    output = Run([ITEM], env={"HOME": str(tmp_path)}).outputs["topology.rest"]
+    output = Run([COMMAND], env={"HOME": str(tmp_path)}).outputs["topology.rest"]
     assert (output.state, output.stdout.split()[:4]) == ("failed", ["###", "login", output.stdout.split()[2], "401"])
     assert api.requests == []
     (tmp_path / ".midonetrc").unlink()
-    output = Run([ITEM], env={"HOME": str(tmp_path)}).outputs["topology.rest"]
+    output = Run([COMMAND], env={"HOME": str(tmp_path)}).outputs["topology.rest"]
     assert (output.state, output.stdout) == ("failed", "") and "cannot be read" in output.stderr
 
 
 @pytest.mark.parametrize("url", ["http://127.0.0.1:1/x; rm -rf /", "", "http://$(id)/", 'http://x"\noutput = y'])
 def test_an_address_that_is_none_is_not_used(tmp_path, url):
     (tmp_path / ".midonetrc").write_text(f"[cli]\napi_url = {url}\nusername = a\npassword = b\n")
-    output = Run([item("rest", "rest_login")], env={"HOME": str(tmp_path)}).outputs["rest"]
+    output = Run([make_command("rest", "rest_login")], env={"HOME": str(tmp_path)}).outputs["rest"]
     assert (output.stdout, "no valid api_url" in output.stderr) == ("", True) or "x" in url
 
 
 def test_identities(tmp_path):
     (tmp_path / "list.json").write_text((FIXTURES / "_rest/ports_v5.2.txt").read_text())
     command = f"rest_ids hostId networkAddress <{tmp_path}/list.json; echo; rest_ids <{tmp_path}/list.json"
-    found = Run([item("ids", command)]).outputs["ids"].stdout
+    found = Run([make_command("ids", command)]).outputs["ids"].stdout
     bound, every = (part.split() for part in found.split("\n\n"))
     assert bound == ["0df2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000"]
     assert len(every) == 3
@@ -204,7 +204,7 @@ def test_a_lean_list_says_the_same(tmp_path, shell, name, parse, indent):
         record.update({key: "" for key, value in record.items() if isinstance(value, str) and value.startswith("http:")})
     whole = json.dumps(records, indent=indent, separators=None if indent else (",", ":"))
     (tmp_path / "list.json").write_text(whole + "\n")
-    lean = Run([item("lean", f"rest_lean <{tmp_path}/list.json")], shell).outputs["lean"].stdout
+    lean = Run([make_command("lean", f"rest_lean <{tmp_path}/list.json")], shell).outputs["lean"].stdout
     assert parse(lean) == parse(whole)
     assert parse(lean).state == "ok"
     assert [one["name2"] for one in json.loads(lean)] == [one["name2"] for one in records]

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import decode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from support import REAL_PRIORITIES, SHELLS, Run, available_shells, item, processes_with
+from support import REAL_PRIORITIES, SHELLS, Run, available_shells, make_command, processes_with
 
 ROOT = Path(__file__).resolve().parents[4]
 
@@ -67,19 +67,19 @@ NEEDED = ("sh", "head", "cat", "date", "sleep", "tail", "kill", "sed", "grep", "
 def test_what_ends_well(shell):
     run = Run(
         [
-            item("out", "echo hello; echo 'it'\"'\"'s'"),
-            item("no_newline", "printf abc"),
-            item("both", "echo out; echo err >&2; exit 3"),
-            item("err_without_newline", "printf oops >&2"),
-            item("silent", "true"),
-            item("false", "false"),
-            item("missing", "no_such_program --x"),
-            item("variables", 'echo "$LC_ALL $0"; cd /; umask'),
-            item("input", "cat; echo end"),
-            item("killed_first", "cat /proc/self/oom_score_adj"),
-            item("syntax", "if then"),
-            item("sets_options", "set -eu; echo before; false; echo after"),
-            item("last", "echo last"),
+            make_command("out", "echo hello; echo 'it'\"'\"'s'"),
+            make_command("no_newline", "printf abc"),
+            make_command("both", "echo out; echo err >&2; exit 3"),
+            make_command("err_without_newline", "printf oops >&2"),
+            make_command("silent", "true"),
+            make_command("false", "false"),
+            make_command("missing", "no_such_program --x"),
+            make_command("variables", 'echo "$LC_ALL $0"; cd /; umask'),
+            make_command("input", "cat; echo end"),
+            make_command("killed_first", "cat /proc/self/oom_score_adj"),
+            make_command("syntax", "if then"),
+            make_command("sets_options", "set -eu; echo before; false; echo after"),
+            make_command("last", "echo last"),
         ],
         shell,
     )
@@ -108,7 +108,7 @@ def test_what_ends_well(shell):
 @pytest.mark.parametrize("lane", ["serial", "slow"])
 def test_a_hanging_family_is_ended(shell, lane):
     hang = "echo begun; trap '' TERM; (trap '' TERM; sleep 301) & sh -c 'trap \"\" TERM; sleep 302; sleep 303'; sleep 304"
-    run = Run([item("hang", hang, timeout_s=1, lane=lane), item("after", "echo after", lane=lane)], shell)
+    run = Run([make_command("hang", hang, timeout_s=1, lane=lane), make_command("after", "echo after", lane=lane)], shell)
     assert run.collected.complete
     assert (run.outputs["hang"].state, run.outputs["hang"].stdout) == ("timeout", "begun\n")
     assert "1 s" in run.outputs["hang"].reason
@@ -120,7 +120,7 @@ def test_a_hanging_family_is_ended(shell, lane):
 def test_orphans_are_found_by_their_environment(shell):
     orphan = "(sleep 311 & (while :; do sleep 1; done) & ) >/dev/null 2>&1; sh -c '(sleep 312 &) ; :' >/dev/null 2>&1; echo done"
     holder = "(setsid sleep 313 &); (sleep 314 &); echo held"
-    run = Run([item("orphan", orphan), item("holder", holder, timeout_s=1), item("after", "echo after")], shell)
+    run = Run([make_command("orphan", orphan), make_command("holder", holder, timeout_s=1), make_command("after", "echo after")], shell)
     assert run.outputs["orphan"].stdout == "done\n" and run.outputs["orphan"].state == "ok"
     assert run.outputs["holder"].stdout == "held\n"
     assert run.outputs["after"].stdout == "after\n"
@@ -131,7 +131,7 @@ def test_orphans_are_found_by_their_environment(shell):
 @pytest.mark.slow
 def test_who_escapes_every_mark_does_not_hold_up_the_others(shell):
     escape = "(env -i setsid sleep 17 &); sleep 0.1; echo away"
-    run = Run([item("escape", escape, timeout_s=1), item("after", "echo after")], shell)
+    run = Run([make_command("escape", escape, timeout_s=1), make_command("after", "echo after")], shell)
     assert run.outputs["escape"].stdout == "away\n" or run.outputs["escape"].state == "abandoned"
     assert run.outputs["after"].stdout == "after\n"
     assert run.seconds < 55
@@ -140,12 +140,12 @@ def test_who_escapes_every_mark_does_not_hold_up_the_others(shell):
 def test_much_output_is_cut_at_the_cap(shell):
     run = Run(
         [
-            item("yes", "yes 0123456789", cap_bytes=1000),
-            item("exact", "printf 0123456789", cap_bytes=10),
-            item("stubborn", "trap '' PIPE; while echo x; do :; done 2>/dev/null; echo gave up >&2", cap_bytes=10, timeout_s=2),
-            item("errors", "yes 'a line of complaint' | head -n 100000 >&2; echo the last word >&2; exit 7"),
-            item("endless_errors", "yes complaint >&2", timeout_s=1),
-            item("after", "echo after"),
+            make_command("yes", "yes 0123456789", cap_bytes=1000),
+            make_command("exact", "printf 0123456789", cap_bytes=10),
+            make_command("stubborn", "trap '' PIPE; while echo x; do :; done 2>/dev/null; echo gave up >&2", cap_bytes=10, timeout_s=2),
+            make_command("errors", "yes 'a line of complaint' | head -n 100000 >&2; echo the last word >&2; exit 7"),
+            make_command("endless_errors", "yes complaint >&2", timeout_s=1),
+            make_command("after", "echo after"),
         ],
         shell,
     )
@@ -162,7 +162,7 @@ def test_much_output_is_cut_at_the_cap(shell):
 def test_binary_and_forged_output_survive(shell):
     forged = "printf '\\n==00000000000000000000000000000000 end 0\\n\\n==0123 bye 1\\n'; echo '== end'"
     every = "printf '" + "".join(f"\\{byte:03o}" for byte in range(256)) + "'"
-    run = Run([item("binary", every), item("forged", forged), item("nul_error", "printf 'a\\000b\\n' >&2"), item("z", "echo z")], shell)
+    run = Run([make_command("binary", every), make_command("forged", forged), make_command("nul_error", "printf 'a\\000b\\n' >&2"), make_command("z", "echo z")], shell)
     assert run.outputs["binary"].stdout.encode("utf-8", "surrogateescape") == bytes(range(256))
     assert run.outputs["forged"].stdout.count("\n") == 5 and run.outputs["forged"].exit_code == 0
     assert run.outputs["nul_error"].exit_code == 0
@@ -170,7 +170,7 @@ def test_binary_and_forged_output_survive(shell):
 
 
 def test_the_nonce_is_nowhere_a_command_could_print_it(shell):
-    run = Run([item("env", "env; cat /proc/self/environ; tr '\\000' '\\n' </proc/$PPID/cmdline")], shell)
+    run = Run([make_command("env", "env; cat /proc/self/environ; tr '\\000' '\\n' </proc/$PPID/cmdline")], shell)
     assert run.nonce not in run.outputs["env"].stdout
     assert "MIDONET_COLLECTOR=" in run.outputs["env"].stdout
 
@@ -178,8 +178,8 @@ def test_the_nonce_is_nowhere_a_command_could_print_it(shell):
 def test_a_command_holds_no_descriptor_of_the_collector(shell):
     # Of the shell itself and of a program: 0 is /dev/null, 1 and 2 are pipes of the item, nothing else.
     look = "read -r me rest </proc/self/stat; sleep 0.5 & p=$!; sleep 0.2; ls -l /proc/$me/fd /proc/$p/fd; wait"
-    filtered = item("filtered", look, scrub=("ini_secrets",))
-    run = Run([item("look", look), item("slow", look, lane="slow"), filtered], shell)
+    filtered = make_command("filtered", look, scrub=("ini_secrets",))
+    run = Run([make_command("look", look), make_command("slow", look, lane="slow"), filtered], shell)
     for name in ("look", "slow", "filtered"):
         lines = [line for line in run.outputs[name].stdout.splitlines() if " -> " in line]
         assert lines
@@ -195,10 +195,10 @@ def test_the_slow_lane_runs_beside_and_does_not_wait(shell, tmp_path):
     wait_for = f"until [ -e {tmp_path}/{{}} ]; do sleep 0.1; done".format
     run = Run(
         [
-            item("big", f"head -c 3000000 /dev/zero; : >{tmp_path}/big; {wait_for('two')}", cap_bytes=4_000_000, lane="slow"),
-            item("late", "echo late", lane="slow"),
-            item("one", wait_for("big")),
-            item("two", f": >{tmp_path}/two; echo two"),
+            make_command("big", f"head -c 3000000 /dev/zero; : >{tmp_path}/big; {wait_for('two')}", cap_bytes=4_000_000, lane="slow"),
+            make_command("late", "echo late", lane="slow"),
+            make_command("one", wait_for("big")),
+            make_command("two", f": >{tmp_path}/two; echo two"),
         ],
         shell,
     )
@@ -211,11 +211,11 @@ def test_the_slow_lane_runs_beside_and_does_not_wait(shell, tmp_path):
 def test_the_deadline_keeps_what_was_collected(shell):
     run = Run(
         [
-            item("first", "echo first"),
-            item("hang", "echo partial; sleep 321", timeout_s=100),
-            item("never", "echo never"),
-            item("slow_hang", "echo partial; sleep 322", timeout_s=100, lane="slow"),
-            item("slow_never", "echo never", lane="slow"),
+            make_command("first", "echo first"),
+            make_command("hang", "echo partial; sleep 321", timeout_s=100),
+            make_command("never", "echo never"),
+            make_command("slow_hang", "echo partial; sleep 322", timeout_s=100, lane="slow"),
+            make_command("slow_never", "echo never", lane="slow"),
         ],
         shell,
         deadline_s=3,
@@ -235,9 +235,9 @@ def test_without_the_tools_that_may_be_missing(shell, tmp_path):
     path = tools(tmp_path, *NEEDED)
     run = Run(
         [
-            item("ok", "echo ok"),
-            item("hang", "sh -c 'trap \"\" TERM; (sleep 331) & sleep 332' & sleep 333", timeout_s=1),
-            item("slow", "echo slow", lane="slow"),
+            make_command("ok", "echo ok"),
+            make_command("hang", "sh -c 'trap \"\" TERM; (sleep 331) & sleep 332' & sleep 333", timeout_s=1),
+            make_command("slow", "echo slow", lane="slow"),
         ],
         shell,
         path=path,
@@ -252,7 +252,7 @@ def test_without_the_tools_that_may_be_missing(shell, tmp_path):
 def test_network_words_say_when_no_tool_is_there(tmp_path):
     # /usr/sbin is always searched; no tool for TCP lives there.
     path = tools(tmp_path, *NEEDED)
-    run = Run([item("say", "printf ruok | say 127.0.0.1 1"), item("connect", "connect 127.0.0.1 1")], "dash", path=path)
+    run = Run([make_command("say", "printf ruok | say 127.0.0.1 1"), make_command("connect", "connect 127.0.0.1 1")], "dash", path=path)
     assert run.outputs["say"].exit_code == 69 and "no tool" in run.outputs["say"].reason
     assert run.outputs["connect"].stdout.startswith("connect 127.0.0.1 1 no_tool")
 
@@ -304,10 +304,10 @@ def test_say(only_tool):
     ruok, cql, silent = Server(b"imok", True), Server(b"\x84\x00\x00\x06\x00\x00\x00\x00\xff\n", False), Server(b"", False)
     run = Run(
         [
-            item("ruok", f"printf ruok | say 127.0.0.1 {ruok.port}"),
-            item("cql", f"printf '\\004\\000\\000' | say 127.0.0.1 {cql.port}"),
-            item("silent", f"printf x | say 127.0.0.1 {silent.port}"),
-            item("refused", "printf x | say 127.0.0.1 1"),
+            make_command("ruok", f"printf ruok | say 127.0.0.1 {ruok.port}"),
+            make_command("cql", f"printf '\\004\\000\\000' | say 127.0.0.1 {cql.port}"),
+            make_command("silent", f"printf x | say 127.0.0.1 {silent.port}"),
+            make_command("refused", "printf x | say 127.0.0.1 1"),
         ],
         "dash",
         path=only_tool,
@@ -332,7 +332,7 @@ def test_connect(only_tool):
     time.sleep(0.2)
     targets = [("127.0.0.1", kept.port), ("127.0.0.1", 1), ("127.0.0.1", full.getsockname()[1]), ("no-such-host.invalid", 2181)]
     command = "; ".join(f"connect {host} {port}" for host, port in targets)
-    run = Run([item("connect", command)], "dash", path=only_tool)
+    run = Run([make_command("connect", command)], "dash", path=only_tool)
     lines = [line.split() for line in run.outputs["connect"].stdout.splitlines()]
     assert [(line[0], line[1], int(line[2])) for line in lines] == [("connect", *target) for target in targets]
     assert [line[3] for line in lines] == ["open", "refused", "timeout", "unresolved"], lines
@@ -359,9 +359,9 @@ SEVERE: Error listenerStart
 def test_log_records(shell, tmp_path):
     (tmp_path / "one.log").write_text(LOG)
     (tmp_path / "empty.log").write_text("")
-    awk = item("all", f"log_records 4000 'event[.]agent[.]' {tmp_path}/o*.log {tmp_path}/empty.log {tmp_path}/none*")
-    few = item("few", f"log_records 200 '' {tmp_path}/one.log")
-    none = item("none", f"log_records 200 '' {tmp_path}/none*.log")
+    awk = make_command("all", f"log_records 4000 'event[.]agent[.]' {tmp_path}/o*.log {tmp_path}/empty.log {tmp_path}/none*")
+    few = make_command("few", f"log_records 200 '' {tmp_path}/one.log")
+    none = make_command("none", f"log_records 200 '' {tmp_path}/none*.log")
     outputs = Run([awk, few, none], shell).outputs
     _last_write, *lines = outputs["all"].stdout.split("\n")
     assert lines[0] == f"### {tmp_path}/one.log" and lines[-2] == f"### {tmp_path}/empty.log"
@@ -377,7 +377,7 @@ def test_an_unknown_warning_comes_back_with_its_innermost_exception(shell, tmp_p
     frames = [f"\tat frame{number}" for number in range(9)]
     causes = ["Caused by: java.io.IOException: middle", "Caused by: java.net.BindException: inner"]
     (tmp_path / "one.log").write_text("\n".join([*head, *frames, causes[0], *frames, causes[1], *frames, ""]))
-    output = Run([item("log", f"log_records 4000 '' {tmp_path}/one.log")], shell).outputs["log"]
+    output = Run([make_command("log", f"log_records 4000 '' {tmp_path}/one.log")], shell).outputs["log"]
     assert output.stdout.splitlines()[2:] == [*head, *frames[:4], causes[1]]
 
 
@@ -390,7 +390,7 @@ def test_logs_are_read_as_far_back_as_is_asked(shell, tmp_path):
     times = {ago: at(ago) for ago in (7200, 600, 30)}
     log = tmp_path / "one.log"
     log.write_text("".join(f"{time}.000 ERROR [main] x -  {ago}\n" for ago, time in times.items()))
-    every = item("every", f"log_records 4000 '' {log}")
+    every = make_command("every", f"log_records 4000 '' {log}")
 
     def read(**params):
         _last_write, head, *lines = Run([every], shell, params=params).outputs["every"].stdout.splitlines()
@@ -401,14 +401,14 @@ def test_logs_are_read_as_far_back_as_is_asked(shell, tmp_path):
     # The first line of the part that was read is cut, so the records are complete from the second on.
     assert read(log_bytes="80") == (f" from {times[30]}", ["30"])
     # What does not fit is left out from its old end.
-    few = Run([item("few", f"log_records 50 '' {log}")], shell).outputs["few"].stdout.splitlines()
+    few = Run([make_command("few", f"log_records 50 '' {log}")], shell).outputs["few"].stdout.splitlines()
     assert few[1:] == [f"### {log} from {times[30]}", f"{times[30]}.000 ERROR [main] x -  30"]
 
 
 def test_a_log_that_is_no_file_is_not_read(shell, tmp_path):
     (tmp_path / "output.log").symlink_to("/dev/stdout")
     os.mkfifo(tmp_path / "pipe.log")
-    output = Run([item("logs", f"log_records 400 '' {tmp_path}/output.log {tmp_path}/pipe.log", timeout_s=3)], shell).outputs["logs"]
+    output = Run([make_command("logs", f"log_records 400 '' {tmp_path}/output.log {tmp_path}/pipe.log", timeout_s=3)], shell).outputs["logs"]
     assert (output.state, output.stdout) == ("ok", "")
     assert output.stderr.startswith("no log: ")
 
@@ -422,7 +422,7 @@ def test_where_somebody_listens():
             listener.listen()
             ports.append(listener.getsockname()[1])
         command = "; ".join(f"listening {port}" for port in (*ports, f"1 {ports[0]}", "1 2"))
-        said = Run([item("where", command)], "dash").outputs["where"].stdout.splitlines()
+        said = Run([make_command("where", command)], "dash").outputs["where"].stdout.splitlines()
     assert said == [*(f"127.0.0.1 {port}" for port in ports), f"127.0.0.1 {ports[0]}", "127.0.0.1 1"]
 
 
@@ -436,7 +436,7 @@ def test_the_port_of_zookeeper(tmp_path):
     for name, text in files.items():
         (tmp_path / name).write_text(text)
     command = "\n".join(f"zookeeper_port '{tmp_path}/{name}'" for name in files)
-    assert Run([item("port", command)], "dash").outputs["port"].stdout.split() == ["2182", "2183", "2184", "2181"]
+    assert Run([make_command("port", command)], "dash").outputs["port"].stdout.split() == ["2182", "2183", "2184", "2181"]
 
 
 def through_a_terminal(command: list[str], **more) -> bytes:
@@ -455,52 +455,52 @@ def through_a_terminal(command: list[str], **more) -> bytes:
 def test_the_argument_form(shell, tmp_path):
     """Plain text, through a terminal, also where nothing can be said to that."""
     every = 'i=0; while [ $i -lt 256 ]; do printf "\\\\$(printf %03o $i)"; i=$((i+1)); done; echo e >&2'
-    items = [item("quotes", "echo 'it'\"'\"'s ~ \\midolman' `echo \"$((1 + 1))\"`"), item("every", every)]
-    command = f"echo motd; {script.compile_argument(items, 'ab' * 16, 30)}; echo logout"
+    commands = [make_command("quotes", "echo 'it'\"'\"'s ~ \\midolman' `echo \"$((1 + 1))\"`"), make_command("every", every)]
+    command = f"echo motd; {script.compile_argument(commands, 'ab' * 16, 30)}; echo logout"
     assert "while [ \\$i -lt 256 ]" in command and "base64" not in command and "eval" not in command.partition("umask")[0]
     program, *options = SHELLS[shell]
     for path in (os.environ["PATH"], tools(tmp_path, *NEEDED)):
         said = through_a_terminal([shutil.which(program) or program, *options, "-c", command], env={"PATH": path})
-        answer = decode(said, "ab" * 16, items)
+        answer = decode(said, "ab" * 16, commands)
         assert answer.complete and answer.outputs[0].stdout == "it's ~ \\midolman 2\n"
         assert answer.outputs[1].stdout.encode("utf-8", "surrogateescape") == bytes(range(256)) and answer.outputs[1].stderr == "e\n"
 
 
 def test_no_java_without_memory(tmp_path):
     """The command is reported as not run. If free memory is unknown, Java is started."""
-    items = [item("java", "echo started", java=True), item("next", "echo next")]
+    commands = [make_command("java", "echo started", java=True), make_command("next", "echo next")]
     old, new = "MemFree: 9000 kB\nBuffers: 1000 kB\nCached: 40000 kB\n", "MemFree: 9 kB\nMemAvailable: 400000 kB\n"
     for text, told in ((old, "only 50 MB"), (new, ""), ("", "")):
         (tmp_path / "meminfo").write_text(text)
-        source = script.compile_script(items, "ab" * 16, 30).replace("/proc/meminfo", str(tmp_path / "meminfo"))
+        source = script.compile_script(commands, "ab" * 16, 30).replace("/proc/meminfo", str(tmp_path / "meminfo"))
         done = subprocess.run(["dash", "-s"], input=source.encode(), capture_output=True, check=True)
-        first, second = decode(done.stdout, "ab" * 16, items).outputs
+        first, second = decode(done.stdout, "ab" * 16, commands).outputs
         assert second.stdout == "next\n" and (first.state == "not_run") == bool(told) and told in first.reason
 
 
 def test_priorities():
     """Commands run at low priority unless they measure time."""
     for lane in ("serial", "slow"):
-        items = [item("low", "nice", lane=lane), item("clock", "nice", lane=lane, priority="normal")]
-        said = Run(items, "dash", prefix=REAL_PRIORITIES).outputs
+        commands = [make_command("low", "nice", lane=lane), make_command("clock", "nice", lane=lane, priority="normal")]
+        said = Run(commands, "dash", prefix=REAL_PRIORITIES).outputs
         assert int(said["low"].stdout) > int(said["clock"].stdout)
 
 
-def test_all_items_of_the_roles_fit_into_arguments():
-    items = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
-    params = {name: ["203.0.113.1:2181"] * 7 for item in items for name in item.needs}
-    groups = script.split(items, params)
-    assert sorted(position for group in groups for position in group) == list(range(len(items)))
+def test_all_commands_of_the_roles_fit_into_arguments():
+    commands = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
+    params = {name: ["203.0.113.1:2181"] * 7 for command in commands for name in command.needs}
+    groups = script.split(commands, params)
+    assert sorted(position for group in groups for position in group) == list(range(len(commands)))
     for group in groups:
-        command = script.compile_argument([items[i] for i in group], "ab" * 16, 30, params, numbers=group)
+        command = script.compile_argument([commands[i] for i in group], "ab" * 16, 30, params, numbers=group)
         assert len(command.encode()) <= script.ARGUMENT_LIMIT * (2 if len(group) == 1 else 1)
     # The commands of the connectivity test are sent one at a time anyway.
-    assert len(script.split([item for item in items if item.role != "connectivity"], params)) <= 12
-    call = {items[position].id: number for number, group in enumerate(groups) for position in group}
-    assert all(call[one.id] == call[one.after] for one in items if one.after in call)
+    assert len(script.split([command for command in commands if command.role != "connectivity"], params)) <= 12
+    call = {commands[position].id: number for number, group in enumerate(groups) for position in group}
+    assert all(call[one.id] == call[one.after] for one in commands if one.after in call)
 
 
-def test_all_items_of_the_roles_are_shell(shell):
+def test_all_commands_of_the_roles_are_shell(shell):
     """Every command parses under every shell; what it prints here does not matter."""
     for one in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))):
         for command in one.commands.values():
@@ -522,13 +522,13 @@ def test_generations():
 )
 def test_parameters_that_are_no_words_are_refused(value):
     with pytest.raises(script.ScriptError):
-        script.compile_script([item("x", "echo $server", needs=("server",))], "ab" * 16, 30, {"server": value})
+        script.compile_script([make_command("x", "echo $server", needs=("server",))], "ab" * 16, 30, {"server": value})
 
 
 def test_parameters_arrive(shell):
     params = {"servers": ["203.0.113.1:2181", "[2001:db8::1]:2181", "zk1.example"], "payload": 1450}
     command = 'for one in $servers; do echo "$one"; done; echo "$payload"'
-    run = Run([item("x", command, needs=("servers", "payload"))], shell, params=params)
+    run = Run([make_command("x", command, needs=("servers", "payload"))], shell, params=params)
     assert run.outputs["x"].stdout == "203.0.113.1:2181\n[2001:db8::1]:2181\nzk1.example\n1450\n"
 
 
@@ -536,15 +536,15 @@ def test_nonsense_is_refused():
     with pytest.raises(script.ScriptError):
         script.compile_script([], "not hex", 30)
     with pytest.raises(script.ScriptError):
-        script.compile_script([item("x", "echo", scrub=("nothing",))], "ab" * 16, 30)
+        script.compile_script([make_command("x", "echo", scrub=("nothing",))], "ab" * 16, 30)
     with pytest.raises(script.ScriptError):
-        script.compile_script([item("x", "echo", needs=("nothing",))], "ab" * 16, 30)
+        script.compile_script([make_command("x", "echo", needs=("nothing",))], "ab" * 16, 30)
 
 
 def test_half_a_script_does_nothing(shell, tmp_path):
     """A connection that breaks while the script is sent must not run half of it."""
     canary = tmp_path / "canary"
-    text = script.compile_script([item("x", f"touch {canary}")], "ab" * 16, 30)
+    text = script.compile_script([make_command("x", f"touch {canary}")], "ab" * 16, 30)
     for share in (0.3, 0.6, 0.9, 0.99):
         half = text[: int(len(text) * share)]
         subprocess.run([*SHELLS[shell], "-s"], input=half.encode(), capture_output=True, check=False)
@@ -554,7 +554,7 @@ def test_half_a_script_does_nothing(shell, tmp_path):
 def test_a_reader_that_goes_away_ends_everything(shell):
     nonce = "cd" * 16
     key = script.process_key(nonce)
-    text = script.compile_script([item("hang", "sleep 341", timeout_s=2), item("b", "sleep 342", timeout_s=2, lane="slow")], nonce, 30)
+    text = script.compile_script([make_command("hang", "sleep 341", timeout_s=2), make_command("b", "sleep 342", timeout_s=2, lane="slow")], nonce, 30)
     environment = {**os.environ, "MIDONET_COLLECTOR": f"{key}/"}
     process = subprocess.Popen([*SHELLS[shell], "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment)
     assert process.stdin and process.stdout
@@ -571,7 +571,7 @@ def test_a_reader_that_goes_away_ends_everything(shell):
 
 def test_a_reader_that_goes_away_ends_a_collector_without_a_slow_lane(shell, tmp_path):
     nonce = os.urandom(16).hex()
-    commands = [item("wait", f"until [ -e {tmp_path}/gone ]; do sleep 0.1; done"), item("next", "echo next")]
+    commands = [make_command("wait", f"until [ -e {tmp_path}/gone ]; do sleep 0.1; done"), make_command("next", "echo next")]
     environment = {**os.environ, "MIDONET_COLLECTOR": f"{script.process_key(nonce)}/"}
     process = subprocess.Popen([*SHELLS[shell], "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0)
     process.stdin.write(script.compile_script(commands, nonce, 30).encode())
@@ -589,7 +589,7 @@ def test_a_reader_that_goes_away_ends_a_collector_without_a_slow_lane(shell, tmp
 def test_a_guarded_command_takes_its_children_along(shell):
     # Like mm-dpctl, the wrapper does not exec its program, which would keep the pipe open.
     wrapper = """c_guarded 1 sh -c '(trap "" TERM; sleep 351); :' | cat; echo went on"""
-    run = Run([item("wrapper", wrapper)], shell)
+    run = Run([make_command("wrapper", wrapper)], shell)
     assert (run.outputs["wrapper"].state, run.outputs["wrapper"].stdout) == ("ok", "went on\n")
 
 
@@ -598,7 +598,7 @@ def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, send, numbe
     forks_meanwhile = "for i in $(seq 25); do sleep 361 & sleep 0.01; done; wait"
     nonce = os.urandom(16).hex()
     key = script.process_key(nonce)
-    text = script.compile_script([item("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; {forks_meanwhile}", timeout_s=2)], nonce, 30)
+    text = script.compile_script([make_command("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; {forks_meanwhile}", timeout_s=2)], nonce, 30)
     environment = {**os.environ, "MIDONET_COLLECTOR": f"{key}/"}
     command = [*SHELLS[shell], "-s"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0) as process:
@@ -627,7 +627,7 @@ def test_what_cannot_be_killed_is_left_behind(shell, lane):
         f"sleep 0.5; echo FROZEN >{group}/freezer.state; sleep 30"
     )
     try:
-        run = Run([item("frozen", freeze, timeout_s=2, lane=lane), item("after", "echo after", lane=lane)], shell)
+        run = Run([make_command("frozen", freeze, timeout_s=2, lane=lane), make_command("after", "echo after", lane=lane)], shell)
         assert run.outputs["frozen"].state == "abandoned", run.outputs["frozen"]
         assert run.outputs["after"].stdout == "after\n"
         assert run.collected.complete

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redactio
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from hypothesis import example, given
 from hypothesis import strategies as st
-from support import SHELLS, Run, available_shells, item
+from support import SHELLS, Run, available_shells, make_command
 
 CANARY = "Canary9x7Q"
 WORDS = st.sampled_from(["name", "password", "tokens", "cookie", "secret", "id"])
@@ -328,7 +328,7 @@ def test_the_default_password_is_told_apart(text):
     assert on_host("quagga_secrets", text) == told == on_host("quagga_secrets", text, key="") == SAME.scrub_text(text)
 
 
-def test_an_item_of_which_secrets_are_hidden(tmp_path):
+def test_a_command_of_which_secrets_are_hidden(tmp_path):
     """In the whole script, over a file: the key of the run makes the pseudonyms, and no process or environment shows it."""
     file = tmp_path / "x.conf"
     file.write_text(f"password = {CANARY}\n" + "a = b\n" * 10 + "secret: zebra_password")
@@ -338,10 +338,10 @@ def test_an_item_of_which_secrets_are_hidden(tmp_path):
     for shell in available_shells():
         run = Run(
             [
-                item("file", f"cat {file}", scrub=("ini_secrets",)),
-                item("much", f"cat {file}; yes 'password = {CANARY}'", scrub=("ini_secrets",), cap_bytes=2000),
-                item("late", f"cat {file}; sleep 99", scrub=("ini_secrets",), timeout_s=1),
-                item("look", look),
+                make_command("file", f"cat {file}", scrub=("ini_secrets",)),
+                make_command("much", f"cat {file}; yes 'password = {CANARY}'", scrub=("ini_secrets",), cap_bytes=2000),
+                make_command("late", f"cat {file}; sleep 99", scrub=("ini_secrets",), timeout_s=1),
+                make_command("look", look),
             ],
             shell,
             token_key=SAME.host_key,
@@ -380,12 +380,12 @@ def test_a_secret_that_does_not_look_random_is_found_in_a_log(form):
 
 def test_the_deadline_interrupts_one_huge_text_and_spares_the_others():
     said = [Output("test.huge", stdout=f"password={CANARY}\n" * 1_000_000), Output("test.small", stdout=f"password={CANARY}")]
-    clean = SAME.scrub_all(said, [item("huge", ""), item("small", "")], 0.5)
+    clean = SAME.scrub_all(said, [make_command("huge", ""), make_command("small", "")], 0.5)
     assert [output.state for output in clean] == ["not_run", "ok"] and CANARY not in str(clean)
 
 
 def test_a_filter_has_limited_processor_time_and_its_failure_is_told():
-    items = [item("a", f"echo password={CANARY}", scrub=("ini_secrets",), timeout_s=20)]
-    assert Run(items, prefix="sed() { ulimit -t; }\n").outputs["a"].stdout == "11\n"
-    output = Run(items, prefix="sed() { return 137; }\n").outputs["a"]
+    commands = [make_command("a", f"echo password={CANARY}", scrub=("ini_secrets",), timeout_s=20)]
+    assert Run(commands, prefix="sed() { ulimit -t; }\n").outputs["a"].stdout == "11\n"
+    output = Run(commands, prefix="sed() { return 137; }\n").outputs["a"]
     assert (output.state, output.stdout) == ("killed", "")

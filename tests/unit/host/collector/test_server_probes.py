@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper.zoo_cfg import parse_config
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
-from support import Run, item
+from support import Run, make_command
 
 ROOT = Path(__file__).parents[4]
 (COMMAND,) = [command for command in load_commands([ROOT / "roles/nsdb/commands.yml"]) if command.id == "nsdb.remote_probes"]
@@ -28,7 +28,7 @@ def test_the_client_ports_are_those_of_the_own_server_line(ending: str, plain: i
     (tmp_path / "myid").write_text("1\n")
     (tmp_path / "dynamic").write_text(servers)
     (tmp_path / "zoo.cfg").write_text(f"dataDir={tmp_path}\ndynamicConfigFile={tmp_path}/dynamic\n")
-    assert Run([item("port", f"zookeeper_port {tmp_path}/zoo.cfg")]).outputs["port"].stdout == f"{plain or 2181}\n"
+    assert Run([make_command("port", f"zookeeper_port {tmp_path}/zoo.cfg")]).outputs["port"].stdout == f"{plain or 2181}\n"
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ import shutil
 import subprocess
 
 import pytest
-from support import SHELLS, Run, available_shells, item
+from support import SHELLS, Run, available_shells, make_command
 
 CONTAINER = "unshare --pid --fork --mount-proc"
 AGENT = "org.midonet.midolman.Midolman"
@@ -37,7 +37,7 @@ def ask(tmp_path, monkeypatch):
         (tmp_path / "service").write_text(SERVICE.format(owner=owner, main_class=main_class))
         (tmp_path / "host").write_text(HOST.format(isolation=isolation, directory=tmp_path, shell=" ".join(SHELLS[shell])))
         monkeypatch.setitem(SHELLS, "host", [*CONTAINER.split(), "sh", str(tmp_path / "host")])
-        return Run([*before, item("last", command)], "host", env={"OS_PASSWORD": "secret"}).outputs["last"]
+        return Run([*before, make_command("last", command)], "host", env={"OS_PASSWORD": "secret"}).outputs["last"]
 
     return run
 
@@ -79,7 +79,7 @@ def test_a_container_with_its_own_network_is_read_but_not_entered(ask):
 
 
 def test_a_timeout_ends_what_was_started_inside(ask):
-    hanging = item("hanging", "in_service agent sh -c '(sleep 777 &); sleep 777'", timeout_s=1)
+    hanging = make_command("hanging", "in_service agent sh -c '(sleep 777 &); sleep 777'", timeout_s=1)
     assert ask("pgrep -cf '^sleep 777'", before=[hanging]).stdout == "0\n"
 
 
@@ -96,4 +96,4 @@ def test_the_engine_is_known_by_the_control_group(engine, group):
         {engine}() {{ :; }}
         sed() {{ echo 9:name=systemd:{group}{"a" * 64} | command sed "$1" "$2" "$3"; }}
     """
-    assert Run([item("list", stand_ins + "list_containers")], "dash").outputs["list"].stdout.startswith(f"7 {engine} exec {'a' * 12}\n")
+    assert Run([make_command("list", stand_ins + "list_containers")], "dash").outputs["list"].stdout.startswith(f"7 {engine} exec {'a' * 12}\n")

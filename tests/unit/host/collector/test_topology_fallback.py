@@ -15,7 +15,7 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
 from recorded_cloud import uuid
-from support import PATIENCE_S, Run, available_shells, item
+from support import PATIENCE_S, Run, available_shells, make_command
 
 COMMANDS = {command.id: command for command in recorded_cloud.COMMANDS}
 FALLBACK = ("topology.rest", "topology.neutron_copy", "topology.subnets", "topology.rules")
@@ -80,7 +80,7 @@ def test_the_rest_of_a_list_is_dropped_at_once_when_time_is_up(tmp_path, shell):
     """Skipping it batch by batch made a busy host miss the deadline, and lose all that it had read."""
     command = "c_in_time() { echo late; false; }; rest_login && seq 30000 | rest_each /chains/ID/rules collection.Rule-v2"
     with cloud(tmp_path):
-        [output] = Run([item("late", command)], shell, env={"HOME": str(tmp_path)}).collected.outputs
+        [output] = Run([make_command("late", command)], shell, env={"HOME": str(tmp_path)}).collected.outputs
     assert (output.state, output.stderr) == ("ok", "")
     assert output.stdout.splitlines().count("late") == 1
 

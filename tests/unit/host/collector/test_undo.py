@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
-from support import Run, available_shells, item, processes_with
+from support import Run, available_shells, make_command, processes_with
 
 
 def eventually(condition: Callable[[], object]) -> bool:
@@ -32,10 +32,10 @@ class Tool:
 
     def arm(self, seconds: int = 600, undo: str = "echo >>../undone", then: str = ":", **more: object) -> Run:
         command = f"undo_later {self.lock} {seconds} '{undo}' 'sleep 600' && {then}"
-        return Run([item("arm", command)], env={"TIMER_OF": str(self.path)}, **more)
+        return Run([make_command("arm", command)], env={"TIMER_OF": str(self.path)}, **more)
 
     def has_timer(self) -> bool:
-        return Run([item("look", f"has_timer {self.lock}")]).outputs["look"].exit_code == 0
+        return Run([make_command("look", f"has_timer {self.lock}")]).outputs["look"].exit_code == 0
 
     def kill_timer(self) -> None:
         os.killpg(int((self.lock / "timer").read_text()), signal.SIGKILL)
@@ -72,7 +72,7 @@ def test_a_copy_of_the_mark_is_not_the_mark(shell: str, tool: Tool) -> None:
 
 @pytest.mark.slow
 def test_the_tool_ends_without_its_timer(tool: Tool) -> None:
-    Run([item("arm", f"undo_later {tool.lock} 1 'echo >>../undone' 'sleep 600' && kill -9 $(cat {tool.lock}/timer)")])
+    Run([make_command("arm", f"undo_later {tool.lock} 1 'echo >>../undone' 'sleep 600' && kill -9 $(cat {tool.lock}/timer)")])
     assert not tool.has_timer()
     assert eventually(lambda: not tool.lock.exists())
     assert tool.is_undone()
@@ -107,4 +107,4 @@ def test_a_directory_that_is_being_removed_is_not_called_abandoned(tmp_path: Pat
     (directory / "undo").write_text("exit 1")
     program = read_program(Path(__file__).parents[4] / "roles/vm/files/undo.sh").replace("/var/run", str(tmp_path))
     removed_while_it_waits = f"tool_run=run; sleep() {{ rm -r {directory}; }}"
-    assert Run([item("undo", f"{removed_while_it_waits}\n{program}")]).outputs["undo"].stdout.endswith("### left\n### end\n")
+    assert Run([make_command("undo", f"{removed_while_it_waits}\n{program}")]).outputs["undo"].stdout.endswith("### left\n### end\n")

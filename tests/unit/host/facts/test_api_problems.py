@@ -35,8 +35,8 @@ def log(name: str) -> str:
 def api(**said: str | Output) -> dict[str, Any]:
     outputs = {}
     for name, text in {"agent__processes": JAVA, **said}.items():
-        item = name.replace("__", ".")
-        outputs[item, 1] = Output(item, stdout=text, exit_code=0) if isinstance(text, str) else text
+        command_id = name.replace("__", ".")
+        outputs[command_id, 1] = Output(command_id, stdout=text, exit_code=0) if isinstance(text, str) else text
     found = facts.build(outputs, {"name": "api1", "groups": ["api"], "state": "complete"})
     assert isinstance(found["api"], dict), found["about"]["api"]
     return found["api"]

@@ -45,7 +45,7 @@ def complete() -> Outputs:
         "agent.watchdog_log": printed(fixture("watchdog_log", "restarts")),
         "agent.log": printed(fixture("logs", "midolman_both_generations")),
     }
-    outputs: Outputs = {(item, 1): output for item, output in texts.items()}
+    outputs: Outputs = {(command_id, 1): output for command_id, output in texts.items()}
     outputs["underlay.ping", 2] = printed(fixture("ping", "iputils_small"))
     outputs["underlay.ping_full_size", 2] = printed(fixture("ping", "iputils_frag_needed"))
     return outputs
@@ -64,13 +64,13 @@ def build(outputs: Outputs, **host: Any) -> dict[str, Any]:
     return built
 
 
-def without(item: str, outputs: Outputs | None = None) -> Outputs:
-    return {key: value for key, value in (outputs or complete()).items() if key[0] != item}
+def without(command_id: str, outputs: Outputs | None = None) -> Outputs:
+    return {key: value for key, value in (outputs or complete()).items() if key[0] != command_id}
 
 
-def with_(item: str, number: int = 1, **changes: Any) -> Outputs:
+def with_(command_id: str, number: int = 1, **changes: Any) -> Outputs:
     outputs = complete()
-    outputs[item, number] = replace(outputs.get((item, number), printed()), **changes)
+    outputs[command_id, number] = replace(outputs.get((command_id, number), printed()), **changes)
     return outputs
 
 
@@ -196,7 +196,7 @@ def test_what_came_before_a_cut_is_kept() -> None:
     assert "size limit" in about["reason"]
 
 
-def test_items_that_were_not_obtained_are_named() -> None:
+def test_commands_that_were_not_obtained_are_named() -> None:
     outputs = with_("underlay.ip_neigh", stdout="", state="abandoned", exit_code=None)
     outputs["overlay.datapath", 1] = printed(state="timeout", exit_code=None)
     assert build(outputs)["host"]["missing"] == ["overlay.datapath", "underlay.ip_neigh"]
@@ -339,8 +339,8 @@ class TestKernel:
 class TestAgent:
     """What a missing file must not turn into."""
 
-    def agent(self, item: str, **changes: Any) -> Any:
-        return build(with_(item, **changes))["agent"]
+    def agent(self, command_id: str, **changes: Any) -> Any:
+        return build(with_(command_id, **changes))["agent"]
 
     def test_no_process_is_known_but_a_failed_ps_is_not(self) -> None:
         assert self.agent("agent.processes", stdout="", exit_code=0)["running"] is False

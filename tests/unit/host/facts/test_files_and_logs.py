@@ -183,7 +183,7 @@ def test_what_stands_in_two_files_counts_once() -> None:
 
 
 @pytest.mark.parametrize(
-    ("group", "item", "file", "line", "signature"),
+    ("group", "command_id", "file", "line", "signature"),
     [
         (
             "zookeeper",
@@ -208,10 +208,10 @@ def test_what_stands_in_two_files_counts_once() -> None:
         ),
     ],
 )
-def test_logs_of_servers(group: str, item: str, file: str, line: str, signature: str) -> None:
+def test_logs_of_servers(group: str, command_id: str, file: str, line: str, signature: str) -> None:
     subsystem = "bgp" if group == "gateway" else group
     others = {"bgp__namespaces": "bgp-1 (id: 0)\nqdhcp-2\n### bgp-1\n12 /usr/lib/frr/bgpd\n"} if group == "gateway" else {}
-    log = built(group, **{item: f"{CLOCK}### {file}\n{line}"}, **others)[subsystem]["log"]
+    log = built(group, **{command_id: f"{CLOCK}### {file}\n{line}"}, **others)[subsystem]["log"]
     assert [(one["signature"], one["age_s"]) for one in log["signatures"]] in ([(signature, 574.877)], [(signature, 575.0)])
     assert log["newest"][0]["file"] == file
     assert built(group, **others)[subsystem] is None or built(group, **others)[subsystem]["log"] is None

@@ -49,7 +49,7 @@ class UnconfirmedProblem:
     @property
     def fits_part(self) -> bool:
         """Tell whether a part of the topology can settle it: it is about one port, and does not rest on Neutron's lists."""
-        commands = {source.item for finding in self.findings for source in finding.evidence}
+        commands = {source.command_id for finding in self.findings for source in finding.evidence}
         return self.kind == "port" and neutron.COMMAND not in commands
 
     @property

@@ -54,7 +54,7 @@ def read_tool_results(
     # The command vm.undo stops all tools, and prints a section with the output of each.
     undo = outputs.get(("vm.undo", UNDO_ROUND))
     sections = _split_sections(undo.stdout if undo else "")
-    started = {item.removeprefix("vm."): output for (item, number), output in sorted(outputs.items()) if number == START_ROUND}
+    started = {command_id.removeprefix("vm."): output for (command_id, number), output in sorted(outputs.items()) if number == START_ROUND}
     results = ToolResults(captured="capture" in started, probed="probe" in started)
     leftovers = _parse_leftovers(sections, started)
     for tool, output in started.items():
