@@ -52,9 +52,9 @@ OURS = """
 import json, sys
 sys.path.insert(0, {build!r})
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import Matching
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import FlowFilter
 with open(sys.argv[1], "rb") as stream:
-    result = summary.reduce(stream, match=Matching(address=sys.argv[2]) if len(sys.argv) > 2 else None)
+    result = summary.reduce(stream, match=FlowFilter(address=sys.argv[2]) if len(sys.argv) > 2 else None)
 json.dump(result, sys.stdout)
 {peak}
 """.format(build=str(ROOT / ".build"), peak=PEAK)

@@ -74,12 +74,12 @@ def row_problem(row: dict[str, Any], meanings: dict[str, dict[str, Any]]) -> str
         return f"only one of {', '.join(KINDS)} can be true of a message"
     if "id" not in row:
         return None if row.keys() - {"refuted_by"} == {"regex", "remedy"} else '"id" is missing'
-    if meanings.setdefault(row["id"], meaning_of(row)) != meaning_of(row):
+    if meanings.setdefault(row["id"], lookup_signature(row)) != lookup_signature(row):
         return f"another row with the ID {row['id']} has a different meaning"
     return None
 
 
-def meaning_of(row: dict[str, Any]) -> dict[str, Any]:
+def lookup_signature(row: dict[str, Any]) -> dict[str, Any]:
     """A remedy with a regex belongs to the regex, not to the ID."""
     left_out = (*MATCHING, "remedy") if "regex" in row else MATCHING
     return {key: value for key, value in row.items() if key not in left_out}

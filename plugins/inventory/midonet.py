@@ -107,7 +107,7 @@ if not missing_packages():
         from ..plugin_utils._controller.actions.api_access import open_api
         from ..plugin_utils._controller.actions.current_run import choose_cloud
         from ..plugin_utils._controller.inventory import host_cache
-        from ..plugin_utils._controller.inventory.client import ApiError, Outage
+        from ..plugin_utils._controller.inventory.client import ApiError, ApiUnavailable
         from ..plugin_utils._controller.inventory.hosts import Host, discover
         from ..plugin_utils._controller.inventory.login import read_as_administrator
         from ..plugin_utils._controller.model import duration
@@ -141,7 +141,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         client, logins = open_api(self.get_option)
         try:
             hosts = read_as_administrator(client, logins, lambda: discover(client, _resolve))
-        except Outage as outage:
+        except ApiUnavailable as outage:
             return _hosts_last_seen(client.url, outage)
         if self.get_option("cache"):
             self._cache[cache_key] = hosts
@@ -166,7 +166,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, name, strict=strict)
 
 
-def _hosts_last_seen(api_url: str, outage: Outage) -> list[Host]:
+def _hosts_last_seen(api_url: str, outage: ApiUnavailable) -> list[Host]:
     saved = host_cache.load(api_url)
     if saved is None:
         raise ApiError(f"{outage}, and no earlier run has saved the hosts: list them in an inventory of your own")

@@ -346,7 +346,7 @@ dump:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._host.flows import source, summary
-from ..module_utils._host.flows.matching import Matching
+from ..module_utils._host.flows.matching import FlowFilter
 
 FILTERS = {
     "address": "str",
@@ -453,7 +453,7 @@ def main():
         if params[name] < minimum:
             module.fail_json(msg="%s is too small: %d" % (name, params[name]))
     try:
-        matching = Matching(params["wildcards"], **{name: params[name] for name in FILTERS}) or None
+        matching = FlowFilter(params["wildcards"], **{name: params[name] for name in FILTERS}) or None
         result = from_file(params, matching) if params["path"] else from_command(params, module.get_bin_path, matching)
     except (source.SourceError, ValueError) as error:
         module.fail_json(msg=str(error))

@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     ResolvedEndpoint,
     all_port_endpoints,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import Inquiry, needs_whole
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery, needs_whole
 from part_and_whole import answer, read
 from recorded_nsdb import MODELS, in_protobuf
 from simulator import generate, topology
@@ -69,7 +69,7 @@ def names_of(vm: ResolvedEndpoint) -> list[str]:
     return list(filter(None, [vm["port"], vm["mac"], vm["interface"], *vm["names"], *vm["addresses"], *vm["floating"]]))
 
 
-def questions(whole: Topology, rng: random.Random) -> tuple[list[Inquiry], list[Inquiry]]:
+def questions(whole: Topology, rng: random.Random) -> tuple[list[UserQuery], list[UserQuery]]:
     """Those that get an answer, and some that are refused."""
     ends = all_port_endpoints(whole)
     uses = Counter(name for end in ends for name in names_of(end))
@@ -87,8 +87,8 @@ def questions(whole: Topology, rng: random.Random) -> tuple[list[Inquiry], list[
         return rng.choice([*((name([vm]), goal) for goal in goals), ("external", name([vm])), (name([vm]),)])
 
     refused = [*rng.sample([name for name, count in uses.items() if count > 1], 8), "nobody", "172.20.255.200"]
-    answered = [Inquiry(pair(), rng.choice(SERVICES)) for _number in range(QUESTIONS)]
-    return answered, [Inquiry((name(vms), goal), SERVICES[0]) for goal in refused]
+    answered = [UserQuery(pair(), rng.choice(SERVICES)) for _number in range(QUESTIONS)]
+    return answered, [UserQuery((name(vms), goal), SERVICES[0]) for goal in refused]
 
 
 @pytest.mark.slow
@@ -99,16 +99,16 @@ def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int
     whole = read(tree)
     answered, refused = questions(whole, rng)
     read_whole = 0
-    for inquiry in answered + refused:
-        part = read(tree, inquiry.names)
+    for user_query in answered + refused:
+        part = read(tree, user_query.names)
         assert part.is_part
-        if needs_whole(part, [inquiry]):
+        if needs_whole(part, [user_query]):
             read_whole += 1
             continue
         # A part dates all its objects, and the whole only its newest.
         part.last_changes = {uuid: change for uuid, change in part.last_changes.items() if uuid in whole.last_changes}
-        expected = answer(whole, inquiry)
-        assert isinstance(expected, str) == (inquiry in refused), inquiry
-        assert answer(part, inquiry) == expected, inquiry
+        expected = answer(whole, user_query)
+        assert isinstance(expected, str) == (user_query in refused), user_query
+        assert answer(part, user_query) == expected, user_query
     print(f"\n{state}: {read_whole} of {len(answered + refused)} questions fell back to the whole")
     assert read_whole <= most_read_whole

@@ -163,7 +163,7 @@ def _shifted(address: str, by: int) -> str:
 
 
 def _round_trips(topology: Topology, question: Question) -> Sequence[RoundTrip]:
-    return traceroute.round_trips(topology, question, traceroute.Undecided(topology))
+    return traceroute.round_trips(topology, question, traceroute.NullExplainer(topology))
 
 
 def _is_lost(topology: Topology, question: Question) -> bool:

@@ -20,7 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.diagnosis_input import gather_input, with_suppression
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_results import begin_confirmation
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules, roles_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles_of
 from simulator import generate, write
 
 
@@ -28,10 +28,10 @@ def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:
     """If the fault affects a VM, assert that no suppression that does not accept it changes the verdict or affected.csv."""
     world, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
     record = write.write(world, directory / "2027-01-01T00-00-00")
-    rules, facts = Rules.of(record), LoadedFacts(record)
+    rules, facts = CheckConfig.of(record), LoadedFacts(record)
     confirmation = begin_confirmation(facts, roles_of(record), rules).concluded(record, rules)
 
-    def under(rules: Rules) -> Any:
+    def under(rules: CheckConfig) -> Any:
         return diagnosis(gather_input(record, rules, with_suppression(confirmation.results_so_far(), record, rules)))
 
     plain = under(rules)

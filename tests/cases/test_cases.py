@@ -309,7 +309,7 @@ def _traced(case: dict[str, Any]) -> list[str]:
     asked = case["trace"]
     topology = recorded_cloud.from_outputs(cloud_cases.snapshot(cloud_cases.listings(case)))
     answer = real_neutron.ask(topology, asked["from"], asked["to"], asked["service"])
-    said = f"{answer.summary}. {answer.round_trip.decision.fix if answer.round_trip.decision else ''}"
+    said = f"{answer.summary}. {answer.round_trip.explanation.fix if answer.round_trip.explanation else ''}"
     wrong = _wrong_words(case["expect"], said)
     return wrong + ([said] if wrong else [])
 

@@ -29,7 +29,7 @@ from ansible.template import Templar
 from ansible.utils.display import Display
 from ansible.vars.manager import VariableManager
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, display, plan, settings, verdict
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.assignments import Dispatch, RunInfo
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.assignments import PlannerReply, RunInfo
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.current_run import save_outcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import LAYER_PLAYS, Result, Step
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import steps_of
@@ -111,13 +111,13 @@ class _Planner:
         self._run = RunState(invocation, self._say)
         self._coming = (step for step in steps_of(self._run) if step is not LAYER_PLAYS)
 
-    def next_step(self, results: dict[str, Result], _say: object) -> Dispatch:
+    def next_step(self, results: dict[str, Result], _say: object) -> PlannerReply:
         if self.steps:
             self.steps[-1].results = results
         if step := next(self._coming, None):
             self.steps.append(step)
         save_outcome(self._run.outcome)
-        return Dispatch(step, RunInfo.of(self._run))
+        return PlannerReply(step, RunInfo.of(self._run))
 
 
 class _Executor:

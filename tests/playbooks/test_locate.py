@@ -10,9 +10,9 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Decider
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import DropExplainer
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_needs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_prerequisites
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import VmProbe
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_vm_probes
@@ -154,7 +154,7 @@ def test_what_a_vms_replies_show(to_gateway, to_outside, arp_target, expected):
     answers = {"10.0.1.1": to_gateway, "192.0.2.200": to_outside}
     probes = [VmProbe("tap", source, "10.0.1.11", "tcp/80", 6, 12, answer) for source, answer in answers.items()]
     probes += [VmProbe("tap", "10.0.1.11", arp_target, "arp", 3, 12, None)] if arp_target else []
-    stage = reply_stage(Network(topology, vm, None, simulate_needs(topology, vm, ANY, Decider(topology)), ANY), probes)
+    stage = reply_stage(Network(topology, vm, None, simulate_prerequisites(topology, vm, ANY, DropExplainer(topology)), ANY), probes)
     assert (stage.status, stage.owner) == expected[:2]
     assert expected[2] in stage.text
 

@@ -66,13 +66,13 @@ def record_with(listings: recorded_cloud.Listings, directory: Path) -> dict[str,
 
 
 @pytest.mark.sweep
-@pytest.mark.parametrize(("variant", "words", "decider"), FAULTS)
+@pytest.mark.parametrize(("variant", "words", "blamed_object"), FAULTS)
 @pytest.mark.newest_only
-def test_the_deciding_object_is_named_from_a_record(variant: str, words: str, decider: str, in_process: InProcess) -> None:
+def test_the_deciding_object_is_named_from_a_record(variant: str, words: str, blamed_object: str, in_process: InProcess) -> None:
     ended = in_process.read_record("trace", record_of(variant, in_process.path) | question(words))
     answer = screen(ended).partition("stop")[2].partition("this traffic:")[2]
-    assert (ended.code, decider in answer, " fix " in answer) == (2, True, True), ended.output
-    assert decider in (in_process.path / "record" / "trace.html").read_text()
+    assert (ended.code, blamed_object in answer, " fix " in answer) == (2, True, True), ended.output
+    assert blamed_object in (in_process.path / "record" / "trace.html").read_text()
 
 
 def test_a_trace_neither_checks_nor_hides_the_intents_of_a_record(in_process: InProcess) -> None:

@@ -10,15 +10,15 @@ import recorded_cloud
 import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Decider
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import DropExplainer
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_expectation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import (
     EndpointNotFound,
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import PathSimulator, Traffic
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import Inquiry
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_needs
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_prerequisites
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from simulator.printers import nsdb
 
@@ -30,16 +30,16 @@ def read(tree: nsdb.Tree, names: Iterable[str] = ()) -> Topology:
     return recorded_cloud.from_outputs(recorded_nsdb.redacted(Output("topology.nsdb", exit_code=0, stdout=stdout)))
 
 
-def answer(topology: Topology, inquiry: Inquiry) -> object:
+def answer(topology: Topology, user_query: UserQuery) -> object:
     """All that the screen takes from the topology, or the message with which the question is refused."""
     try:
-        ends = [resolve_endpoint(topology, name) for name in inquiry.names]
+        ends = [resolve_endpoint(topology, name) for name in user_query.names]
     except EndpointNotFound as error:
         return str(error)
     if len(ends) == 1:
-        answers = simulate_needs(topology, ends[0], inquiry.service, Decider(topology)).answers if ends[0]["kind"] == "vm" else []
-        simulated: list[object] = [(answer.summary, answer.round_trip.decision and answer.round_trip.decision.fix) for answer in answers]
+        answers = simulate_prerequisites(topology, ends[0], user_query.service, DropExplainer(topology)).answers if ends[0]["kind"] == "vm" else []
+        simulated: list[object] = [(answer.summary, answer.round_trip.explanation and answer.round_trip.explanation.fix) for answer in answers]
     else:
-        simulated = [render_expectation(PathSimulator(topology, *ends).simulate(Traffic(inquiry.service)))]
+        simulated = [render_expectation(PathSimulator(topology, *ends).simulate(Traffic(user_query.service)))]
     attachments = [found for end in ends for found in find_attachments(topology, {}, end, None)]
     return [*simulated, *ends, *((found.endpoint, found.tunnel_addresses) for found in attachments)]

@@ -45,8 +45,8 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
         *ends, port = asked
         traffic = Traffic(Service(_TCP, port))
         answer = traceroute.ask(topology, build_question(topology, *(resolve_endpoint(topology, end) for end in ends), traffic))
-        decision = answer.round_trip.decision if answer.round_trip else None
-        return [] if answer.verdict is traceroute.Reachability.REACHES else [(answer.summary, decision.fix if decision else "")]
+        explanation = answer.round_trip.explanation if answer.round_trip else None
+        return [] if answer.verdict is traceroute.Reachability.REACHES else [(answer.summary, explanation.fix if explanation else "")]
     findings = list(pipeline.evaluate(real_neutron.write_record(listings, folder), "topology"))
     return [(finding.message, finding.remedy) for status in ("fail", "warn") for finding in findings if finding.status == status]
 

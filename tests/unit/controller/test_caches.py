@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, vm_names
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of, topology_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig
 from real_records import real_records
 
 RECORDS = real_records()
@@ -89,9 +89,9 @@ def test_the_reason_for_a_missing_topology_stays_current(tmp_path: Path) -> None
 
 def test_rules_are_loaded_again_only_after_a_change(tmp_path: Path) -> None:
     record = Record.create(tmp_path, {"hosts": {"api1": {"groups": ["api"]}}})
-    rules = Rules.of(record)
-    assert Rules.of(record) is rules
+    rules = CheckConfig.of(record)
+    assert CheckConfig.of(record) is rules
     record.write_host_output("api1", ["api"], 1, "complete", "", [])
-    assert Rules.of(record).findings_key != rules.findings_key
+    assert CheckConfig.of(record).findings_key != rules.findings_key
     record.assume({"maintenance": ["api1"]})
-    assert Rules.of(record).is_in_maintenance("api1")
+    assert CheckConfig.of(record).is_in_maintenance("api1")

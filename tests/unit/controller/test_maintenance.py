@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.topology.neutron_drift_impact import Harm
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.topology.neutron_drift_impact import DriftImpact
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
@@ -93,7 +93,7 @@ def test_only_a_waiver_for_that_port_accepts_its_loss(subject, is_green, tmp_pat
 
 
 def test_a_floating_ip_that_midonet_lacks_affects_its_vm_even_if_the_simulation_names_none(tmp_path, monkeypatch):
-    monkeypatch.setattr(Harm, "vms_affected_by", lambda _self, _drift: [])
+    monkeypatch.setattr(DriftImpact, "vms_affected_by", lambda _self, _drift: [])
     record = record_with(tmp_path, [nodes({"kind": "FloatingIp", "remove": True})])
     causes = diagnosed(record, **waived("*", check="topology.sync"))["causes"]
     assert PORT in [vm["port"] for cause in causes if cause["findings"][0]["check"] == "topology.sync" for vm in cause["impact"]["vms"]]

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.rounds import RoundPlan, Confirmation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_results import begin_confirmation, apply_new_rounds
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules, roles_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles_of
 from simulator import generate, simulate, topology, write
 from simulator.printers import nsdb
 
@@ -40,7 +40,7 @@ def cloud(suspect: dict, neighbour: dict | None = None, agent: dict | None = Non
 
 
 def confirmation_of(record: Record) -> Confirmation:
-    return begin_confirmation(LoadedFacts(record), roles_of(record), Rules.of(record).without_slow_checks())
+    return begin_confirmation(LoadedFacts(record), roles_of(record), CheckConfig.of(record).without_slow_checks())
 
 
 def run_round(record: Record, confirmation: Confirmation, world: simulate.World, plan: RoundPlan) -> None:
@@ -53,7 +53,7 @@ def run_round(record: Record, confirmation: Confirmation, world: simulate.World,
     for host, (outputs, _of_round_2) in write.host_outputs(world, tries_nsdb=False):
         if host in plan.hosts:
             round_record.write_host_output(host, hosts[host].groups, 1, "complete", "", outputs)
-    apply_new_rounds(confirmation, LoadedFacts(record), Rules.of(record))
+    apply_new_rounds(confirmation, LoadedFacts(record), CheckConfig.of(record))
 
 
 def confirm(record: Record, later: simulate.World, reads_parts: bool) -> tuple[str, object]:
@@ -63,7 +63,7 @@ def confirm(record: Record, later: simulate.World, reads_parts: bool) -> tuple[s
         passes.append("part" if plan.part else "whole")
         run_round(record, confirmation, later, plan if reads_parts else plan._replace(part=[]))
     assert not confirmation.tool_errors
-    results = confirmation.concluded(record, Rules.of(record)).results_so_far().values()
+    results = confirmation.concluded(record, CheckConfig.of(record)).results_so_far().values()
     findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.reported()}
     return " ".join(passes), (findings, confirmation.latest)
 
@@ -103,7 +103,7 @@ def test_an_object_waits_for_a_whole_snapshot(tmp_path):
     confirmation = confirmation_of(record)
     plan = confirmation.plan_next_round(record, record.hosts())
     torn = edits.record_with(tmp_path, [TORN, WRONG_NAT])
-    of_intents = begin_confirmation(LoadedFacts(torn), roles_of(torn), Rules.of(torn)).open
+    of_intents = begin_confirmation(LoadedFacts(torn), roles_of(torn), CheckConfig.of(torn)).open
     confirmation.open |= of_intents
     run_round(record, confirmation, cloud(CUT_OFF), plan)
     assert confirmation.open == of_intents

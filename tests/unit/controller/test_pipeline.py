@@ -23,7 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts, pipeline, reports, check_config
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview, LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules, roles
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from msgspec import structs
 
@@ -235,10 +235,10 @@ def test_a_damaged_record_is_still_evaluated(record: Record, damage: str) -> Non
 
 def test_the_saved_overview_is_used_unless_it_was_changed(record: Record) -> None:
     pipeline.diagnose(record)
-    structs.replace(LoadedFacts(record).overview, zones=["saved"]).save(record, Rules.of(record))
-    assert HostOverview.of(record, Rules.of(record)).zones == ["saved"]
+    structs.replace(LoadedFacts(record).overview, zones=["saved"]).save(record, CheckConfig.of(record))
+    assert HostOverview.of(record, CheckConfig.of(record)).zones == ["saved"]
     record.write_text("findings/hosts.json", record.read_text("findings/hosts.json").replace("saved", "other"))
-    assert HostOverview.of(record, Rules.of(record)) == LoadedFacts(record).overview
+    assert HostOverview.of(record, CheckConfig.of(record)) == LoadedFacts(record).overview
 
 
 def test_a_crash_in_facts_spares_the_rest(record: Record, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -59,7 +59,7 @@ def dump(name: str) -> str:
     return (RECORDED / f"{name}.txt").read_text("utf-8")
 
 
-def replays_of(record) -> list[flows.Replay]:
+def replays_of(record) -> list[flows.FlowReplay]:
     return list(flows.build_replays(LoadedFacts(record).indexed()))
 
 

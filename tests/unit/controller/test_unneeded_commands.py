@@ -10,7 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import Rules, roles, unneeded_commands
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles, unneeded_commands
 from real_records import real_records
 
 RECORDS = real_records()
@@ -36,7 +36,7 @@ def skip_unneeded(record: Record) -> None:
 
 def results(record: Record) -> dict[str, Any]:
     diagnosis = pipeline.diagnose(record)
-    overview = HostOverview.of(record, Rules.of(record))
+    overview = HostOverview.of(record, CheckConfig.of(record))
     findings = (finding for role in record.run.roles for finding in pipeline.evaluate(record, role).reported())
     return {
         "findings": [(finding.check, finding.subject, finding.status, finding.remedy) for finding in findings],

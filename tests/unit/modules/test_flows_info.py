@@ -17,7 +17,7 @@ import ansible
 import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import source
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import Matching
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import FlowFilter
 from ansible_collections.midonet.diagnostics.plugins.modules import flows_info
 
 ROOT = Path(__file__).parents[3]
@@ -269,7 +269,7 @@ def test_the_module_on_this_python(tmp_path, version, python):
     assert done.returncode == 0, done.stdout + done.stderr
     said = json.loads(done.stdout[done.stdout.index("{") :])
     assert said["changed"] is False
-    expected = flows_info.from_file(params(**options), flows_info.Matching(in_port=3))
+    expected = flows_info.from_file(params(**options), flows_info.FlowFilter(in_port=3))
     assert said["dump"] == {**expected, "top": []}
 
 
@@ -286,7 +286,7 @@ def test_the_samples_of_the_documentation_were_really_returned():
     documented = yaml.safe_load(flows_info.RETURN)["dump"]["contains"]
     path = str(NEW / "dump-06.txt")
     whole = flows_info.from_file(params(path=path), None)
-    some = flows_info.from_file(params(path=path), Matching(address="10.0.12.110", dst_port=443))
+    some = flows_info.from_file(params(path=path), FlowFilter(address="10.0.12.110", dst_port=443))
     assert set(documented) == set(whole)
     for name, value in documented.items():
         if name in ("source", "matches"):  # the sample of top shows a flow

@@ -139,7 +139,7 @@ def parse_file_status(text: str) -> Parsed[list[File]]:
     return scan.result(files, understood=bool(clock or files or scan.truncated))
 
 
-def _file(line: re.Match[str], clock: logtime.Now | None) -> File:
+def _file(line: re.Match[str], clock: logtime.HostTime | None) -> File:
     modified_s, size, mode, owner, path = line.groups()
     age_s = max(0, clock.epoch_s - int(modified_s)) if clock else None
     return File(path=path, service=service_of(path), kind=_kind(path), size_bytes=int(size), age_s=age_s, mode=mode, owner=owner)

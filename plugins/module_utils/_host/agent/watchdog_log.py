@@ -50,7 +50,7 @@ class Event(TypedDict):
     status: int | None  # for died: the exit code, or 128 plus the signal number
 
 
-class Ending(TypedDict):
+class ChildExit(TypedDict):
     """How the latest child ended."""
 
     cause: EndedBy  # watchdog: it was ended because it hung; request: the service was stopped
@@ -64,7 +64,7 @@ class WatchdogLog(TypedDict):
     events: list[Event]
     jvm_error: str | None  # why Java last gave up, unless the agent has ended in another way since
     last_output: list[str]  # the last different lines of the script or Java, unless the agent ran for a while after them
-    ending: Ending | None  # None if the latest child has not ended
+    ending: ChildExit | None  # None if the latest child has not ended
 
 
 WATCHDOG_LOG = "agent.watchdog_log"
@@ -172,7 +172,7 @@ def parse(text: str) -> Parsed[WatchdogLog]:
 class _Reader:
     """Follows what happened to the watchdog's children."""
 
-    def __init__(self, clock: logtime.Now | None) -> None:
+    def __init__(self, clock: logtime.HostTime | None) -> None:
         self.log = WatchdogLog(now_s=clock.epoch_s if clock else None, events=[], jvm_error=None, last_output=[], ending=None)
         self.messages_since_start: list[str] = []  # the watchdog's messages about its latest child
         self._started_s: float | None = None
@@ -216,11 +216,11 @@ def _without_time(message: str) -> str:
     return message.lstrip("0123456789-:, ")
 
 
-def _time_s(message: str, clock: logtime.Now | None) -> float | None:
+def _time_s(message: str, clock: logtime.HostTime | None) -> float | None:
     return logtime.local(message.lstrip("[("), clock)
 
 
-def _ending(messages: list[str], clock: logtime.Now | None) -> Ending | None:
+def _ending(messages: list[str], clock: logtime.HostTime | None) -> ChildExit | None:
     """How a child ended, from the watchdog's messages since its start."""
     ends = [index for index, message in enumerate(messages) if _is_end(message)]
     if not ends:
@@ -229,7 +229,7 @@ def _ending(messages: list[str], clock: logtime.Now | None) -> Ending | None:
     first = ends[-2] + 1 if len(ends) > 1 else 0
     last = ends[-1]
     cause = _cause_of_end(" ".join(messages[first : last + 1]))
-    return Ending(cause=cause, time_s=_time_s(messages[last], clock))
+    return ChildExit(cause=cause, time_s=_time_s(messages[last], clock))
 
 
 def _is_end(message: str) -> bool:

@@ -49,7 +49,7 @@ class RouteFilters:
             elif line.startswith("match "):
                 clauses.append(line)
 
-    def denier(self, neighbour_names: Sequence[str], direction: str, network: str) -> str | None:
+    def find_denying_filter(self, neighbour_names: Sequence[str], direction: str, network: str) -> str | None:
         """The filter that is certain to deny the network, such as "prefix-list PUBLIC"; None if there is none.
 
         neighbour_names  the neighbour's address, then its peer group

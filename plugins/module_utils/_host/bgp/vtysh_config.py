@@ -229,5 +229,5 @@ class _RouterSection:
         routes = [("in", "0.0.0.0/0"), *(("out", network) for network in self._networks)]
         for address, peer in neighbours.items():
             for direction, network in routes:
-                if denier := filters.denier((address, peer.group or ""), direction, network):
-                    yield Denial(peer=address, direction=direction, network=network, filter=denier)
+                if denying_filter := filters.find_denying_filter((address, peer.group or ""), direction, network):
+                    yield Denial(peer=address, direction=direction, network=network, filter=denying_filter)

@@ -13,7 +13,7 @@ _TRANSPORT = ("TCP", "UDP", "SCTP")
 _PROTOCOLS_WITH_PORTS = (6, 17, 132)
 
 
-class View:
+class FlowEndpoints:
     """The endpoints of a flow's packets on arrival, before its actions rewrite them.
 
     shown: a set of (kind, side, value), where the side is "src" or "dst". The kinds are address (inner addresses; of ARP sender and

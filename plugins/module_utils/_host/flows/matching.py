@@ -100,7 +100,7 @@ def _as_printed(value):
     return text.encode("ascii")
 
 
-class Matching:
+class FlowFilter:
     """Matches flows that meet all criteria. Raises ValueError, with a one-line message, for an invalid value.
 
     wildcards  also match flows that show other values, but whose mask lets the wanted ones through

@@ -11,7 +11,7 @@ from __future__ import absolute_import, division, print_function
 from collections import defaultdict
 
 from . import chunks, flow_parser, layouts
-from .flow_fields import View
+from .flow_fields import FlowEndpoints
 from .flow_fields import row as typed_row
 from .line_reader import Reader, Unknown
 from .totals import Tally, Top
@@ -143,7 +143,7 @@ class _Run:
 
     def _add_matching(self, text):
         for flow in _parse(text):
-            view = View(flow)
+            view = FlowEndpoints(flow)
             if self.match.accepts(view):
                 self.tally.add(typed_row(flow, view))
                 is_shown = self.match.is_shown_by(view)

@@ -36,23 +36,23 @@ _WRITE_DELAY_S = 10  # between an entry's timestamp and the modification of its 
 _COLLECTION_TIME_S = 60  # the clock is read before the log, so an entry can appear to be this far in the future
 
 
-class Now(NamedTuple):
+class HostTime(NamedTuple):
     """The host's clock: seconds since the epoch, and local time minus UTC in seconds."""
 
     epoch_s: int
     utc_offset_s: int
 
 
-def now(line: str) -> Now | None:
+def now(line: str) -> HostTime | None:
     """Read the line that `date '+%s %Y-%m-%d %H:%M:%S %z'` printed; None for any other line."""
     match = _NOW.fullmatch(line.strip())
     if match is None:
         return None
     epoch, sign, hours, minutes = match.groups()
-    return Now(int(epoch), utc_offset_s(sign, hours, minutes))
+    return HostTime(int(epoch), utc_offset_s(sign, hours, minutes))
 
 
-def split_clock(text: str) -> tuple[Now | None, list[Line]]:
+def split_clock(text: str) -> tuple[HostTime | None, list[Line]]:
     """Return the host's clock if the text starts with it, and the other lines."""
     all_lines = lines(text)
     clock = now(all_lines[0].text) if all_lines else None
@@ -61,7 +61,7 @@ def split_clock(text: str) -> tuple[Now | None, list[Line]]:
     return clock, all_lines[1:]
 
 
-def split_log_clock(text: str) -> tuple[Now | None, list[Line]]:
+def split_log_clock(text: str) -> tuple[HostTime | None, list[Line]]:
     """Split the output for a single log into the clock in that log's time zone, and the log's lines."""
     clock, body = split_clock(text)
     last_write = LAST_WRITE.fullmatch(body[0].text) if body else None
@@ -70,7 +70,7 @@ def split_log_clock(text: str) -> tuple[Now | None, list[Line]]:
     return measure_zone(last_write, clock) or clock, body[1:]
 
 
-def measure_zone(last_write: re.Match[str], clock: Now | None) -> Now | None:
+def measure_zone(last_write: re.Match[str], clock: HostTime | None) -> HostTime | None:
     """Return the clock in a log's time zone, from a match of LAST_WRITE. Return None if the file was modified after its last entry."""
     if clock is None:
         return None
@@ -81,11 +81,11 @@ def measure_zone(last_write: re.Match[str], clock: Now | None) -> Now | None:
     for offset_s in (clock.utc_offset_s, *_UTC_OFFSETS_S):
         error_s = (ahead_s - offset_s) % _DAY_S
         if min(error_s, _DAY_S - error_s) <= _WRITE_DELAY_S:
-            return Now(clock.epoch_s, offset_s)
+            return HostTime(clock.epoch_s, offset_s)
     return None
 
 
-def estimate_utc_offset_s(newest_s: float, modified_s: int | None, clock: Now, has_utc_layout: bool) -> int:
+def estimate_utc_offset_s(newest_s: float, modified_s: int | None, clock: HostTime, has_utc_layout: bool) -> int:
     """Estimate the zone of a log that could not be measured: the host's, unless UTC fits better or an entry would be in the future.
 
     Args:
@@ -105,7 +105,7 @@ def estimate_utc_offset_s(newest_s: float, modified_s: int | None, clock: Now, h
     return clock.utc_offset_s
 
 
-def is_in_future(time_s: float | None, clock: Now | None) -> bool:
+def is_in_future(time_s: float | None, clock: HostTime | None) -> bool:
     """Tell whether a time is later than the reading of the log."""
     return time_s is not None and clock is not None and time_s > clock.epoch_s + _COLLECTION_TIME_S
 
@@ -121,7 +121,7 @@ def month_number(name: str) -> int:
 
 
 @lru_cache(maxsize=256)
-def local(text: str, clock: Now | None) -> float | None:
+def local(text: str, clock: HostTime | None) -> float | None:
     """Seconds since the epoch of a local time without a zone, at the start of a text; None without a clock or a time."""
     if clock is None:
         return None
@@ -146,7 +146,7 @@ def _leading_timestamp(text: str) -> tuple[datetime, float]:
     return datetime(year, month_number(month), day, hour, minute, second), 0.0
 
 
-def latest(text: str, clock: Now | None, ahead_s: int = _HOUR_S) -> float | None:
+def latest(text: str, clock: HostTime | None, ahead_s: int = _HOUR_S) -> float | None:
     """Epoch seconds for a leading timestamp without a year or day: its last occurrence that is at most `ahead_s` in the future."""
     match = _SHORT.match(text)
     if clock is None or match is None:

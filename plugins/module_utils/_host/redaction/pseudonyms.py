@@ -141,13 +141,13 @@ _JSON_REST = re.compile(r"[\s\[\],truefalsn]*")
 _SECRET_KEY = re.compile(rf"(?P<word>{_WORDS})(?P<tail>[\w.-]{{0,40}})$", re.IGNORECASE)
 
 # Suffixes that make a key harmless, as in password_file or token_ttl.
-_INNOCENT_TAIL = re.compile(
+_NON_SECRET_TAIL = re.compile(
     r"s?[_.-]?(?:file|path|dir|location|ttl|timeout|expir|len|type|count|size|auth|require|prompt|enable|disable|policy|cache|interval"
     r"|ar(?:y|ies|iat)|less|i[sz]e|ur[il]|endpoint|alias|algorithm|provider|encrypt|lifetime|valid|id(?![a-z])|name|format|_?hash_?alg"
     r"|warn|retr|limit|per|rate)",
     re.IGNORECASE,
 )
-_INNOCENT_VALUE = re.compile(
+_NON_SECRET_VALUE = re.compile(
     r"(?:true|false|null|none|nil|yes|no|on|off|undefined|\.{3}|\*+|x+|-+|\$\{[^}]*\}?|<[^>]*>?|\{.*|\[.*)?", re.IGNORECASE
 )
 _NUMBER = re.compile(r"[+-]?\d+(?:\.\d+)?%?|0x[0-9a-f]+", re.IGNORECASE)
@@ -264,9 +264,9 @@ def _line_end(text: str, place: int) -> int:
     return len(text) if end < 0 else end
 
 
-def _is_innocent(word: str, tail: str, value: str) -> bool:
+def _is_non_secret(word: str, tail: str, value: str) -> bool:
     """Whether a value is harmless despite its key, which ends in the lower-case keyword `word` followed by `tail`."""
-    if MARK in value or _INNOCENT_TAIL.match(tail) or _INNOCENT_VALUE.fullmatch(value):
+    if MARK in value or _NON_SECRET_TAIL.match(tail) or _NON_SECRET_VALUE.fullmatch(value):
         return True
     is_plural = tail.startswith(("s", "S"))
     if _NUMBER.fullmatch(value) and (is_plural or word in ("cookie", "community")):
@@ -277,7 +277,7 @@ def _is_innocent(word: str, tail: str, value: str) -> bool:
 def _is_secret_member(key: str, value: str) -> bool:
     """Whether the key of a JSON member marks its value as secret."""
     keyword = _SECRET_KEY.search(key)
-    if keyword and not _is_innocent(keyword["word"].lower(), keyword["tail"], value):
+    if keyword and not _is_non_secret(keyword["word"].lower(), keyword["tail"], value):
         return True
     return key.lower().endswith("key") and _PATTERN.fullmatch(f"key={value}") is not None
 
@@ -289,7 +289,7 @@ def _is_false_match(kind: str, value: str) -> bool:
     if kind == "snmp":
         return _BGP_COMMUNITY.fullmatch(value) is not None
     if kind == "option":
-        return _INNOCENT_VALUE.fullmatch(value) is not None
+        return _NON_SECRET_VALUE.fullmatch(value) is not None
     return False
 
 
@@ -493,7 +493,7 @@ class Pseudonymiser:
         start, end = match.span("value")
         keyword = match["word"].lower()
         opening, secret, closing = _split_quotes(match["value"])
-        if _is_innocent(keyword, match["tail"], secret):
+        if _is_non_secret(keyword, match["tail"], secret):
             return _Replacement(start, end, None)
         if closing:
             return _Replacement(start, end, opening + self.pseudonym(secret) + closing)

@@ -14,7 +14,7 @@ def correct(log: Log, file_ages_s: Mapping[str, int]) -> Log:
     """Return a copy of the log with its final times. file_ages_s has the seconds since each file was modified, by path."""
     if log["now_s"] is None:
         return log
-    clock = logtime.Now(log["now_s"], log["utc_offset_s"])
+    clock = logtime.HostTime(log["now_s"], log["utc_offset_s"])
     last_times_s = {record["file"] or "": record["time_s"] for record in log["records"] if record["time_s"] is not None}
     for file, last_s in last_times_s.items():
         zone_from = log["zone_from"].get(file)

@@ -153,7 +153,7 @@ def parse(text: str) -> Parsed[Log]:
 class _Reader:
     """Reads file headers, records and their continuation lines."""
 
-    def __init__(self, clock: logtime.Now | None) -> None:
+    def __init__(self, clock: logtime.HostTime | None) -> None:
         self.log = Log(
             now_s=clock.epoch_s if clock else None,
             utc_offset_s=clock.utc_offset_s if clock else 0,
@@ -165,7 +165,7 @@ class _Reader:
         )
         self._host_clock = clock
         self._clock = clock  # in the zone of the current file
-        self._next_clock: logtime.Now | None = None  # in the measured zone of the next file
+        self._next_clock: logtime.HostTime | None = None  # in the measured zone of the next file
         self._file: str | None = None
         self._record: Record | None = None  # the one that the next line may belong to
 
@@ -214,7 +214,7 @@ class _Reader:
             self.log["since_s"][path] = logtime.local(since, self._clock)
 
 
-def _record(line: str, file: str | None, clock: logtime.Now | None) -> Record | None:
+def _record(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
     """The record that a line starts, if any."""
     timestamp = _USUAL.match(line)
     if timestamp:
@@ -230,7 +230,7 @@ def _undated(rest: str) -> Record | None:
     return _any_record("2000-01-01 00:00:00.000 " + rest, None, None)
 
 
-def _any_record(line: str, file: str | None, clock: logtime.Now | None) -> Record | None:
+def _any_record(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
     if line.startswith((" INFO [", " WARN [")):  # Cassandra 2.0 right-aligns levels
         line = line[1:]
     if not line[:1].isalnum() and not line.startswith("["):
@@ -276,7 +276,7 @@ def _unknown_layout_fields(line: str) -> dict[str, str] | None:
     return fields
 
 
-def _epoch_s(fields: dict[str, str], clock: logtime.Now | None) -> float | None:
+def _epoch_s(fields: dict[str, str], clock: logtime.HostTime | None) -> float | None:
     if fields.get("short"):
         return logtime.latest(fields["short"], clock)
     if fields.get("month") in logtime.MONTHS:

@@ -104,11 +104,11 @@ def _summarise(name: str, alike: list[Occurrence]) -> MessageGroup:
 
 
 def _is_ongoing(ages_s: Sequence[float]) -> bool:
-    has_repeated = _count_occasions(ages_s) >= _REPEATS or len(ages_s) >= _FLOOD
+    has_repeated = _count_bursts(ages_s) >= _REPEATS or len(ages_s) >= _FLOOD
     return has_repeated and min(ages_s) <= _MAX_SILENCE_S and not is_overdue(ages_s)
 
 
-def _count_occasions(ages_s: Iterable[float]) -> int:
+def _count_bursts(ages_s: Iterable[float]) -> int:
     """Count the entries, taking each burst of a few seconds as one."""
     occasions: list[float] = []
     for age_s in sorted(ages_s):

@@ -26,7 +26,7 @@ from ..parsing.sections import Section, sections
 Node = Dict[str, Any]
 
 
-class Part(NamedTuple):
+class ReadScope(NamedTuple):
     """The scope of a partial read of NSDB, which starts from the ports that one query is about."""
 
     whole: frozenset[str]  # the kinds of which it has every node
@@ -45,7 +45,7 @@ class Tree(NamedTuple):
     listed: dict[str, int]  # how many nodes of each kind there are
     changing: list[str]  # IDs of the objects that changed each time that they were read
     nodes: dict[str, list[Node]]  # by kind; "changes" has the newest objects
-    part: Part | None = None  # None: it set out to read everything
+    part: ReadScope | None = None  # None: it set out to read everything
     overlaps_writes: bool = False  # objects were written during the reading, so it may be no snapshot
     history: Node | None = None  # the span of the section "history", which only a reading of the files has
 
@@ -76,14 +76,14 @@ def parse(text: str) -> Parsed[Tree]:
     return outcome(text, tree, True, unparsed)
 
 
-def _part(about: Node) -> Part:
+def _part(about: Node) -> ReadScope:
     """Read the header's "part". Words are wrapped, as in {"type": "Host"}, because redaction only keeps text under known keys."""
 
     def words(list_key: str, word_key: str) -> frozenset[str]:
         return frozenset(filter(None, (get_str(entry, word_key) for entry in get_objects(about, list_key))))
 
     absent, opened = (frozenset(get_strings(about, key)) for key in ("absent", "opened"))
-    return Part(words("whole", "type"), absent, opened, words("question", "name"))
+    return ReadScope(words("whole", "type"), absent, opened, words("question", "name"))
 
 
 def _nodes(section: Section, unparsed: list[UnparsedLine]) -> list[Node]:

@@ -153,7 +153,7 @@ class _Reader:
     """Reads the host's clock and uptime, and then the messages."""
 
     def __init__(self) -> None:
-        self.now: logtime.Now | None = None
+        self.now: logtime.HostTime | None = None
         self.events: list[Message] = []
         self.unlisted: list[Message] = []
         self.message_count = 0
@@ -208,7 +208,7 @@ class _Reader:
         return round(boot_s + message.uptime_s, 3)
 
 
-def _split_timestamps(line: str, now: logtime.Now | None) -> _TimestampedText | None:
+def _split_timestamps(line: str, now: logtime.HostTime | None) -> _TimestampedText | None:
     """Split a line into its timestamps and its text. None if it starts with neither a timestamp nor a log level."""
     epoch_s: float | None = None
     uptime_s: float | None = None
@@ -233,7 +233,7 @@ def _skip(pattern: re.Pattern[str], line: str, offset: int) -> int:
     return match.end() if match else offset
 
 
-def _read_date(line: str, offset: int, now: logtime.Now | None) -> tuple[float | None, int] | None:
+def _read_date(line: str, offset: int, now: logtime.HostTime | None) -> tuple[float | None, int] | None:
     """Read the date at this offset: (seconds since the epoch or None if unknown, the offset after it). None if there is no date."""
     if spelled := _DATE.match(line, offset):
         return logtime.local(spelled.group(1), now), spelled.end()
@@ -246,10 +246,10 @@ def _read_date(line: str, offset: int, now: logtime.Now | None) -> tuple[float |
     return None
 
 
-def _clock_in_zone(zone: str) -> logtime.Now:
+def _clock_in_zone(zone: str) -> logtime.HostTime:
     """A clock that only serves to convert times of the zone "Z", "+0900" or "+09:00"."""
     offset_s = 0 if zone == "Z" else utc_offset_s(zone[0], zone[1:3], zone[-2:])
-    return logtime.Now(epoch_s=0, utc_offset_s=offset_s)
+    return logtime.HostTime(epoch_s=0, utc_offset_s=offset_s)
 
 
 @memoised

@@ -17,7 +17,7 @@ _START = re.compile(r"start ([0-9]{1,11}(?:\.[0-9]{1,9})?)\S*")
 _RUN = re.compile(r"(ping|tunnel|full_size|links|process|zookeeper|sessions|bgp) (\S+) ([0-9]{1,7}) ([0-9]{1,7}) ([0-9]{1,5})(?: +(.*))?")
 
 
-class Run(NamedTuple):
+class SampleRun(NamedTuple):
     """Consecutive samples with one value. Times are in seconds since 1970, by the host's clock."""
 
     kind: str
@@ -28,7 +28,7 @@ class Run(NamedTuple):
     value: str
 
 
-def parse(text: str) -> Parsed[list[Run]]:
+def parse(text: str) -> Parsed[list[SampleRun]]:
     """Read the output of underlay.watch and connectivity.watch: when it started, then one line for each run of equal samples.
 
         start 1798269300.123456789
@@ -42,7 +42,7 @@ def parse(text: str) -> Parsed[list[Run]]:
     Returns the runs, in the order in which they ended.
     """
     scan = Scan(text)
-    runs: list[Run] = []
+    runs: list[SampleRun] = []
     started: float | None = None
     for line, stripped in scan.complete_lines(reject_truncated=False):
         header = _START.fullmatch(stripped)
@@ -51,13 +51,13 @@ def parse(text: str) -> Parsed[list[Run]]:
             started = float(header.group(1))
         elif run and started is not None:
             kind, name, start, end, samples, value = run.groups("")
-            runs.append(Run(kind, name, started + int(start) / 100, started + int(end) / 100, int(samples), value))
+            runs.append(SampleRun(kind, name, started + int(start) / 100, started + int(end) / 100, int(samples), value))
         else:
             scan.reject(line)
     return scan.result(runs, understood=started is not None)
 
 
-class Episode(TypedDict):
+class BadEpisode(TypedDict):
     """A time in which something was bad without a break."""
 
     start_s: Annotated[float, "When it began, in seconds since 1970 by the controller's clock."]
@@ -75,11 +75,11 @@ class Series(TypedDict):
     end_s: Annotated[float, "When it ended, likewise."]
     samples: Annotated[int, "Samples that gave a result (count)."]
     bad_samples: Annotated[int, "Those that were bad (count)."]
-    episodes: Annotated[list[Episode], "When it was bad."]
+    episodes: Annotated[list[BadEpisode], "When it was bad."]
 
 
 # A reading is a run whose value is a state: "up", "unknown", or what was wrong.
-_SeriesStates = Iterator[Tuple[str, str, Sequence[Run]]]  # kind, name and readings of each series
+_SeriesStates = Iterator[Tuple[str, str, Sequence[SampleRun]]]  # kind, name and readings of each series
 
 COMMAND = "underlay.watch"
 TUNNEL_COMMAND = "connectivity.watch"
@@ -91,7 +91,7 @@ def build(evidence: Evidence) -> list[Series]:
     calls = [(command_id, round_number) for command_id in (COMMAND, TUNNEL_COMMAND) for round_number in evidence.rounds_of(command_id)]
     if not calls:
         raise NotApplicable("this host was not watched")
-    runs: dict[tuple[str, str], list[Run]] = {}
+    runs: dict[tuple[str, str], list[SampleRun]] = {}
     for command_id, round_number in calls:
         for run in evidence.read_optional(command_id, parse, round_number, empty_is_known=False) or ():
             runs.setdefault((run.kind, run.name), []).append(run)
@@ -105,23 +105,23 @@ def build(evidence: Evidence) -> list[Series]:
     return all_series
 
 
-def _evaluate_path(address: str, runs: Sequence[Run]) -> _SeriesStates:
+def _evaluate_path(address: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     yield "path", address, runs
 
 
-def _as_sampled(name: str, runs: Sequence[Run]) -> _SeriesStates:
+def _as_sampled(name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     yield runs[0].kind, name, runs
 
 
-def _evaluate_zookeeper(_name: str, runs: Sequence[Run]) -> _SeriesStates:
+def _evaluate_zookeeper(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """Two series: "zookeeper" is bad while the server is silent, "quorum" while it answers without serving (it lost its peers)."""
     yield "zookeeper", "", [run._replace(value="up" if run.value == "not_serving" else run.value) for run in runs]
     yield "quorum", "", [run._replace(value="up" if run.value == "silent" else run.value) for run in runs]
 
 
-def _evaluate_links(_name: str, runs: Sequence[Run]) -> _SeriesStates:
+def _evaluate_links(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """One series per interface, from words LINK=CARRIER/CARRIER_CHANGES. A changed count reveals a flap between two samples."""
-    spans: dict[str, list[Run]] = {}
+    spans: dict[str, list[SampleRun]] = {}
     last_value: dict[str, str] = {}
     for run in runs:
         for link, value in _pairs(run):
@@ -134,12 +134,12 @@ def _evaluate_links(_name: str, runs: Sequence[Run]) -> _SeriesStates:
         yield "link", link, spans[link]
 
 
-def _evaluate_sessions(_name: str, runs: Sequence[Run]) -> _SeriesStates:
+def _evaluate_sessions(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """One series for the connection to ZooKeeper. It is up while any connection lasts, so short-lived clients do not disturb it."""
     yield "session", "", _connection_spans(runs, None)
 
 
-def _evaluate_bgp(_name: str, runs: Sequence[Run]) -> _SeriesStates:
+def _evaluate_bgp(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """One series per BGP peer with a connection that was seen in two samples. Attempts that a peer rejects are shorter."""
     sightings: dict[tuple[str, str], int] = {}
     for run in runs:
@@ -149,9 +149,9 @@ def _evaluate_bgp(_name: str, runs: Sequence[Run]) -> _SeriesStates:
         yield "bgp", peer, _connection_spans(runs, peer)
 
 
-def _connection_spans(runs: Sequence[Run], peer: str | None) -> list[Run]:
+def _connection_spans(runs: Sequence[SampleRun], peer: str | None) -> list[SampleRun]:
     """Readings that are down without a connection, or when all connections were replaced. peer: the remote address, or None for any."""
-    spans: list[Run] = []
+    spans: list[SampleRun] = []
     earlier: frozenset[tuple[str, str]] = frozenset()
     for run in runs:
         connections = frozenset(pair for pair in _pairs(run) if peer in (None, pair[0]))
@@ -161,7 +161,7 @@ def _connection_spans(runs: Sequence[Run], peer: str | None) -> list[Run]:
     return spans
 
 
-def _state_spans(run: Run, is_up: bool, was_interrupted: bool) -> list[Run]:
+def _state_spans(run: SampleRun, is_up: bool, was_interrupted: bool) -> list[SampleRun]:
     """A run as readings. An interruption that began and ended since the last sample counts as one bad sample without a duration."""
     if not is_up:
         return [run._replace(value="down")]
@@ -170,7 +170,7 @@ def _state_spans(run: Run, is_up: bool, was_interrupted: bool) -> list[Run]:
     return [run._replace(value="up")]
 
 
-def _pairs(run: Run) -> Iterator[tuple[str, str]]:
+def _pairs(run: SampleRun) -> Iterator[tuple[str, str]]:
     for word in run.value.split():
         name, _equals, value = word.rpartition("=")
         yield name, value
@@ -188,15 +188,15 @@ _EVALUATORS = {
 }
 
 
-def _series(kind: str, name: str, spans: Sequence[Run], skew_s: float) -> Series:
+def _series(kind: str, name: str, spans: Sequence[SampleRun], skew_s: float) -> Series:
     """Merge consecutive bad readings into episodes, and convert times to the controller's clock."""
     known = [span for span in spans if span.value != "unknown"]
-    episodes: list[Episode] = []
+    episodes: list[BadEpisode] = []
     was_bad = False
     for span in known:
         is_bad = span.value != "up"
         if is_bad and not was_bad:
-            episodes.append(Episode(start_s=round(span.start - skew_s, 2), end_s=0, samples=0, state=span.value))
+            episodes.append(BadEpisode(start_s=round(span.start - skew_s, 2), end_s=0, samples=0, state=span.value))
         if is_bad:
             episodes[-1]["end_s"] = round(span.end - skew_s, 2)
             episodes[-1]["samples"] += span.samples

@@ -32,7 +32,7 @@ class RunInfo(msgspec.Struct):
         return cls(run.outcome.record, run.invocation.playbook.name, list(run.invocation.default_groups), list(run.skipped_commands))
 
 
-class Dispatch(msgspec.Struct):
+class PlannerReply(msgspec.Struct):
     """The planner's reply. It has no step at the end of the run."""
 
     step: Step | None = None

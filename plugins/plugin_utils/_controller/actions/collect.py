@@ -41,7 +41,7 @@ from ..texts.plain import plain
 from . import display
 from .assignments import Assignment, RunInfo
 from .base import FleetAction
-from .shared_directory import Handover
+from .shared_directory import SharedDirectory
 from .host import HostOutput, TaskHost
 from .read_topology import TopologyReader
 
@@ -114,7 +114,7 @@ class ActionModule(FleetAction):
         return {}
 
     def _hand_over(self, job: jobs.Fetch | jobs.Store) -> jobs.Result:
-        handover = Handover(self, job.place)
+        handover = SharedDirectory(self, job.place)
         try:
             if isinstance(job, jobs.Fetch):
                 handover.fetch(re.compile(job.pattern), Path(job.directory))

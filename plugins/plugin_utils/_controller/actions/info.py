@@ -36,7 +36,7 @@ from ..topology import sources
 from ..topology.explain.show_object import port_state, sides_of
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
-from ..trace.partial_read import Inquiry
+from ..trace.partial_read import UserQuery
 from . import neutron
 from .base import BaseAction, InfoAction
 from .host import HostOutput, TaskHost, list_neutron_on_controller
@@ -80,7 +80,7 @@ class InfoQuery:
     arguments: Mapping[str, Any] = field(default_factory=dict)
     second_round: Callable[[HostFacts, Mapping[str, Any]], dict[str, Any]] | None = None
     learns_from: tuple[str, ...] = ()
-    inquiries: tuple[Inquiry, ...] = ()
+    user_queries: tuple[UserQuery, ...] = ()
 
 
 def _bindings_view(facts: QueryFacts) -> dict[str, Any]:
@@ -288,7 +288,7 @@ def _for_one_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQuery
     if not port:
         return replace(query, view=lambda facts: sides_of(facts["topology"] or Topology(), uuid))
     query = replace(query, view=lambda facts: {"port": port_state(facts["topology"] or Topology(), uuid)})
-    return replace(query, leaves_out=(topology_readers.NEUTRON_COMMAND,), inquiries=(Inquiry((uuid,), ANY),))
+    return replace(query, leaves_out=(topology_readers.NEUTRON_COMMAND,), user_queries=(UserQuery((uuid,), ANY),))
 
 
 def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
@@ -344,7 +344,7 @@ class QueryRun:
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._outputs: dict[tuple[str, int], Output] = {}
         self._instead_of_nsdb = _commands_instead_of_nsdb(query)
-        commands = [nsdb_partial_read.narrowed(command, query.inquiries) for command in _read_only_commands(query, self._host.options)]
+        commands = [nsdb_partial_read.narrowed(command, query.user_queries) for command in _read_only_commands(query, self._host.options)]
         if named:
             self._groups = _groups_to_collect(self._host.groups, commands)
             self._commands = commands

@@ -26,7 +26,7 @@ from ..topology.sources.neutron import error_of
 from .current_run import chosen_cloud, private_file
 
 
-class Listing:
+class NeutronListCache:
     """Neutron's lists until a topology has been read. They are in a file, because each attempt may run in a process of its own."""
 
     def __init__(self, record: Record) -> None:

@@ -18,7 +18,7 @@ from ..run.errors import one_line
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome
 from . import assignments, planner
-from .assignments import Assignment, Dispatch
+from .assignments import Assignment, PlannerReply
 from .base import PlanAction
 from .current_run import load_outcome, save_outcome
 from .settings import read_invocation
@@ -38,14 +38,14 @@ class ActionModule(PlanAction):
         if not load_outcome().is_final:
             finished = assignments.take_all()
             results = {assignment.host: assignment.result or _ansible_error(assignment, task_vars) for assignment in finished}
-            dispatch = planner.next_step(results, self.say)
-            if dispatch.step:
-                return self._assign(dispatch.step, dispatch, task_vars)
+            reply = planner.next_step(results, self.say)
+            if reply.step:
+                return self._assign(reply.step, reply, task_vars)
         return self.end_of_run(load_outcome())
 
-    def _assign(self, step: Step, dispatch: Dispatch, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    def _assign(self, step: Step, reply: PlannerReply, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Write the jobs for the workers, and return the task's result."""
-        is_role = playbook_named(dispatch.run.playbook).is_role
+        is_role = playbook_named(reply.run.playbook).is_role
         batch = set(task_vars["ansible_play_batch"])
 
         def is_in_play(host: str) -> bool:
@@ -54,9 +54,9 @@ class ActionModule(PlanAction):
         parallel = list(filter(is_in_play, step.jobs))
         delegated = [(host, job) for host, job in step.jobs.items() if not is_in_play(host)] + step.then
         for host in parallel:
-            Assignment(dispatch.run, step.confirmation, host, step.jobs[host]).save()
+            Assignment(reply.run, step.confirmation, host, step.jobs[host]).save()
         for position, (host, job) in enumerate(delegated):
-            Assignment(dispatch.run, step.confirmation, host, job, position).save()
+            Assignment(reply.run, step.confirmation, host, job, position).save()
         if not parallel and not delegated:
             return self.with_step()
 
@@ -66,14 +66,14 @@ class ActionModule(PlanAction):
         result = self.with_step(
             title=step.title,
             hosts=[own_host, *parallel],
-            fleet=[own_host, *filter(_PLAIN_NAME.fullmatch, dispatch.fleet)],
+            fleet=[own_host, *filter(_PLAIN_NAME.fullmatch, reply.fleet)],
             delegates=[host for host, _job in delegated],
             strategy=strategy if strategy.endswith("linear") else "linear",  # Mitogen has a linear strategy of its own
         )
         if step.counter:
             counted = step.counter._replace(hosts=list(filter(is_in_play, step.counter.hosts)))
-            run = dispatch.run
-            result["counter"] = {**counted._asdict(), "deadline_s": dispatch.deadline_s, "playbook": run.playbook, "record": run.record}
+            run = reply.run
+            result["counter"] = {**counted._asdict(), "deadline_s": reply.deadline_s, "playbook": run.playbook, "record": run.record}
         return result
 
 

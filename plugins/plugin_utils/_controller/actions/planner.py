@@ -59,14 +59,14 @@ def start(invocation: Invocation, ansible_pid: int) -> None:
             os._exit(0)
 
 
-def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assignments.Dispatch:
+def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assignments.PlannerReply:
     """Pass on the results of the last step, and print the planner's lines until it has the next step. Raises PlannerLost."""
     with contextlib.suppress(OSError, json.JSONDecodeError), socket.socket(socket.AF_UNIX) as connection:
         _at_address(connection.connect)
         connection.sendall(assignments.encode(results))
         for message in map(json.loads, connection.makefile("rb")):
             if not isinstance(message, str):
-                return msgspec.convert(message, assignments.Dispatch)
+                return msgspec.convert(message, assignments.PlannerReply)
             say(message)
     raise PlannerLost("the process that plans the run has ended; the controller may be out of memory or disk space")
 
@@ -81,10 +81,10 @@ class _Planner:
         run = self._run
         self._receive(listener)
         while step := self._plan():
-            self._reply(assignments.Dispatch(step, assignments.RunInfo.of(run), list(run.invocation.hosts), run.options.host_deadline))
+            self._reply(assignments.PlannerReply(step, assignments.RunInfo.of(run), list(run.invocation.hosts), run.options.host_deadline))
             _warm_up()
             step.results = self._receive(listener)
-        self._reply(assignments.Dispatch())
+        self._reply(assignments.PlannerReply())
 
     def _plan(self) -> Step | None:
         with progress.shown_by(self._send):  # anew for each step, so that the hosts' time does not make a computation seem slow
@@ -94,9 +94,9 @@ class _Planner:
         self._connection, _address = listener.accept()
         return msgspec.convert(json.loads(self._connection.makefile("rb").readline()), dict[str, Result])
 
-    def _reply(self, dispatch: assignments.Dispatch) -> None:
+    def _reply(self, reply: assignments.PlannerReply) -> None:
         save_outcome(self._run.outcome)
-        self._send(dispatch)
+        self._send(reply)
         self._connection.close()
 
     def _send(self, message: object) -> None:

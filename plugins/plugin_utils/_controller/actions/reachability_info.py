@@ -25,13 +25,13 @@ from ..topology.matrix import Matrix, build_matrix
 from ..topology.matrix.outages import outages
 from ..topology.audit.cloud import Cloud
 from ..topology.explain import names
-from ..topology.model import Directory, Topology
-from ..topology.traceroute import Decider, Question, Reachability
+from ..topology.model import NameDirectory, Topology
+from ..topology.traceroute import DropExplainer, Question, Reachability
 from ..topology.symbolic import NotComputed
 from ..trace.endpoints.pairs import choose_pair
 from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_vm
 from ..trace.expected import Traffic, build_question
-from ..trace.partial_read import Inquiry, needs_whole
+from ..trace.partial_read import UserQuery, needs_whole
 from .base import BaseAction, InfoAction
 from .current_run import chosen_cloud
 from .info import InfoQuery, QueryFacts, host_facts_of, validated
@@ -90,8 +90,8 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
         matrix = _whole_matrix(topology, arguments["dest"], facts["started"], given)
         return {"matrix": matrix, "about": _about(_caveats_of_matrix(matrix))}
     asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
-    decider = Decider(topology)
-    return {"questions": [_answered(topology, decider, entry) for entry in asked], "about": _about(_caveats_of_answers(topology))}
+    explainer = DropExplainer(topology)
+    return {"questions": [_answered(topology, explainer, entry) for entry in asked], "about": _about(_caveats_of_answers(topology))}
 
 
 def _about(caveats: Iterable[str]) -> dict[str, str]:
@@ -117,27 +117,27 @@ def _caveats_of_answers(topology: Topology) -> Iterator[str]:
 def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> QueryFacts | str:
     """As host_facts_of(), with only the questions' part of the topology if that is enough."""
     questions = arguments["questions"] or ()
-    inquiries = tuple(Inquiry((given["from"], given["to"]), public.service(given["service"])) for given in questions)
+    user_queries = tuple(UserQuery((given["from"], given["to"]), public.service(given["service"])) for given in questions)
     is_about_all = not questions or any(given["from"] == _ALL for given in questions)
-    directory = _vm_names(action, task_vars, None if is_about_all else inquiries)
+    directory = _vm_names(action, task_vars, None if is_about_all else user_queries)
 
-    def read(only_for: Sequence[Inquiry]) -> QueryFacts | str:
-        query = InfoQuery(("topology",), leaves_out=_UNNEEDED, inquiries=tuple(inquiry.with_vm_ids(directory) for inquiry in only_for))
+    def read(only_for: Sequence[UserQuery]) -> QueryFacts | str:
+        query = InfoQuery(("topology",), leaves_out=_UNNEEDED, user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for))
         facts = host_facts_of(action, task_vars, query, arguments)
         if not isinstance(facts, str) and facts["topology"]:
             facts["topology"].directory = directory
         return facts
 
-    facts = read(() if is_about_all else inquiries)
-    if isinstance(facts, str) or facts["topology"] is None or not needs_whole(facts["topology"], inquiries):
+    facts = read(() if is_about_all else user_queries)
+    if isinstance(facts, str) or facts["topology"] is None or not needs_whole(facts["topology"], user_queries):
         return facts
     return read(())
 
 
-def _vm_names(action: BaseAction, task_vars: Mapping[str, Any], inquiries: Sequence[Inquiry] | None) -> Directory:
+def _vm_names(action: BaseAction, task_vars: Mapping[str, Any], user_queries: Sequence[UserQuery] | None) -> NameDirectory:
     """Look up the names of the servers in these inquiries, or of all servers if that is None. Raises UserError."""
     replay, record = (public.read_one(name, task_vars, action.template) for name in ("midonet_replay", "midonet_record"))
-    asked = None if inquiries is None else [name for inquiry in inquiries for name in inquiry.names]
+    asked = None if user_queries is None else [name for user_query in user_queries for name in user_query.names]
     return nova_lookup.directory_for_module(replay or record or "", asked, chosen_cloud(), Display().warning)
 
 
@@ -184,8 +184,8 @@ def _find(topology: Topology, name: str) -> list[ResolvedEndpoint]:
         raise UserError(str(error)) from None
 
 
-def _answered(topology: Topology, decider: Decider, asked: _Asked) -> dict[str, Any]:
-    answers = sorted((_answer(topology, decider, one) for one in asked.questions), key=lambda answer: answer["source"])
+def _answered(topology: Topology, explainer: DropExplainer, asked: _Asked) -> dict[str, Any]:
+    answers = sorted((_answer(topology, explainer, one) for one in asked.questions), key=lambda answer: answer["source"])
 
     def sources(verdicts: Sequence[Reachability]) -> list[str]:
         return [answer["source"] for answer in answers if Reachability(answer["verdict"]) in verdicts]
@@ -199,10 +199,10 @@ def _answered(topology: Topology, decider: Decider, asked: _Asked) -> dict[str, 
     }
 
 
-def _answer(topology: Topology, decider: Decider, asked: Question) -> dict[str, Any]:
-    answer = traceroute.ask(topology, asked, decider=decider)
+def _answer(topology: Topology, explainer: DropExplainer, asked: Question) -> dict[str, Any]:
+    answer = traceroute.ask(topology, asked, explainer=explainer)
     narration = traceroute.narrate(topology, answer.round_trip)
-    decision = answer.round_trip.decision if answer.verdict is not Reachability.UNKNOWN else None
+    explanation = answer.round_trip.explanation if answer.verdict is not Reachability.UNKNOWN else None
     port = names.port(topology, asked.source.port or "")
     return {
         # Playbooks assert on this, so it must not depend on whether Nova has answered.
@@ -212,7 +212,7 @@ def _answer(topology: Topology, decider: Decider, asked: Question) -> dict[str, 
         "verdict": answer.verdict.value,
         "summary": answer.summary,
         "conditions": list(answer.round_trip.conditions),
-        "decision": decision and {**decision.subject._asdict(), "text": decision.text, "fix": decision.fix, "is_fault": decision.is_fault},
+        "decision": explanation and {**explanation.subject._asdict(), "text": explanation.text, "fix": explanation.fix, "is_fault": explanation.is_fault},
         "request": [_step(line) for line in narration.request],
         "reply": [_step(line) for line in narration.reply],
     }

@@ -20,7 +20,7 @@ from ..run.nsdb_files import Accepts, preceded_by
 from ..run.vm_names import directory_of_lookup
 from ..texts import t
 from ..texts.plain import plain
-from ..trace.partial_read import Inquiry, needs_whole
+from ..trace.partial_read import UserQuery, needs_whole
 from . import neutron
 from .host import HostOutput, TaskHost, list_neutron_on_controller
 
@@ -37,7 +37,7 @@ class TopologyReader:
         record = self._record
         replayed = host.options.replay
         progress = topology_readers.Progress.of(record)
-        listing = neutron.Listing(record)
+        listing = neutron.NeutronListCache(record)
         if progress.wants_neutron_before(source) and not replayed:
             progress.wants_neutron = False
             self._list_neutron(host.as_reader())
@@ -77,7 +77,7 @@ class TopologyReader:
                 host.save(self._record, 1, collected)
             of_host = next(iter(collected.outputs), Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}"))
             output = of_host if neutron.has_lists(of_host) else neutron.failure_of_both(output, of_host)
-        neutron.Listing(self._record).keep(output)
+        neutron.NeutronListCache(self._record).keep(output)
 
     def _read_api(self, host: TaskHost, progress: topology_readers.Progress) -> None:
         """Fetch and save the API lists that round 1 skipped. An API that failed in round 1 is not asked again."""
@@ -95,28 +95,28 @@ class TopologyReader:
 
     def _read_as_client(self, host: TaskHost, source: topology_readers.Source, progress: topology_readers.Progress, with_copies: bool) -> None:
         """Read and save NSDB, or the part of it around the VMs of locate and trace."""
-        inquiries = self._inquiries(host, progress) if source == "part" else []
-        if source == "part" and not inquiries:
+        user_queries = self._user_queries(host, progress) if source == "part" else []
+        if source == "part" and not user_queries:
             return
-        commands = [nsdb_partial_read.narrowed(command, inquiries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)]
+        commands = [nsdb_partial_read.narrowed(command, user_queries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
-        is_for_question = inquiries and not progress.part  # a confirmation decides for itself whether its part was enough
-        if is_for_question and nsdb_partial_read.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), inquiries):
+        is_for_question = user_queries and not progress.part  # a confirmation decides for itself whether its part was enough
+        if is_for_question and nsdb_partial_read.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), user_queries):
             progress.needs_whole = True
             return
         progress.add(host.name, "nsdb", outputs, succeeded=topology_readers.has_read_nsdb(outputs))
         if progress.source and progress.ensemble.failure:
             host.action.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
 
-    def _inquiries(self, host: TaskHost, progress: topology_readers.Progress) -> list[Inquiry]:
+    def _user_queries(self, host: TaskHost, progress: topology_readers.Progress) -> list[UserQuery]:
         """Return what a confirmation is about, or else the run's question, unless that needs the past, which no part has."""
         if progress.part:
-            return [Inquiry(tuple(progress.part), ANY)]
+            return [UserQuery(tuple(progress.part), ANY)]
         options = public.read(public.Options, host.variables, host.action.template)
         names = options.question(self._playbook)
         if not names or options.since:
             return []
-        return [Inquiry(names, options.service).with_vm_ids(directory_of_lookup(self._record.run.lookup))]
+        return [UserQuery(names, options.service).with_vm_ids(directory_of_lookup(self._record.run.lookup))]
 
     def _read_files(self, host: TaskHost, source: Literal["root"] | Accepts, progress: topology_readers.Progress) -> None:
         """Make one of the attempts at ZooKeeper's files. Skipping either of the two commands turns them off."""

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 from .base import BaseAction
 
 
-class Handover:
+class SharedDirectory:
     """place: HOST:/DIRECTORY. The action's task must be delegated to that host. Methods raise AnsibleError or OSError."""
 
     def __init__(self, action: BaseAction, place: str) -> None:

@@ -31,7 +31,7 @@ class Effect(NamedTuple):
     edge: Edge
 
 
-class Hub(NamedTuple):
+class EffectGroup(NamedTuple):
     """The effects that one edge and key lead to. Causes link to it."""
 
     edge: Edge
@@ -50,7 +50,7 @@ class Graph:
 
     def __init__(self, nodes: Sequence[Finding], edges: Iterable[Edge], fleet: Fleet, explains: Callable[[Finding], bool]) -> None:
         self.nodes = list(nodes)
-        self.hubs: list[Hub] = []
+        self.effect_groups: list[EffectGroup] = []
         self.links: list[list[int]] = [[] for _node in nodes]  # node → its hubs
         self.explained = [False] * len(nodes)
         self.work = 0  # key comparisons, counted to test for linear growth
@@ -72,11 +72,11 @@ class Graph:
         """Add a fault that several findings show together. They become roots unless something other than their symptoms explains them."""
         self._link_directly(shown_by, effects, because)
         inside = {*shown_by, *(step.node for step in self.reach(shown_by))}
-        outside_hubs: set[int] = set()
-        for node, hubs in enumerate(self.links):
+        outside_groups: set[int] = set()
+        for node, effect_groups in enumerate(self.links):
             if node not in inside:
-                outside_hubs.update(hubs)
-        explained_from_outside = {effect for hub in outside_hubs for effect in self.hubs[hub].effects}
+                outside_groups.update(effect_groups)
+        explained_from_outside = {effect for group in outside_groups for effect in self.effect_groups[group].effects}
         for node in shown_by:
             self.explained[node] = node in explained_from_outside
 
@@ -90,7 +90,7 @@ class Graph:
         """Link findings of one check to effects for which no edge is declared."""
         cause_check = self.nodes[causes[0]].check
         for effect_check, nodes in self._by_check(effects).items():
-            self._add_hub(Hub(Edge(cause_check, effect_check, "pair", because), tuple(nodes)), causes)
+            self._add_effect_group(EffectGroup(Edge(cause_check, effect_check, "pair", because), tuple(nodes)), causes)
 
     def add_clues(self, clues: Sequence[Finding], roots: Sequence[int], edges: Iterable[Edge]) -> None:
         """Let findings that may be harmless explain these roots. A clue that explains none is neither a root nor a symptom."""
@@ -106,20 +106,20 @@ class Graph:
     def reach(self, sources: Iterable[int]) -> list[Effect]:
         """All symptoms of these findings, nearest first, each with the first edge that reached it."""
         seen = set(sources)
-        seen_hubs: set[int] = set()
+        seen_groups: set[int] = set()
         steps = []
         queue = deque(sorted(seen))
         while queue:
             for index in self.links[queue.popleft()]:
-                if index in seen_hubs:
+                if index in seen_groups:
                     continue
-                seen_hubs.add(index)
-                hub = self.hubs[index]
-                for effect in hub.effects:
+                seen_groups.add(index)
+                group = self.effect_groups[index]
+                for effect in group.effects:
                     if effect not in seen:
                         seen.add(effect)
                         queue.append(effect)
-                        steps.append(Effect(effect, hub.edge))
+                        steps.append(Effect(effect, group.edge))
         return steps
 
     def _by_check(self, nodes: Iterable[int]) -> dict[str, list[int]]:
@@ -154,10 +154,10 @@ class Graph:
                 if key in published:
                     effects_by_key[key].append(node)
         for key, joined in effects_by_key.items():
-            self._add_hub(Hub(edge, tuple(joined)), self._with_status("fail", published[key]))
+            self._add_effect_group(EffectGroup(edge, tuple(joined)), self._with_status("fail", published[key]))
             if warnings := self._with_status("warn", published[key]):
                 explained = joined if from_warning else self._with_status("warn", joined)
-                self._add_hub(Hub(edge, tuple(explained)), warnings)
+                self._add_effect_group(EffectGroup(edge, tuple(explained)), warnings)
 
     def _publish(self, edge: Edge, causes: Sequence[int]) -> dict[Key, list[int]]:
         """Index the causes that meet the edge's conditions by their join keys (joins.py)."""
@@ -176,15 +176,15 @@ class Graph:
             cache[node] = list(dict.fromkeys(keys))
         return cache[node]
 
-    def _add_hub(self, hub: Hub, causes: Sequence[int]) -> None:
-        if not causes or not hub.effects:
+    def _add_effect_group(self, group: EffectGroup, causes: Sequence[int]) -> None:
+        if not causes or not group.effects:
             return
         for cause in causes:
-            self.links[cause].append(len(self.hubs))
-        self.hubs.append(hub)
-        for effect in hub.effects:
+            self.links[cause].append(len(self.effect_groups))
+        self.effect_groups.append(group)
+        for effect in group.effects:
             self.explained[effect] = True
-        self.work += len(hub.effects)
+        self.work += len(group.effects)
 
 
 def failed(findings: Iterable[Finding]) -> list[Finding]:

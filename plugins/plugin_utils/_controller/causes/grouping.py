@@ -94,7 +94,7 @@ def _group_check(roots: Sequence[Finding], fleet: Fleet, client_checks: frozense
     check = roots[0].check
     if fleet.traits[check].from_log:
         return _group_by_message(roots)
-    groups, rest = _group_by_datum(roots, fleet, is_client_check=check in client_checks)
+    groups, rest = _group_by_shared_value(roots, fleet, is_client_check=check in client_checks)
     objects, rest = _group_by_object(rest, fleet)
     groups += objects
     if check in client_checks and any(map(server_of, rest)):
@@ -124,7 +124,7 @@ def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
     return [FindingGroup(tuple(findings), "message", hosts=hosts) for hosts, findings in by_hosts.items()]
 
 
-def _group_by_datum(roots: Sequence[Finding], fleet: Fleet, is_client_check: bool) -> Grouped:
+def _group_by_shared_value(roots: Sequence[Finding], fleet: Fleet, is_client_check: bool) -> Grouped:
     """Group by a configured address or name that fails on several hosts and works on none. group_connections() handles known servers."""
     check = roots[0].check
     if not fleet.traits[check].configured_in:

@@ -13,7 +13,7 @@ Labels = Mapping[str, Mapping[str, str]]
 # Host labels that say where in the network a host is. A group of such hosts can be cut off from the rest.
 LOCATION_LABELS = ("rack", "switch", "subnet", "vlan", "zone")
 # From the most to the least telling.
-_TELLING_LABELS = (*LOCATION_LABELS, "kernel", "os", "version", "role")
+_LABELS_BY_PRIORITY = (*LOCATION_LABELS, "kernel", "os", "version", "role")
 
 
 def hosts_by_label(hosts: Iterable[str], label: str, labels: Labels) -> dict[str, set[str]]:
@@ -45,5 +45,5 @@ def distinguishing_label(hosts: set[str], among: set[str], labels: Labels) -> st
 def label_order(labels: Labels) -> list[str]:
     """The labels in use: the most telling first, then the others by name."""
     names = set(chain.from_iterable(labels.values()))
-    ranked = [name for name in _TELLING_LABELS if name in names]
+    ranked = [name for name in _LABELS_BY_PRIORITY if name in names]
     return ranked + sorted(names.difference(ranked))

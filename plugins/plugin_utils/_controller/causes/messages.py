@@ -33,7 +33,7 @@ def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], fleet: Fle
     """
     blamed = _first_position_by_host([cause.findings if cause.fails else () for cause in causes], fleet)
     position_of_host = _first_position_by_host(map(_failed_symptoms, causes), fleet) | blamed
-    peculiar = chain.from_iterable(_peculiar_to(position_of_host, message) for message in messages)
+    peculiar = chain.from_iterable(_unique_to(position_of_host, message) for message in messages)
     # Old errors (status info) are quoted only from blamed hosts, not from those that suffer from a fault elsewhere.
     unplaced = {id(finding): finding for finding in peculiar if finding.status != "info" or finding.subject.host in blamed}
 
@@ -61,7 +61,7 @@ def _quotes(findings: Iterable[Finding], blamed: Collection[str]) -> tuple[Messa
     return tuple(sorted(by_message(findings), key=is_echo))
 
 
-def _peculiar_to(hosts: Collection[str], message: Message) -> list[Finding]:
+def _unique_to(hosts: Collection[str], message: Message) -> list[Finding]:
     """The message's findings on these hosts. Empty if any other host also logs it with its worst status."""
     worst = message[0].status
     if any(finding.status == worst and finding.subject.host not in hosts for finding in message):

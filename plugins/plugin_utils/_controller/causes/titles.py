@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 
 from ..check_files import ByCheck
-from ..check_files.definition import Outage, Traits
+from ..check_files.definition import OutageTexts, Traits
 from ..host_access import REFUSALS
 from ..model import Finding
 from ..texts import catalogue, t
@@ -200,7 +200,7 @@ def _with_host(finding: Finding, host: str = "") -> str:
     return f"{where}: {message}"
 
 
-def _title_of_set(group: FindingGroup, wording: Outage) -> str:
+def _title_of_set(group: FindingGroup, wording: OutageTexts) -> str:
     example = _with_host(group.findings[0])
     if len(group.findings) == 1:
         return example

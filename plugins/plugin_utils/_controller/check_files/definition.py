@@ -62,7 +62,7 @@ class EdgeEntry(Strict, frozen=True):
 # ---- under `causes`
 
 
-class Outage(Strict, frozen=True):
+class OutageTexts(Strict, frozen=True):
     """The wording for a failure of a group of servers, such as a lost quorum."""
 
     title: Text
@@ -116,7 +116,7 @@ class Traits(Strict, frozen=True):
     group_by: Literal["key", "name"] | None = None  # findings whose subjects share this are one cause
     per_path: bool | AllowedValues = False  # one bad path of several can produce its failures, or those with these values
     shows_partition: PartitionSign | None = None
-    outage: Outage | None = None
+    outage: OutageTexts | None = None
     needs_confirmation: ConfirmationRule | None = None
 
 

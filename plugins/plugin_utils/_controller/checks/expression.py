@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 from ..schema import did_you_mean
 from ..three_valued import all_of, any_of
 from .errors import ExpressionError
-from .schema import Shape
+from .schema import ValueShape
 
 
 def field_of(record: Any, name: str) -> Any:
@@ -59,7 +59,7 @@ Closure = Callable[[Frame], Any]
 class Scope:
     """The names that an expression may use, and the thresholds with their default values."""
 
-    names: Mapping[str, Shape]
+    names: Mapping[str, ValueShape]
     thresholds: Mapping[str, Any]
     loop_variable: str = ""  # of the enclosing loop
     paths: set[str] = field(default_factory=set)  # collects every path that is compiled in this scope
@@ -71,7 +71,7 @@ class Expression:
 
     run: Closure
     types: frozenset[str]
-    shape: Shape | None = None
+    shape: ValueShape | None = None
     literals: tuple[Any, ...] | None = None
 
 
@@ -359,7 +359,7 @@ def _validate_membership(element: _Side, collection: _Side) -> None:
         _validate_literals(collection.compiled.shape.items(), element)
 
 
-def _validate_literals(field_shape: Shape | None, other: _Side) -> None:
+def _validate_literals(field_shape: ValueShape | None, other: _Side) -> None:
     """Refuse to compare a field with a word that the field never holds: such a check would pass for ever."""
     allowed = field_shape.enum() if field_shape else None
     if allowed is None:

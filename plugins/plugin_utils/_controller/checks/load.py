@@ -24,7 +24,7 @@ from ..schema import Schema, convert, did_you_mean, schema_of
 from .check import Check
 from .errors import CheckError, ExpressionError
 from .expression import Expression, Scope, compile_condition, compile_value
-from .schema import Shape
+from .schema import ValueShape
 from .template import Template, compile_template
 
 # Checks about the run itself are evaluated by the role that reports.
@@ -42,7 +42,7 @@ _CONDITIONS: tuple[tuple[Status, str], ...] = (
     ("unknown", "unknown_when"),
     ("info", "info_when"),
 )
-_TEXT = Shape({"type": "string"})
+_TEXT = ValueShape({"type": "string"})
 _TRUTH_WORDS = {"true": True, "yes": True, "false": False, "no": False}
 _KINDS_OF_THRESHOLDS = {bool: "true or false", int: "a number", float: "a number", str: "a text", list: "a list"}
 
@@ -113,7 +113,7 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
     a word that a field never holds, an id that is taken.
     """
     files = [Path(path) for path in paths]
-    shapes = {name: Shape(schema) for name, schema in (schemas or known_schemas()).items()}
+    shapes = {name: ValueShape(schema) for name, schema in (schemas or known_schemas()).items()}
     thresholds = _default_thresholds(files)
     checks = list(loaded)
     places = {check.id: check.place for check in checks}
@@ -143,7 +143,7 @@ def _default_thresholds(check_files: Iterable[Path]) -> dict[str, Any]:
 class _Compiler:
     """Turns the definition of one check into a Check; its errors name the file, the check and the key."""
 
-    def __init__(self, definition: Definition, place: str, shapes: Mapping[str, Shape], thresholds: Mapping[str, Any]) -> None:
+    def __init__(self, definition: Definition, place: str, shapes: Mapping[str, ValueShape], thresholds: Mapping[str, Any]) -> None:
         self.definition = definition
         self.place = place
         self.path = tuple(definition.subjects.split("."))
@@ -196,7 +196,7 @@ class _Compiler:
             return CheckError(f"{message}, column {column} of: {text}")
         return CheckError(f"{message}, in: {text}")
 
-    def _names(self, shapes: Mapping[str, Shape]) -> dict[str, Shape]:
+    def _names(self, shapes: Mapping[str, ValueShape]) -> dict[str, ValueShape]:
         """What the check's expressions may name: the fields of an entry, and the facts around it."""
         entry = self._entry_shape(shapes)
         names = {"fleet": shapes["fleet"]}
@@ -210,7 +210,7 @@ class _Compiler:
                 names[name] = shape
         return names
 
-    def _entry_shape(self, shapes: Mapping[str, Shape]) -> Shape:
+    def _entry_shape(self, shapes: Mapping[str, ValueShape]) -> ValueShape:
         path, *names = self.path
         shape = shapes[path]
         for name in names:

@@ -12,7 +12,7 @@ from ..schema import Schema, types_of
 
 
 @dataclass(frozen=True)
-class Shape:
+class ValueShape:
     """One value as its schema describes it: its types, fields and items. Schemas of facts have no $ref and no anyOf."""
 
     schema: Schema
@@ -33,16 +33,16 @@ class Shape:
     def fields(self) -> list[str]:
         return sorted(self.schema.get("properties", ()))
 
-    def field(self, name: str) -> Shape | None:
+    def field(self, name: str) -> ValueShape | None:
         """The shape of one field of an object; None when the schema knows no such field."""
         if "properties" in self.schema:
             return _shape(self.schema["properties"].get(name))
         return _shape(self.schema.get("additionalProperties"))
 
-    def items(self) -> Shape | None:
+    def items(self) -> ValueShape | None:
         """The shape of the elements of a list; None when this is not a list of known elements."""
         return _shape(self.schema.get("items"))
 
 
-def _shape(schema: Any) -> Shape | None:
-    return Shape(schema) if isinstance(schema, Mapping) else None
+def _shape(schema: Any) -> ValueShape | None:
+    return ValueShape(schema) if isinstance(schema, Mapping) else None

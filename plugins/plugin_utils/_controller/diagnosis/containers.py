@@ -10,7 +10,7 @@ from ..texts import t
 from .inputs import HostSummary
 
 # By program: the name of its service, its tools, and its files.
-_BELONGINGS = {
+_SERVICE_PATTERNS = {
     "agent": ("midolman", r"mn-conf|mm-\w+|ip (?:-all )?netns", r"(?<!\S)/(?:etc|var/log)/(?:midolman|midonet_host_id)"),
     "cluster": ("midonet-cluster", "mn-conf", r"(?<![^\s(])/(?:etc|var/log)/midonet\b"),
     "cassandra": ("cassandra", "nodetool", r"(?<!\S)/(?:etc|var/log|var/lib)/cassandra"),
@@ -44,4 +44,4 @@ def remedy_for(host: HostSummary, remedy: str) -> str:
 
 
 def _containers(host: HostSummary) -> list[tuple[int, str, str, str, str]]:
-    return [(pid, entry, *_BELONGINGS[name]) for name, pid, entry in host.containers if name in _BELONGINGS and _ENTRY.fullmatch(entry)]
+    return [(pid, entry, *_SERVICE_PATTERNS[name]) for name, pid, entry in host.containers if name in _SERVICE_PATTERNS and _ENTRY.fullmatch(entry)]

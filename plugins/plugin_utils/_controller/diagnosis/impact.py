@@ -29,7 +29,7 @@ _FAULTS_BETWEEN_HOSTS = ("partition", "path")
 _FORWARDING: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
 
 
-class Loss(NamedTuple):
+class FunctionLoss(NamedTuple):
     """A broken function.
 
     host  where it fails; empty for the cloud as a whole
@@ -155,15 +155,15 @@ class Impact:
         is_other_port = subject.kind == "port" and subject.key
         return [] if is_other_port or not subject.host else None
 
-    def losses(self, findings: Iterable[Finding], at_fault: Collection[str] = ()) -> list[Loss]:
+    def losses(self, findings: Iterable[Finding], at_fault: Collection[str] = ()) -> list[FunctionLoss]:
         """Return what these findings break. A failure between two hosts is charged to the end in `at_fault`, if there is one."""
-        losses: list[Loss] = []
+        losses: list[FunctionLoss] = []
         by_host: dict[str, set[Function]] = defaultdict(set)
         pairs = []
         for failure in filter(self._breaks_anything, findings):
             scope = self.details[failure.check].impact
             if scope == "server":  # it reaches VMs only through the agents that it makes fail
-                losses += [Loss(function, failure.subject.host) for function in self.functions_of(failure)]
+                losses += [FunctionLoss(function, failure.subject.host) for function in self.functions_of(failure)]
             elif (named := self.named_by(failure)) is not None:
                 losses += self._losses_of_named(failure, named)
             elif _is_pair(failure.subject) and scope != "sender":
@@ -179,7 +179,7 @@ class Impact:
                 by_host[host if host in blamed else peer].update(self._with_dependents(pair))
         return losses + [loss for host, functions in by_host.items() for loss in self._losses_on_host(host, functions)]
 
-    def _losses_towards(self, host: str, peer: str, failure: Finding) -> list[Loss]:
+    def _losses_towards(self, host: str, peer: str, failure: Finding) -> list[FunctionLoss]:
         """Return what a host's own VMs lose with the path to one peer. The VMs of other hosts do not use it."""
         peer_is_gateway = any(peer not in group.down for group in self.groups_of(peer, "gateway"))
         return list(self._losses_of_own_vms(host, self._with_dependents(failure) if peer_is_gateway else self.functions_of(failure)))
@@ -199,37 +199,37 @@ class Impact:
             return True
         return any(group.is_down for group in self.service_groups(finding))
 
-    def _losses_of_named(self, failure: Finding, vms: Sequence[Vm]) -> list[Loss]:
+    def _losses_of_named(self, failure: Finding, vms: Sequence[Vm]) -> list[FunctionLoss]:
         host = "" if vms is self._running else failure.subject.host
         functions = self.functions_of(failure)
         if not vms:
             is_no_vms_port = failure.subject.kind == "port" and host and self._knows_vms_of(host)
-            return [] if is_no_vms_port else [Loss(function, host) for function in functions]
+            return [] if is_no_vms_port else [FunctionLoss(function, host) for function in functions]
         if functions[1:]:  # it cuts the VMs off, and they lose whatever they had
-            return [Loss(function, host, users) for function in functions if (users := self._users(function, vms))]
-        return [Loss(functions[0], host, self._users(functions[0], vms) if vms is self._running else vms)]
+            return [FunctionLoss(function, host, users) for function in functions if (users := self._users(function, vms))]
+        return [FunctionLoss(functions[0], host, self._users(functions[0], vms) if vms is self._running else vms)]
 
-    def _losses_on_host(self, host: str, functions: set[Function]) -> Iterator[Loss]:
+    def _losses_on_host(self, host: str, functions: set[Function]) -> Iterator[FunctionLoss]:
         if self.groups_of(host, "gateway") and functions & _FORWARDING:
             yield from self._losses_through_gateway(host, functions)
             if functions == {"outside"}:  # its own VMs use the uplinks like any others
                 return
         yield from self._losses_of_own_vms(host, functions)
 
-    def _losses_of_own_vms(self, host: str, functions: Iterable[Function]) -> Iterator[Loss]:
+    def _losses_of_own_vms(self, host: str, functions: Iterable[Function]) -> Iterator[FunctionLoss]:
         for function in functions:
             users = self._users(function, self.on_host(host))
             providers = self.providers.get(function) or ()
             may_have_users = function in self._lost_everywhere or not self._knows_vms_of(host)
             if users or (may_have_users and host in providers):
-                yield Loss(function, host, users)
+                yield FunctionLoss(function, host, users)
 
-    def _losses_through_gateway(self, host: str, functions: set[Function]) -> list[Loss]:
+    def _losses_through_gateway(self, host: str, functions: set[Function]) -> list[FunctionLoss]:
         """Return what the VMs of all hosts lose. A gateway that has withdrawn costs them nothing while another serves."""
         groups, users = self.groups_of(host, "gateway"), self._users("outside", self._running)
         if any(host not in group.down for group in groups):
-            return [Loss(function, host, users) for function in _FORWARDING if function in {"outside", *functions}]
-        return [] if all(group.serving for group in groups) else [Loss("outside", host, users)]
+            return [FunctionLoss(function, host, users) for function in _FORWARDING if function in {"outside", *functions}]
+        return [] if all(group.serving for group in groups) else [FunctionLoss("outside", host, users)]
 
     def _users(self, function: Function, vms: Sequence[Vm]) -> Sequence[Vm]:
         """Return those of the VMs that have the function while the cloud works."""
@@ -239,7 +239,7 @@ class Impact:
 
     # Causes
 
-    def losses_of(self, cause: Cause) -> list[Loss]:
+    def losses_of(self, cause: Cause) -> list[FunctionLoss]:
         """Return what a cause and its symptoms break."""
         symptoms = [symptom.finding for symptom in cause.symptoms]
         if all(_is_pair(root.subject) and "outside" in self._with_dependents(root) for root in cause.findings):
@@ -285,7 +285,7 @@ class Impact:
         return all(group.can_spare(host) for group in groups) if groups else self.is_spare(host)
 
 
-def _failing_hosts_by_function(losses: Iterable[Loss]) -> dict[str, list[str]]:
+def _failing_hosts_by_function(losses: Iterable[FunctionLoss]) -> dict[str, list[str]]:
     by_function = group_by(losses, lambda loss: loss.function)
     return {function: sorted({loss.host for loss in by_function[function]} - {""}) for function in FUNCTIONS if function in by_function}
 

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from ..model import OTHER_HOST, SERVERS, Finding, Subject
 from ..texts import plain, t
-from .impact import Impact, Loss, blamed_hosts, count_vms
+from .impact import Impact, FunctionLoss, blamed_hosts, count_vms
 from .types import OutOfServiceEntry
 from .waivers import WaiverRule
 
@@ -28,7 +28,7 @@ _WORD = re.compile(r"[\w.-]+")
 _HOST_RESPONDED = "meta.host.answered"
 
 
-class _Acceptance(NamedTuple):
+class _SuppressionScope(NamedTuple):
     """What the operator has accepted by one waiver, or by declaring maintenance.
 
     host   the host whose services may be down, if any
@@ -59,7 +59,7 @@ class Suppression:
 
     def apply(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> list[Finding]:
         """Return the findings, waived or skipped where they are suppressed, and a note for each waiver that does not apply."""
-        accepted, objections = self._accepted(findings, symptoms_of)
+        accepted, rejections = self._accepted(findings, symptoms_of)
         # A failure that still counts keeps all its symptoms, so that its impact is complete.
         explained = set(map(id, symptoms_of(finding for finding in findings if finding.status == "fail" and id(finding) not in accepted)))
         roots = [finding for finding in findings if id(finding) in accepted and id(finding) not in explained]
@@ -73,22 +73,22 @@ class Suppression:
             is_of_stopped_server = finding.status == "unknown" and role in SERVERS and (host, role) in stopped
             return _suppressed(finding, None) if is_of_stopped_server else finding
 
-        return list(map(revised, findings)) + self._notes((finding for finding in findings if id(finding) not in suppressed), objections)
+        return list(map(revised, findings)) + self._notes((finding for finding in findings if id(finding) not in suppressed), rejections)
 
-    def _accepted(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> tuple[dict[int, _Acceptance], dict[int, str]]:
+    def _accepted(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> tuple[dict[int, _SuppressionScope], dict[int, str]]:
         """Return what accepts each finding or symptom, and the objection to each that is not accepted. The keys are their id()."""
-        accepted: dict[int, _Acceptance] = {}
-        objections = {}
-        matched = [[finding, *symptoms_of([finding])] for finding in findings if any(self._acceptances(finding))]
+        accepted: dict[int, _SuppressionScope] = {}
+        rejections = {}
+        matched = [[finding, *symptoms_of([finding])] for finding in findings if any(self._scopes(finding))]
         # Symptoms come before their causes: one that is accepted by itself no longer counts against its cause.
         for finding, *symptoms in sorted(matched, key=len):
             remaining = [finding, *(symptom for symptom in symptoms if id(symptom) not in accepted)]
-            for acceptance in self._acceptances(finding):
-                objections[id(finding)] = self._objection(acceptance, remaining)
-                if not objections[id(finding)]:
-                    accepted.update(dict.fromkeys(map(id, remaining), acceptance))
+            for scope in self._scopes(finding):
+                rejections[id(finding)] = self._rejection_reason(scope, remaining)
+                if not rejections[id(finding)]:
+                    accepted.update(dict.fromkeys(map(id, remaining), scope))
                     break
-        return accepted, objections
+        return accepted, rejections
 
     # What the operator has accepted
 
@@ -122,16 +122,16 @@ class Suppression:
             name: vm.port for vm in self.impact.vms for name in (vm.port, f"tap{vm.port[:11]}", vm.interface, f"{vm.host}:{vm.interface}")
         }
 
-    def _acceptances(self, finding: Finding) -> Iterator[_Acceptance]:
+    def _scopes(self, finding: Finding) -> Iterator[_SuppressionScope]:
         """Yield the waivers and declarations that match a finding, whatever its impact."""
         for host in self._hosts_accounting_for(finding):
             rule = self._host_waivers.get(host)
             # The VMs of a host outside the inventory are known only from the finding about it.
             vms = self.impact.on_host(host) if host in self.hosts else self.impact.named_by(finding) or ()
-            yield _Acceptance(rule, host, {vm.port for vm in vms} if rule else ())
+            yield _SuppressionScope(rule, host, {vm.port for vm in vms} if rule else ())
         for rule in self._valid:
             if rule.covers(finding) and not rule.is_for_whole_hosts:
-                yield _Acceptance(rule, ports={self._port_by_name.get(rule.subject, "")})
+                yield _SuppressionScope(rule, ports={self._port_by_name.get(rule.subject, "")})
 
     def _hosts_accounting_for(self, finding: Finding) -> list[str]:
         """Return the hosts that are out of service, and whose absence the finding may show."""
@@ -154,9 +154,9 @@ class Suppression:
 
     # The rule
 
-    def _objection(self, acceptance: _Acceptance, findings: Sequence[Finding]) -> str:
+    def _rejection_reason(self, scope: _SuppressionScope, findings: Sequence[Finding]) -> str:
         """Return why a finding and its symptoms cannot be suppressed, as a key of "objection" in en.yml; empty if they can."""
-        rule, host, _ports = acceptance
+        rule, host, _ports = scope
         subject = findings[0].subject
         # That one end of a failed pair is waived does not show that this end is at fault.
         is_either_end = subject.kind == "pair" and not (host and self.impact.is_spare(host))
@@ -166,14 +166,14 @@ class Suppression:
             return "vital"
         if rule and rule.accepts_impact_of(findings[0]):
             return ""
-        to_losses = [self._objection_to_loss(loss, acceptance) for loss in self.impact.losses(failures, at_fault)]
-        to_services = [self._objection_to_service(failure, host) for failure in failures]
+        to_losses = [self._rejection_for_function(loss, scope) for loss in self.impact.losses(failures, at_fault)]
+        to_services = [self._rejection_for_service(failure, host) for failure in failures]
         return next(filter(None, to_losses + to_services), "")
 
-    def _objection_to_loss(self, loss: Loss, acceptance: _Acceptance) -> str:
+    def _rejection_for_function(self, loss: FunctionLoss, scope: _SuppressionScope) -> str:
         if loss.vms:
-            return "" if all(vm.port in acceptance.ports for vm in loss.vms) else "vms"
-        is_on_waived_host = acceptance.rule and loss.host == acceptance.host and loss.host in self._absent
+            return "" if all(vm.port in scope.ports for vm in loss.vms) else "vms"
+        is_on_waived_host = scope.rule and loss.host == scope.host and loss.host in self._absent
         return "" if is_on_waived_host else "function"
 
     def _is_vital(self, failures: Sequence[Finding], at_fault: Collection[str]) -> bool:
@@ -189,7 +189,7 @@ class Suppression:
         details = self.impact.details[finding.check]
         return finding.status == "fail" and (details.stops_service or details.redundant)
 
-    def _objection_to_service(self, failure: Finding, accepted_host: str) -> str:
+    def _rejection_for_service(self, failure: Finding, accepted_host: str) -> str:
         host = failure.subject.host
         groups = self.impact.service_groups(failure)
         if self._stops_service(failure):
@@ -201,14 +201,14 @@ class Suppression:
 
     # What the operator is told
 
-    def _notes(self, remaining: Iterable[Finding], objections: dict[int, str]) -> list[Finding]:
+    def _notes(self, remaining: Iterable[Finding], rejections: dict[int, str]) -> list[Finding]:
         """Return a note for each waiver that matches a finding that still counts."""
         notes: dict[WaiverRule, Finding] = {}
         for finding in remaining:
             for rule in self.waivers:
-                objection = "expired" if rule.expired(self.today) else objections.get(id(finding))
-                if objection and rule not in notes and rule.covers(finding):
-                    notes[rule] = _note(rule, finding, objection)
+                rejection = "expired" if rule.expired(self.today) else rejections.get(id(finding))
+                if rejection and rule not in notes and rule.covers(finding):
+                    notes[rule] = _note(rule, finding, rejection)
         return list(notes.values())
 
     def waived_ports(self, findings: Sequence[Finding]) -> set[str]:
@@ -249,18 +249,18 @@ def _suppressed(finding: Finding, rule: WaiverRule | None) -> Finding:
     return replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={})
 
 
-def _note(rule: WaiverRule, finding: Finding, objection: str) -> Finding:
+def _note(rule: WaiverRule, finding: Finding, rejection: str) -> Finding:
     subject = finding.subject
     keys = {"check": finding.check, "host": subject.host, "subject": subject.name if subject.host else str(subject), "accept_impact": True}
     if finding.check == _HOST_RESPONDED:  # nothing on a silent host was checked
         keys = {"check": "*", "host": subject.host}
     accepting = ", ".join(f"{key}: {json.dumps(value)}" for key, value in keys.items() if value)
-    why = t(f"objection.{objection}", until=rule.waiver.until)
+    why = t(f"objection.{rejection}", until=rule.waiver.until)
     return Finding(
-        check="meta.waiver.expired" if objection == "expired" else "meta.waiver.exceeded",
+        check="meta.waiver.expired" if rejection == "expired" else "meta.waiver.exceeded",
         subject=Subject("waiver", name=f"{rule.check} {rule.host} {rule.subject}", key=rule.check),
         status="info",
         layer=finding.layer,
         message=t("objection.line", check=finding.check, subject=str(subject), why=why),
-        remedy=t(f"objection.{objection}_fix") if objection in ("expired", "vital") else t("objection.accept", keys=accepting),
+        remedy=t(f"objection.{rejection}_fix") if rejection in ("expired", "vital") else t("objection.accept", keys=accepting),
     )

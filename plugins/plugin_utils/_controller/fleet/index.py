@@ -11,7 +11,7 @@ from sys import intern
 from typing import Any, NamedTuple
 
 from ..network import ip
-from ..topology.model import Catalog, Listing, Topology
+from ..topology.model import PartialCatalog, PartialListing, Topology
 from ..topology.model import Host as NsdbHost
 from .entry import Entry, about
 from .hosts import Host, routed_addresses
@@ -133,7 +133,7 @@ class Fleet:
             command_id = _REST_COMMAND
         return [{"host": self.topology.origin.host, "item": command_id}]
 
-    def about_list(self, objects: Catalog[Any] | Listing[Any], *evidence: str) -> Entry:
+    def about_list(self, objects: PartialCatalog[Any] | PartialListing[Any], *evidence: str) -> Entry:
         """The source of a fact that is known only if this list of the topology was read."""
         state = "known" if objects.was_read else "unknown"
         return about(state, self.topology.origin.reason, evidence, self.shared(_REST_COMMAND))

@@ -37,14 +37,14 @@ class Defect(Strict, frozen=True):
         return any(fnmatchcase(release, pattern) for pattern in self.releases)
 
 
-class Sign(Strict, frozen=True):
+class MessagePattern(Strict, frozen=True):
     """How hosts recognise a message (docs/reference/check-keys.md)."""
 
     pattern: Text | OneOrMore[Text | OneOrMore[Text]] = ""
     exception: Text = ""
 
 
-class Meaning(Sign, frozen=True):
+class KnownMessage(MessagePattern, frozen=True):
     """What is known about a message: a row of log_messages.yml. At most one of lost, risk and routine is set.
 
     regex       the remedy applies to any error that matches this
@@ -72,28 +72,28 @@ class Meaning(Sign, frozen=True):
 
 
 class MessageFile(Strict, frozen=True):
-    messages: list[Meaning]
-    harmless: list[Sign] = []
+    messages: list[KnownMessage]
+    harmless: list[MessagePattern] = []
 
 
-def meaning_of(signature: str | None) -> Meaning:
+def lookup_signature(signature: str | None) -> KnownMessage:
     """The meaning of the message with this ID; an empty one if there is none."""
-    return _meanings().get(signature or "", Meaning())
+    return _messages_by_id().get(signature or "", KnownMessage())
 
 
 @lru_cache(maxsize=64)
-def meaning_of_error(message: str) -> Meaning:
+def lookup_error(message: str) -> KnownMessage:
     """The meaning of an error in any log, by its text; an empty one if there is none."""
-    return next((row for row in known_messages() if row.regex and re.search(row.regex, message)), Meaning())
+    return next((row for row in known_messages() if row.regex and re.search(row.regex, message)), KnownMessage())
 
 
 def remedy_for(message: str) -> str | None:
     """The remedy for an error in any log, or None if there is no known one."""
-    return meaning_of_error(message).remedy or None
+    return lookup_error(message).remedy or None
 
 
 @cache
-def known_messages() -> list[Meaning]:
+def known_messages() -> list[KnownMessage]:
     """The rows of all roles. tools/generate_log_signatures.py checks that they agree with each other."""
     paths = {path.parent.name: path for path in sorted(COLLECTION.glob("roles/*/log_messages.yml"))}
     roles = dict.fromkeys([*_FIRST_ROLES, *paths])
@@ -102,7 +102,7 @@ def known_messages() -> list[Meaning]:
 
 
 @cache
-def _meanings() -> dict[str, Meaning]:
+def _messages_by_id() -> dict[str, KnownMessage]:
     return {row.id: row for row in known_messages() if row.id}
 
 
@@ -145,6 +145,6 @@ MEASUREMENTS: dict[str, Callable[[Fleet, Host], bool]] = {
 }
 
 
-def is_refuted(fleet: Fleet, host: Host, meaning: Meaning) -> bool:
+def is_refuted(fleet: Fleet, host: Host, known_message: KnownMessage) -> bool:
     """Whether this run has seen that what the message complains of works on the host."""
-    return bool(meaning.refuted_by) and MEASUREMENTS[meaning.refuted_by](fleet, host)
+    return bool(known_message.refuted_by) and MEASUREMENTS[known_message.refuted_by](fleet, host)

@@ -17,7 +17,7 @@ from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
-from .known_messages import is_refuted, meaning_of, meaning_of_error
+from .known_messages import is_refuted, lookup_signature, lookup_error
 from .service_blockers import PROGRAMS, Service
 
 
@@ -96,13 +96,13 @@ def _summarise(fleet: Fleet, host: Host, service: Service, command_id: str, erro
 
 
 def _remedy(fleet: Fleet, host: Host, service: Service, errors: str) -> str | None:
-    meaning = meaning_of_error(errors)
-    if not meaning.remedy:
+    known_message = lookup_error(errors)
+    if not known_message.remedy:
         return None
     is_running = host.process_age_s(*PROGRAMS[service]) is not None
-    if is_refuted(fleet, host, meaning):
-        return t("cause.over_running" if is_running else "cause.over", fix=meaning.remedy, host=host.name)
-    return t("cause.recover" if is_running else "cause.restart", fix=meaning.remedy, host=host.name)
+    if is_refuted(fleet, host, known_message):
+        return t("cause.over_running" if is_running else "cause.over", fix=known_message.remedy, host=host.name)
+    return t("cause.recover" if is_running else "cause.restart", fix=known_message.remedy, host=host.name)
 
 
 def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
@@ -152,8 +152,8 @@ def _is_error(record: Message) -> bool:
         return False
     if record["level"] in ERROR_LEVELS:
         return True
-    meaning = meaning_of(record["signature"])
-    if meaning.routine or meaning.risk:
+    known_message = lookup_signature(record["signature"])
+    if known_message.routine or known_message.risk:
         return False
     # Healthy servers also log exceptions as warnings, especially at startup, so ignore old ones.
     return (record["age_s"] or 0) <= _MOMENT_S and bool(record["exception"])

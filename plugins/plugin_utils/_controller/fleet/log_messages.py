@@ -23,7 +23,7 @@ from .builders import fleet_fact
 from .entry import Built, Facts, HostEntry, about
 from .hosts import Host
 from .index import Fleet
-from .known_messages import Meaning, is_refuted, meaning_of, remedy_for
+from .known_messages import KnownMessage, is_refuted, lookup_signature, remedy_for
 from .service_blockers import PROGRAMS, other_host
 from .underlay.kernel_messages import concerns_network, without_own_check
 
@@ -95,8 +95,8 @@ def _mark_lost_metadata(fleet: Fleet, entries: list[LogMessage]) -> None:
 def _is_fresh_refusal(fleet: Fleet, entry: LogMessage) -> bool:
     if not entry.signature or entry.age_s is None or entry.age_s > _FRESH_S:
         return False
-    meaning = meaning_of(entry.signature)
-    return meaning.metadata_request and not is_refuted(fleet, fleet.by_name[entry.host], meaning)
+    known_message = lookup_signature(entry.signature)
+    return known_message.metadata_request and not is_refuted(fleet, fleet.by_name[entry.host], known_message)
 
 
 def _all_entries(fleet: Fleet) -> Iterator[LogMessage]:
@@ -147,7 +147,7 @@ def _read(host: Host, service: str) -> tuple[list[MessageGroup], str]:
 def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMessage:
     if group["age_s"] is None:
         return LogMessage(host=host.name, service=service, name=group["name"], reason="the log has no usable timestamps")
-    meaning = _meaning_on(fleet, host, service, group)
+    known_message = _known_message_on(fleet, host, service, group)
     return LogMessage(
         host=host.name,
         service=service,
@@ -157,9 +157,9 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
         message=group["message"].rstrip(".:"),
         exception=group["exception"],
         age_s=group["age_s"],
-        weight=_weight(group, meaning),
-        account=_summarize(host, service, group, meaning),
-        remedy=None if is_refuted(fleet, host, meaning) else _remedy(group, meaning),
+        weight=_weight(group, known_message),
+        account=_summarize(host, service, group, known_message),
+        remedy=None if is_refuted(fleet, host, known_message) else _remedy(group, known_message),
     )
 
 
@@ -173,18 +173,18 @@ def _is_of_running_process(host: Host, service: str, group: MessageGroup) -> boo
     return uptime_s is None or uptime_s >= (group["age_s"] or 0)
 
 
-def _meaning_on(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> Meaning:
+def _known_message_on(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> KnownMessage:
     """What a message means on this host, given its release and what was measured there."""
     if service == "kernel":
-        return Meaning(routine=not concerns_network(host, group["message"]))
-    meaning = meaning_of(group["signature"])
+        return KnownMessage(routine=not concerns_network(host, group["message"]))
+    known_message = lookup_signature(group["signature"])
     if group["of_minions"] and _have_minions_restarted(host, group):
-        meaning = replace(meaning, lasting=False)
-    if meaning.lost and is_refuted(fleet, host, meaning):
-        return replace(meaning, lost="", lasting=False, risk=t("message.refuted"))
-    if meaning.defect and not meaning.defect.affects(installed_release(host, service)):
-        return replace(meaning, defect=None)
-    return meaning
+        known_message = replace(known_message, lasting=False)
+    if known_message.lost and is_refuted(fleet, host, known_message):
+        return replace(known_message, lost="", lasting=False, risk=t("message.refuted"))
+    if known_message.defect and not known_message.defect.affects(installed_release(host, service)):
+        return replace(known_message, defect=None)
+    return known_message
 
 
 def _have_minions_restarted(host: Host, group: MessageGroup) -> bool:
@@ -192,24 +192,24 @@ def _have_minions_restarted(host: Host, group: MessageGroup) -> bool:
     return _FRESH_S < (host.process_age_s("agent_minions") or 0) < (group["age_s"] or 0)
 
 
-def _weight(group: MessageGroup, meaning: Meaning) -> Weight:
+def _weight(group: MessageGroup, known_message: KnownMessage) -> Weight:
     """How seriously to take a message; LogMessage.weight explains the values."""
-    if group["ongoing"] and meaning.routine:
+    if group["ongoing"] and known_message.routine:
         return "context"
     if group["ongoing"]:
-        return "lost" if meaning.lost else "unexplained"
-    is_harmful = bool(meaning.lost or meaning.risk)
+        return "lost" if known_message.lost else "unexplained"
+    is_harmful = bool(known_message.lost or known_message.risk)
     may_have_just_begun = is_harmful and (group["age_s"] or 0) <= MIN_SILENCE_S
-    if meaning.lasting or may_have_just_begun:
+    if known_message.lasting or may_have_just_begun:
         return "unexplained"
     is_remark = group["level"] in ("info", "warn") and not (group["exception"] or is_harmful)
     return "none" if is_remark else "context"
 
 
-def _summarize(host: Host, service: str, group: MessageGroup, meaning: Meaning) -> str:
+def _summarize(host: Host, service: str, group: MessageGroup, known_message: KnownMessage) -> str:
     values = {"writer": _SOURCES[service].writer, "n": group["count"], "age": duration(group["age_s"] or 0)}
-    consequence = meaning.lost or meaning.risk
-    if defect := meaning.defect:
+    consequence = known_message.lost or known_message.risk
+    if defect := known_message.defect:
         release = installed_release(host, service)
         consequence = t("message.defect", consequence=consequence, defect=defect.name, release=release, fixed_in=defect.fixed_in)
     if not group["ongoing"]:
@@ -217,10 +217,10 @@ def _summarize(host: Host, service: str, group: MessageGroup, meaning: Meaning) 
     return t("message.ongoing", consequence=consequence, span=duration(max(1, group["span_s"])), **values)
 
 
-def _remedy(group: MessageGroup, meaning: Meaning) -> str | None:
-    if meaning.defect and meaning.defect.fixed_in:
-        return t("message.upgrade", release=meaning.defect.fixed_in)
-    remedy = remedy_for(f"{group['message']} {group['exception']}") or meaning.remedy
+def _remedy(group: MessageGroup, known_message: KnownMessage) -> str | None:
+    if known_message.defect and known_message.defect.fixed_in:
+        return t("message.upgrade", release=known_message.defect.fixed_in)
+    remedy = remedy_for(f"{group['message']} {group['exception']}") or known_message.remedy
     return f"{remedy}." if remedy else None
 
 

@@ -23,7 +23,7 @@ from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
-from .known_messages import meaning_of
+from .known_messages import lookup_signature
 from .server_ports import api_port, cassandra_port, zookeeper_port
 
 Service = Literal["agent", "api", "bgp", "cassandra", "zookeeper"]
@@ -106,8 +106,8 @@ def _not_listening(host: Host, service: Service) -> Blocker | None:
         return None
     port = _CLIENT_PORTS[service](host)
     sockets = _sockets(host, port)
-    if intruder := _intruder(host, service, sockets):
-        return _blocker("has_port", host, "underlay.sockets", port=str(port), program=intruder)
+    if listener := _conflicting_listener(host, service, sockets):
+        return _blocker("has_port", host, "underlay.sockets", port=str(port), program=listener)
     age_s = host.process_age_s(*PROGRAMS[service])
     if sockets or age_s is None or _responds(host, service):
         return None
@@ -125,7 +125,7 @@ def _sockets(host: Host, port: int) -> list[NamespaceSocket]:
     return [socket for socket in host.sockets("tcp") if socket["port"] == port]
 
 
-def _intruder(host: Host, service: Service, sockets: list[NamespaceSocket]) -> str | None:
+def _conflicting_listener(host: Host, service: Service, sockets: list[NamespaceSocket]) -> str | None:
     """Another program that holds the server's port, as "name (PID n)". One on an unrelated address may be a load balancer: ignored."""
     own_pids = {process["pid"] for process in host.processes if process["program"] in PROGRAMS[service]}
     # An API that runs may be behind a proxy, on a port that is not collected.
@@ -160,16 +160,16 @@ def _complaints(fleet: Fleet) -> dict[tuple[str, Service], Blocker]:
     """By host and service, what a server has lately logged about it. A known refusal takes precedence."""
     found: dict[tuple[str, Service], Blocker] = {}
     for server, service, group in _logged_complaints(fleet):
-        accused = fleet.by_name.get(other_host(fleet, server, group))
-        if accused is None:
+        suspected_host = fleet.by_name.get(other_host(fleet, server, group))
+        if suspected_host is None:
             continue
-        meaning = meaning_of(group["signature"])
-        remedy = t("blocker.fix_accepted", host=accused.name, fix=meaning.remedy) if meaning.refuses else None
+        known_message = lookup_signature(group["signature"])
+        remedy = t("blocker.fix_accepted", host=suspected_host.name, fix=known_message.remedy) if known_message.refuses else None
         reason = t("blocker.accepted", peer=server.name, line=group["message"].rstrip(".:"), exception=group["exception"] or "")
-        services: tuple[Service, ...] = ("agent", "api") if meaning.refuses == "client" else (service,)
+        services: tuple[Service, ...] = ("agent", "api") if known_message.refuses == "client" else (service,)
         for refused in services:
-            if remedy or (accused.name, refused) not in found:
-                found[accused.name, refused] = Blocker(reason=reason, remedy=remedy, host=server.name, item=f"{service}.log")
+            if remedy or (suspected_host.name, refused) not in found:
+                found[suspected_host.name, refused] = Blocker(reason=reason, remedy=remedy, host=server.name, item=f"{service}.log")
     return found
 
 
@@ -186,10 +186,10 @@ def _is_complaint(group: MessageGroup) -> bool:
     """Whether a recent message is a known refusal, or an ongoing error that says more than that the other end is gone."""
     if group["age_s"] is None or group["age_s"] > _RECENT_S:
         return False
-    meaning = meaning_of(group["signature"])
-    if meaning.refuses:
+    known_message = lookup_signature(group["signature"])
+    if known_message.refuses:
         return True
-    return group["ongoing"] and not meaning.routine and not _ECHO.search(f"{group['message']} {group['exception']}")
+    return group["ongoing"] and not known_message.routine and not _ECHO.search(f"{group['message']} {group['exception']}")
 
 
 def other_host(fleet: Fleet, host: Host, group: MessageGroup) -> str:

@@ -13,7 +13,7 @@ from typing import Annotated, Any
 
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.connectivity.results import FIRST_BATCH, Probe
-from ....module_utils._host.underlay.watch import COMMAND, TUNNEL_COMMAND, Episode, Series
+from ....module_utils._host.underlay.watch import COMMAND, TUNNEL_COMMAND, BadEpisode, Series
 from ..texts import t
 from .builders import fleet_fact
 from .entry import Built, PairEntry, about
@@ -28,7 +28,7 @@ class Watched(PairEntry, kw_only=True):
     start_s: Annotated[float | None, "When the watch of it began, in seconds since 1970."] = None
     watched_s: Annotated[int | None, "How long it was watched, in seconds."] = None
     ever_good: Annotated[bool | None, "Whether any sample was good, or the connectivity test just before."] = None
-    episodes: Annotated[list[Episode] | None, "When it was bad."] = None
+    episodes: Annotated[list[BadEpisode] | None, "When it was bad."] = None
     times: Annotated[int | None, "How often it was bad (count)."] = None
     longest: Annotated[int | None, "The most bad samples in a row (count)."] = None
     bad_ratio: Annotated[float | None, "The share of bad samples, 0 to 1."] = None
@@ -40,7 +40,7 @@ class Watched(PairEntry, kw_only=True):
 
 
 @dataclass
-class _Track:
+class _Timeline:
     """The samples of one watched thing, with the host that took them and the peer they concern, if any."""
 
     host: str
@@ -53,7 +53,7 @@ class _Track:
         return self.series["kind"]
 
     @property
-    def outages(self) -> list[Episode]:
+    def outages(self) -> list[BadEpisode]:
         """The episodes (runs of bad samples) that count as outages: not single lost pings, and none if no sample was ever good."""
         if self.series["bad_samples"] == self.series["samples"]:
             return []
@@ -88,10 +88,10 @@ def build_watched(fleet: Fleet) -> Built[list[Watched] | None]:
     watched_hosts = list(filter(_was_watched, fleet.hosts))
     if not watched_hosts:
         return None, about("not_applicable", "needs a watch, which did not run", [COMMAND])
-    tracks = [_track(fleet, host, series) for host in watched_hosts for series in host.facts["watch"] or ()]
-    tracks += _host_tracks([track for track in tracks if track.kind == "path"])
-    events = [track for track in tracks if track.kind not in _BETWEEN_HOSTS and track.outages]
-    entries = [_entry(track, events) for track in tracks]
+    timelines = [_timeline(fleet, host, series) for host in watched_hosts for series in host.facts["watch"] or ()]
+    timelines += _host_timelines([timeline for timeline in timelines if timeline.kind == "path"])
+    events = [timeline for timeline in timelines if timeline.kind not in _BETWEEN_HOSTS and timeline.outages]
+    entries = [_entry(timeline, events) for timeline in timelines]
     for host in watched_hosts:
         entries += _unknown_entries(host) if _watch_failed(host) else _unwatched_tunnels(fleet, host)
     return entries, about(evidence=[COMMAND, TUNNEL_COMMAND] if fleet.test_hosts else [COMMAND])
@@ -99,8 +99,8 @@ def build_watched(fleet: Fleet) -> Built[list[Watched] | None]:
 
 def outages(host: str, all_series: Iterable[Series]) -> list[str]:
     """A line for the beginning of each outage that one host has seen, oldest first. It stays the same while the outage lasts."""
-    tracks = [_Track(host, "", series) for series in all_series]
-    beginnings = sorted((episode["start_s"], track.label, episode["state"]) for track in tracks for episode in track.outages)
+    timelines = [_Timeline(host, "", series) for series in all_series]
+    beginnings = sorted((episode["start_s"], timeline.label, episode["state"]) for timeline in timelines for episode in timeline.outages)
     return [t("watch.outage", time=_clock_time(start), thing=label, state=state.replace("_", " ")) for start, label, state in beginnings]
 
 
@@ -112,11 +112,11 @@ def _watch_failed(host: Host) -> bool:
     return host.state("watch") == "unknown" and "watch" in host.about
 
 
-def _track(fleet: Fleet, host: Host, series: Series) -> _Track:
+def _timeline(fleet: Fleet, host: Host, series: Series) -> _Timeline:
     if series["kind"] in _THROUGH_TUNNELS:
-        return _Track(host.name, fleet.test_hosts.get(series["name"], ""), series, _passed_the_test(host, series))
+        return _Timeline(host.name, fleet.test_hosts.get(series["name"], ""), series, _passed_the_test(host, series))
     peer = fleet.named(series["name"]) if series["kind"] == "path" else ""
-    return _Track(host.name, peer, series)
+    return _Timeline(host.name, peer, series)
 
 
 def _probes_of(host: Host) -> list[Probe]:
@@ -151,28 +151,28 @@ def _unknown_entries(host: Host) -> Iterator[Watched]:
 # --- which host the lost pings have in common
 
 
-def _host_tracks(paths: Sequence[_Track]) -> list[_Track]:
+def _host_timelines(paths: Sequence[_Timeline]) -> list[_Timeline]:
     """For each host that pinged others, the times at which it was the one that dropped off the network."""
-    paths_by_end: dict[str, list[_Track]] = {}
+    paths_by_end: dict[str, list[_Timeline]] = {}
     for path in paths:
         if path.series["samples"] > path.series["bad_samples"]:
             for end in _ends(path):
                 paths_by_end.setdefault(end, []).append(path)
     observers = {path.host for path in paths}
     hosts = sorted(observers.union(path.peer for path in paths).intersection(paths_by_end))
-    return [_host_track(host, paths_by_end) for host in hosts]
+    return [_host_timeline(host, paths_by_end) for host in hosts]
 
 
-def _ends(path: _Track) -> tuple[str, str]:
+def _ends(path: _Timeline) -> tuple[str, str]:
     return path.host, path.peer or path.series["name"]
 
 
-def _other_end(path: _Track, end: str) -> str:
+def _other_end(path: _Timeline, end: str) -> str:
     near, far = _ends(path)
     return far if end == near else near
 
 
-def _host_track(host: str, paths_by_end: Mapping[str, Sequence[_Track]]) -> _Track:
+def _host_timeline(host: str, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> _Timeline:
     """A track of the path outages that are this host's fault. It has no episodes unless most outages on its paths are."""
     paths = paths_by_end[host]
     outages = [(_other_end(path, host), outage) for path in paths for outage in path.outages]
@@ -184,10 +184,10 @@ def _host_track(host: str, paths_by_end: Mapping[str, Sequence[_Track]]) -> _Tra
     bad_samples = sum(episode["samples"] for episode in episodes)
     samples = max(bad_samples + 1, *(path.series["samples"] for path in paths))  # each of these paths worked at some time
     series = Series(kind="host", name="", start_s=start_s, end_s=end_s, samples=samples, bad_samples=bad_samples, episodes=episodes)
-    return _Track(host, "", series)
+    return _Timeline(host, "", series)
 
 
-def _is_centre(host: str, partner: str, outage: Episode, paths_by_end: Mapping[str, Sequence[_Track]]) -> bool:
+def _is_centre(host: str, partner: str, outage: BadEpisode, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> bool:
     """Whether a path's outage is the fault of the host rather than of its partner at the other end.
 
     The host must have lost several partners at once. If it lost all, the partner must have lost fewer; otherwise, only the host.
@@ -200,17 +200,17 @@ def _is_centre(host: str, partner: str, outage: Episode, paths_by_end: Mapping[s
     return _lost_partners(partner, outage, paths_by_end) == {host}
 
 
-def _lost_partners(end: str, moment: Episode, paths_by_end: Mapping[str, Sequence[_Track]]) -> set[str]:
+def _lost_partners(end: str, moment: BadEpisode, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> set[str]:
     return {_other_end(path, end) for path in paths_by_end[end] if _overlaps_any(moment, path.outages)}
 
 
-def _overlaps_any(episode: Episode, others: Iterable[Episode]) -> bool:
+def _overlaps_any(episode: BadEpisode, others: Iterable[BadEpisode]) -> bool:
     return any(episode["start_s"] - _SLACK_S <= other["end_s"] and other["start_s"] <= episode["end_s"] + _SLACK_S for other in others)
 
 
-def _merged(episodes: Iterable[Episode]) -> list[Episode]:
+def _merged(episodes: Iterable[BadEpisode]) -> list[BadEpisode]:
     """One episode for each group that overlaps in time: the one of median length, since each observer sees the edges a little off."""
-    groups: list[list[Episode]] = []
+    groups: list[list[BadEpisode]] = []
     end_s = float("-inf")
     for episode in sorted(episodes, key=lambda episode: episode["start_s"]):
         if episode["start_s"] > end_s:
@@ -220,32 +220,32 @@ def _merged(episodes: Iterable[Episode]) -> list[Episode]:
     return [sorted(group, key=_duration_s)[len(group) // 2] for group in groups]
 
 
-def _duration_s(episode: Episode) -> float:
+def _duration_s(episode: BadEpisode) -> float:
     return episode["end_s"] - episode["start_s"]
 
 
 # --- the entries
 
 
-def _entry(track: _Track, events: Sequence[_Track]) -> Watched:
-    series = track.series
+def _entry(timeline: _Timeline, events: Sequence[_Timeline]) -> Watched:
+    series = timeline.series
     if not series["samples"]:
-        return Watched(host=track.host, peer=track.peer, kind=track.kind, name=series["name"], reason=f"{track.label} could not be sampled")
+        return Watched(host=timeline.host, peer=timeline.peer, kind=timeline.kind, name=series["name"], reason=f"{timeline.label} could not be sampled")
     episodes = series["episodes"]
     # A stray lost ping must not hide the rhythm of the outages.
-    telling = track.outages or episodes
-    coinciding = [event for event in events if event is not track and _coincide(telling, event.outages)]
+    telling = timeline.outages or episodes
+    coinciding = [event for event in events if event is not timeline and _coincide(telling, event.outages)]
     labels = [event.label for event in coinciding]
     watched_s = round(series["end_s"] - series["start_s"])
     return Watched(
-        host=track.host,
-        peer=track.peer,
-        kind=track.kind,
+        host=timeline.host,
+        peer=timeline.peer,
+        kind=timeline.kind,
         name=series["name"],
-        label=track.label,
+        label=timeline.label,
         start_s=series["start_s"],
         watched_s=watched_s,
-        ever_good=track.worked_before or series["bad_samples"] < series["samples"],
+        ever_good=timeline.worked_before or series["bad_samples"] < series["samples"],
         episodes=episodes,
         times=len(episodes),
         longest=max((episode["samples"] for episode in episodes), default=0),
@@ -258,13 +258,13 @@ def _entry(track: _Track, events: Sequence[_Track]) -> Watched:
     )
 
 
-def _coincide(episodes: Sequence[Episode], others: Sequence[Episode]) -> bool:
+def _coincide(episodes: Sequence[BadEpisode], others: Sequence[BadEpisode]) -> bool:
     """Whether most of the episodes overlap one of the others."""
     overlapping = sum(_overlaps_any(episode, others) for episode in episodes)
     return 2 * overlapping > len(episodes)
 
 
-def _period_s(episodes: Sequence[Episode], series: Series) -> int:
+def _period_s(episodes: Sequence[BadEpisode], series: Series) -> int:
     """The usual time from one episode to the next, if two thirds of the intervals agree on it; else 0."""
     # An episode that was under way when the watch began has no known start.
     starts = [episode["start_s"] for episode in episodes if episode["start_s"] > series["start_s"] + _SLACK_S / 2]
@@ -276,7 +276,7 @@ def _period_s(episodes: Sequence[Episode], series: Series) -> int:
     return round(statistics.mean(regular)) if 3 * len(regular) >= 2 * len(intervals) else 0
 
 
-def _pattern(episodes: Sequence[Episode], series: Series, watched_s: int) -> str:
+def _pattern(episodes: Sequence[BadEpisode], series: Series, watched_s: int) -> str:
     """The episodes in words, such as "for about 3 s every 30 s (4 times in 120 s, first at 03:14:07 UTC)"."""
     if not episodes:
         return ""

@@ -40,7 +40,7 @@ class Refused(ApiError):
     """A login failed, or the API does not accept its token. Another login may work."""
 
 
-class Outage(ApiError):
+class ApiUnavailable(ApiError):
     """The API or Keystone is down, so no other settings would help."""
 
 
@@ -108,17 +108,17 @@ class Client:
         except HTTPError as error:
             raise self._error_for(path, error) from None
         except (OSError, HTTPException) as error:
-            raise Outage(f"MidoNet's API at {self.url} does not answer ({getattr(error, 'reason', type(error).__name__)})") from None
+            raise ApiUnavailable(f"MidoNet's API at {self.url} does not answer ({getattr(error, 'reason', type(error).__name__)})") from None
 
     def _error_for(self, path: str, response: HTTPError) -> ApiError:
         status = response.code
         message = f"{self.url}{path} answered {status}{_HINTS.get(status, '')}"
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            return Outage(message, status)
+            return ApiUnavailable(message, status)
         if status not in _REFUSED:
             return ApiError(message, status)
         if _blames_keystone(response):
-            return Outage(f"MidoNet's API at {self.url} cannot reach Keystone", status)
+            return ApiUnavailable(f"MidoNet's API at {self.url} cannot reach Keystone", status)
         return Refused(message, status)
 
     def _decoded(self, path: str, body: str) -> Any:

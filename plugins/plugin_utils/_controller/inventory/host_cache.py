@@ -17,7 +17,7 @@ import msgspec
 from .hosts import Host
 
 
-class LastSeen(NamedTuple):
+class CachedHosts(NamedTuple):
     hosts: list[Host]
     age_s: float
 
@@ -36,12 +36,12 @@ def save(api_url: str, hosts: list[Host]) -> None:
     Path(new.name).replace(file)
 
 
-def load(api_url: str) -> LastSeen | None:
+def load(api_url: str) -> CachedHosts | None:
     """The saved hosts, with `alive` reset to unknown; None if nothing was saved, or the file is damaged."""
     try:
         saved = json.loads(_file(api_url).read_text("utf-8"))
         hosts = msgspec.convert(saved["hosts"], list[Host])
-        return LastSeen([{**host, "alive": None} for host in hosts], max(0, time.time() - saved["time_s"]))
+        return CachedHosts([{**host, "alive": None} for host in hosts], max(0, time.time() - saved["time_s"]))
     except (OSError, ValueError, KeyError, TypeError, msgspec.ValidationError):
         return None
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from urllib.parse import urlsplit
 
-from .client import ApiError, Client, Credentials, Outage, Refused
+from .client import ApiError, Client, Credentials, ApiUnavailable, Refused
 
 T = TypeVar("T")
 
@@ -39,7 +39,7 @@ class Settings:
     timeout_s: int
 
 
-class _KeystoneDown(Outage):
+class _KeystoneDown(ApiUnavailable):
     """Keystone does not answer the controller, or returns a server error."""
 
 

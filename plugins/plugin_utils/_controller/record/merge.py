@@ -21,7 +21,7 @@ from .anonymous import Aliases
 from .archive import unpack
 from .manifest import NovaHosts
 from .names import safe_name
-from .secret_numbering import Numbers
+from .secret_numbering import SecretNumbers
 from .record import COLLECTION_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, CONFIRMATION_DIR, HostEntry, Record, RecordError, is_host_output_file, to_json
 
 # Settings that must match for all slices to be checked consistently.
@@ -80,7 +80,7 @@ def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str) -> 
 
     merged = Record.create(target, rewrite_json(_merged_manifest(records, best), rewrite))
     try:
-        numbers = Numbers()
+        numbers = SecretNumbers()
         for host in sorted(best):
             _copy_output(best[host], merged, numbers, rewrite)
         _copy_error_logs(records, merged, rewrite)
@@ -198,7 +198,7 @@ def rewrite_json(data: object, rewrite: Rewrite) -> dict[str, Any]:
     return rewritten
 
 
-def _copy_output(recorded: _RecordedHost, merged: Record, numbers: Numbers, rewrite: Rewrite) -> None:
+def _copy_output(recorded: _RecordedHost, merged: Record, numbers: SecretNumbers, rewrite: Rewrite) -> None:
     record, entry = recorded
     target_directory = safe_name(rewrite(entry.name))
     for file in filter(is_host_output_file, record.files.names("hosts", entry.directory)):

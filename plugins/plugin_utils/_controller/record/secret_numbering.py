@@ -15,7 +15,7 @@ from .record import Record, RecordError, is_host_output_file
 _NUMBERED = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
 
 
-class Numbers:
+class SecretNumbers:
     """The numbers of the secrets in one record."""
 
     def __init__(self) -> None:
@@ -37,14 +37,14 @@ def number_secrets(record: Record) -> None:
     """Number the secrets in a record's evidence, once. Slices are left for merge, which compares them. Skips unwritable files."""
     if not record.run.playbook.diagnoses or record.run.secrets == "numbered":
         return
-    numbers = Numbers()
+    numbers = SecretNumbers()
     with contextlib.suppress(RecordError), record.files.holding("hosts"):
         for host in record.hosts():
             _number_in_directory(record, record.directory(host), numbers)
         record.update_manifest({"secrets": "numbered"})
 
 
-def _number_in_directory(record: Record, directory: str, numbers: Numbers) -> None:
+def _number_in_directory(record: Record, directory: str, numbers: SecretNumbers) -> None:
     with record.files.holding("hosts", directory):
         for file in filter(is_host_output_file, record.files.names("hosts", directory)):
             path = f"hosts/{directory}/{file}"

@@ -12,7 +12,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.check_descriptions import label
 from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, plain, shorten, value_text
-from .terminal_text import Page
+from .terminal_text import TerminalPage
 
 _CAUSES = 5  # of each kind
 _FACTS = 3  # findings per cause
@@ -33,7 +33,7 @@ def comparison_screen(compared: Mapping[str, Any], width: int = 100, colour: boo
     return _Comparison(width, colour).draw(compared)
 
 
-class _Comparison(Page):
+class _Comparison(TerminalPage):
     def draw(self, compared: Mapping[str, Any]) -> str:
         self._head(compared)
         connections = compared["connections"]

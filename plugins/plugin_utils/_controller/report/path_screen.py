@@ -11,7 +11,7 @@ from typing import Any
 
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, plain
-from .terminal_text import Page
+from .terminal_text import TerminalPage
 
 _SEEN = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
 _OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}
@@ -34,7 +34,7 @@ _MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
 Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
-def vm_screen(page: Page, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
+def vm_screen(page: TerminalPage, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
     """Each port of a server with its stages, and then who must act (the verdict's "action") and why."""
     shown = {stage["text"] for port in ports for stage in port["stages"]}
     for port in ports:
@@ -62,7 +62,7 @@ def reason(stage: Mapping[str, Any], is_first: bool) -> str:
 
 
 def path_screen(
-    page: Page, ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Sequence[Mapping[str, Any]], notes: Notes = ()
+    page: TerminalPage, ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Sequence[Mapping[str, Any]], notes: Notes = ()
 ) -> str:
     """The path, the answer and the causes that explain it. A verbose page has each simulated step, and each hop there and back."""
     for end in filter(described, ends):
@@ -82,7 +82,7 @@ def path_screen(
     return page.text()
 
 
-def _hops(page: Page, hops: Sequence[Mapping[str, Any]]) -> None:
+def _hops(page: TerminalPage, hops: Sequence[Mapping[str, Any]]) -> None:
     """Add the hops at which packets are missing, and count the others."""
     for seen, key in () if page.is_verbose else ((True, "trace.hops_seen"), (None, "trace.hops_unknown")):
         if names := [hop["host"] for hop in hops if hop["seen"] is seen]:
@@ -94,7 +94,7 @@ def _hops(page: Page, hops: Sequence[Mapping[str, Any]]) -> None:
             page.put(lead, _hop_text(hop), style, most=2, right=catalogue()["source"].get(hop["evidence"], hop["evidence"]))
 
 
-def _simulation(page: Page, simulation: Mapping[str, Any], answer: str) -> None:
+def _simulation(page: TerminalPage, simulation: Mapping[str, Any], answer: str) -> None:
     """Add the way through the virtual devices."""
     for step in simulation["steps"] if page.is_verbose else _one_step_each_way(simulation["steps"], answer):
         lead, style = _SEEN[step_state(simulation, step)]
@@ -130,14 +130,14 @@ def _hop_text(hop: Mapping[str, Any]) -> str:
     return plain(text)
 
 
-def _notes(page: Page, notes: Notes) -> None:
+def _notes(page: TerminalPage, notes: Notes) -> None:
     for source, text in notes:
         page.put("    ", plain(f"{source}: {text}"))
     if notes:
         page.blank()
 
 
-def _show_endpoint(page: Page, end: Mapping[str, Any]) -> None:
+def _show_endpoint(page: TerminalPage, end: Mapping[str, Any]) -> None:
     """Add where a VM is. A verbose page has a line for each attribute."""
     page.line("", plain(end["asked"] or end["port"]), "bold")
     attributes = described(end)

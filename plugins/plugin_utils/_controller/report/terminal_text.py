@@ -17,7 +17,7 @@ _NARROWEST_TEXT = 30  # a note at the right edge is dropped if it leaves fewer c
 _BOLD_COLOURS = ("red", "green")
 
 
-class Page:
+class TerminalPage:
     """Builds terminal output of at most `width` columns. A style is one of rich's, such as "dim" or "red"."""
 
     def __init__(self, width: int, colour: bool, is_verbose: bool = False) -> None:

@@ -39,7 +39,7 @@ _FACTS_OF_EVERY_RULE = frozenset({"fleet.broken_nodes", "fleet.topology_coverage
 
 
 @dataclass(frozen=True)
-class Rules:
+class CheckConfig:
     """Everything that decides a record's findings.
 
     maintenance     patterns of the hosts that the operator has taken out of service, here or in Nova
@@ -58,7 +58,7 @@ class Rules:
     facts_key: str
 
     @classmethod
-    def of(cls, record: Record) -> Rules:
+    def of(cls, record: Record) -> CheckConfig:
         """Return the rules of a record. Raises FileError if its own checks or waivers are wrong."""
         facts_key = cache_keys.facts_key(record)
         confirmations = [(cache_keys.facts_key(round_record), round_record.run.lookup) for round_record in record.confirmation_rounds()]
@@ -66,7 +66,7 @@ class Rules:
         return record.memo("rules", key, lambda: cls._load(record, facts_key, confirmations))
 
     @classmethod
-    def _load(cls, record: Record, facts_key: str, confirmations: object) -> Rules:
+    def _load(cls, record: Record, facts_key: str, confirmations: object) -> CheckConfig:
         run = record.run
         thresholds = thresholds_of(record)
         today = day_of(record)
@@ -120,7 +120,7 @@ class Rules:
         for_causes = causes.checks_to_know(self.edges, ()).union(*traits.having("ruled_out_by").values(), traits.having("shows_partition"))
         return for_causes.union(checks_drawn(self.details), self.details.having("probes_peer"), self.details.having("shows"))
 
-    def without_slow_checks(self) -> Rules:
+    def without_slow_checks(self) -> CheckConfig:
         """Without the checks that simulate the whole cloud, or decode every rule."""
         quick = [check for check in checks_of_trace(self.checks) if ".".join(check.subjects) not in _FACTS_OF_EVERY_RULE]
         return replace(self, checks=quick)

@@ -22,14 +22,14 @@ from ..texts.plain import natural
 from ..topology import diff
 from ..topology.diff import Cause, Edit, NamedEndpoint
 from ..topology.diff.change import Block
-from ..topology.diff.history_window import Past
+from ..topology.diff.history_window import HistoryWindow
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.symbolic import NotComputed
 from ..topology.symbolic.set_formatter import ALL, EVERY_ADDRESS
 from .facts import LoadedFacts
 from .host_facts import topology_of
-from .check_config import Rules, roles_of
+from .check_config import CheckConfig, roles_of
 
 # What a waiver names in place of a check. opened: newly open to the outside.
 WAIVABLE = {"lost": "compare.connection.lost", "opened": "compare.connection.opened", "unknown": "compare.connection.unknown"}
@@ -40,19 +40,19 @@ _MAX_BLOCKS = 2
 class _Context(NamedTuple):
     """What decides whether a change counts, and what can date it."""
 
-    rules: Rules
+    check_config: CheckConfig
     accepts_neutron_changes: bool
-    past: Past | None
+    window: HistoryWindow | None
     record: Path  # the later one, in which the examples can be traced
     states: Mapping[str, NovaState]  # by VM, what Nova last said in that record
 
 
-def connection_changes(before: Record | Past, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
+def connection_changes(before: Record | HistoryWindow, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
     """Compare who can reach whom, with the later record's waivers. accepts_neutron_changes: accept changes that Neutron explains."""
-    past = before if isinstance(before, Past) else None
+    window = before if isinstance(before, HistoryWindow) else None
     states = {vm: state for record in (after, *after.confirmation_rounds()) for vm, state in record.run.lookup.states.items()}
-    context = _Context(Rules.of(after), accepts_neutron_changes, past, after.path, states)
-    if isinstance(before, Past):
+    context = _Context(CheckConfig.of(after), accepts_neutron_changes, window, after.path, states)
+    if isinstance(before, HistoryWindow):
         return {**_changes(before.then, before.now, context), "from_log": t("past.compared", reach=before.reach)}
     earlier, later = topology_of(before), topology_of(after)
     has_earlier, has_later = _is_comparable(earlier), _is_comparable(later)
@@ -72,7 +72,7 @@ def _changes(earlier: Topology, later: Topology, context: _Context) -> Connectio
     if found.contradicted:
         gaps.append(t("connections.contradicted", example=found.contradicted[0]))
     changes = [_stranded(host, vms, context, earlier) for host, vms in found.stranded.items()]
-    changes += _unbound(context.past, context) if context.past else []
+    changes += _unbound(context.window, context) if context.window else []
     changes += [_describe_change(change, context, later) for change in found.changes]
     return ConnectionChanges(
         not_compared="",
@@ -108,16 +108,16 @@ def _stranded(host: str, vms: list[NamedEndpoint], context: _Context, topology: 
     return _all_lost(vms, Edit(topology.ports[vms[0].id].host_id or "", t("connections.host_failed", host=host)), context, topology)
 
 
-def _unbound(past: Past, context: _Context) -> Iterator[ConnectionChange]:
+def _unbound(window: HistoryWindow, context: _Context) -> Iterator[ConnectionChange]:
     """Report the VMs that lost their binding, unless Nova shelved them. Between two records, that is a cause on their host instead."""
-    for vm in past.unbound():
-        vm_id = past.now.owner(vm.port_id).server
+    for vm in window.unbound():
+        vm_id = window.now.owner(vm.port_id).server
         state = context.states.get(vm_id or "")
         if state and state.status.startswith("SHELVED"):
             continue
         reason = t("past.unbound_or_shelved" if vm_id and not state else "past.unbound")
-        change = _all_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, past.then)
-        yield {**change, "events": list(map(change_entry, past.unbinding_of(vm.port_id)))}
+        change = _all_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, window.then)
+        yield {**change, "events": list(map(change_entry, window.unbinding_of(vm.port_id)))}
 
 
 def _all_lost(vms: list[NamedEndpoint], edit: Edit, context: _Context, topology: Topology) -> ConnectionChange:
@@ -130,8 +130,8 @@ def _describe_change(change: diff.Change, context: _Context, topology: Topology)
     sources, destinations = _sorted(change.sources), _sorted(change.destinations)
     edit = change.cause.edit
     may_count = change.kind in WAIVABLE
-    waiver = _waiver(WAIVABLE[change.kind], change, context.rules, topology) if may_count else None
-    events = context.past.events_behind(edit, change.cause.question) if context.past else []
+    waiver = _waiver(WAIVABLE[change.kind], change, context.check_config, topology) if may_count else None
+    events = context.window.events_behind(edit, change.cause.question) if context.window else []
     return ConnectionChange(
         kind=change.kind,
         text=f"{'; '.join(_statements(change))}: {edit.text}",
@@ -185,9 +185,9 @@ def _listed(things: Iterable[object]) -> str:
     return t("connections.and_more", some=", ".join(texts[:_MAX_NAMED]), n=max(more, 0))
 
 
-def _waiver(check: str, change: diff.Change, rules: Rules, topology: Topology) -> Waiver | None:
+def _waiver(check: str, change: diff.Change, check_config: CheckConfig, topology: Topology) -> Waiver | None:
     """A waiver for the change, or None unless every combination of its VMs and services is waived."""
-    valid = [rule for rule in rules.waivers if not rule.expired(rules.today)]
+    valid = [rule for rule in check_config.waivers if not rule.expired(check_config.today)]
     covering = None
     for spellings in _subjects(change, topology):
         findings = [Finding(check, Subject("connection", name=subject), "fail", "topology", "") for subject in spellings]

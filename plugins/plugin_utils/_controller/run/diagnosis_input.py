@@ -24,7 +24,7 @@ from ..record.record import ERROR_LOG, Record
 from ..topology.model import group_by
 from .firewall_diff import with_differences
 from .facts import HostOverview
-from .check_config import Rules, collection_checks, unneeded_commands
+from .check_config import CheckConfig, collection_checks, unneeded_commands
 from .vm_names import with_late_names
 
 # In the error log, each entry begins with this, the time and a one-line summary.
@@ -35,7 +35,7 @@ _UNDECIDED = frozenset({"unknown", "error"})
 class _AllResults:
     """The results of all roles as one."""
 
-    def __init__(self, results: Collection[CheckResults], rules: Rules) -> None:
+    def __init__(self, results: Collection[CheckResults], check_config: CheckConfig) -> None:
         self._results = results
         self.latest = next((role_results.latest for role_results in results), LatestState())
         self.findings: list[Finding] = []
@@ -47,8 +47,8 @@ class _AllResults:
             self.counts.update(role_results.counts)
             self.asserts.update(role_results.asserts)
             self.tool_errors += role_results.tool_errors
-        self._with_unreported_subjects = checks_needing_unreported_subjects(self.counts, rules)
-        self._probing_checks = rules.details.having("probes_peer")
+        self._with_unreported_subjects = checks_needing_unreported_subjects(self.counts, check_config)
+        self._probing_checks = check_config.details.having("probes_peer")
 
     def unreported_of(self, check: str) -> Iterator[Finding]:
         """The findings of a check that passed or were skipped, if they matter for the causes."""
@@ -68,8 +68,8 @@ class _AllResults:
         passed = set(chain.from_iterable(role_results.passed_pairs(check) for role_results in self._results))
         return {host for host, peer in passed if not peer or (peer, host) in passed}
 
-    def counts_by_layer(self, rules: Rules) -> dict[tuple[str, str], Mapping[str, int]]:
-        layer_of = {check.id: check.layer for check in rules.checks}
+    def counts_by_layer(self, check_config: CheckConfig) -> dict[tuple[str, str], Mapping[str, int]]:
+        layer_of = {check.id: check.layer for check in check_config.checks}
         layer_of.update((finding.check, finding.layer) for finding in self.findings)
         return {(layer_of[check], check): counts for check, counts in self.counts.items() if check in layer_of}
 
@@ -80,30 +80,30 @@ def latest_vms(record: Record, overview: HostOverview, latest: LatestState) -> l
     return with_late_names(filter(None, by_port.values()), record)
 
 
-def _suppression(record: Record, rules: Rules, overview: HostOverview, results: _AllResults) -> Suppression:
+def _suppression(record: Record, check_config: CheckConfig, overview: HostOverview, results: _AllResults) -> Suppression:
     impact = Impact(
         vms=latest_vms(record, overview, results.latest),
         groups=results.latest.groups or overview.groups,
         unknown_hosts=None if overview.unknown_hosts is None else set(overview.unknown_hosts),
-        details=rules.details,
+        details=check_config.details,
         providers={function: None if hosts is None else set(hosts) for function, hosts in overview.providers.items()},
         failures=[finding for finding in results.findings if finding.status == "fail" and not finding.waiver],
         counts=results.counts,
         is_limited=record.run.is_limited,
     )
-    planned = frozenset(filter(rules.is_in_maintenance, overview.hosts))
+    planned = frozenset(filter(check_config.is_in_maintenance, overview.hosts))
     guarded = {host for host in planned if record.run.playbook.is_role and overview.hosts[host].responded}
-    return Suppression(impact, rules.waivers, rules.today, overview.hosts, planned, guarded, rules.edges.traits.having("effect"))
+    return Suppression(impact, check_config.waivers, check_config.today, overview.hosts, planned, guarded, check_config.edges.traits.having("effect"))
 
 
-def with_suppression(by_role: dict[str, CheckResults], record: Record, rules: Rules) -> dict[str, CheckResults]:
+def with_suppression(by_role: dict[str, CheckResults], record: Record, check_config: CheckConfig) -> dict[str, CheckResults]:
     """Apply waivers and maintenance to the results themselves, so that reports, comparisons and guards all agree."""
-    if not rules.waivers and not rules.maintenance:
+    if not check_config.waivers and not check_config.maintenance:
         return by_role
-    results = _AllResults(by_role.values(), rules)
-    overview = HostOverview.of(record, rules)
-    suppression = _suppression(record, rules, overview, results)
-    symptoms_of = causes.symptom_lookup(results.findings, rules.edges, overview.labels, results.unreported_of, suppression.effects)
+    results = _AllResults(by_role.values(), check_config)
+    overview = HostOverview.of(record, check_config)
+    suppression = _suppression(record, check_config, overview, results)
+    symptoms_of = causes.symptom_lookup(results.findings, check_config.edges, overview.labels, results.unreported_of, suppression.effects)
     by_check = group_by(suppression.apply(results.findings, symptoms_of), lambda finding: finding.check)
     for role_results in by_role.values():
         role_results.findings = {check: by_check.pop(check, []) for check in role_results.findings}
@@ -112,19 +112,19 @@ def with_suppression(by_role: dict[str, CheckResults], record: Record, rules: Ru
     return by_role
 
 
-def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResults]) -> DiagnosisInput:
-    results = _AllResults(by_role.values(), rules)
-    overview = HostOverview.of(record, rules)
+def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str, CheckResults]) -> DiagnosisInput:
+    results = _AllResults(by_role.values(), check_config)
+    overview = HostOverview.of(record, check_config)
     hosts = list(overview.hosts.values())
     responsive = {host.name: host.groups for host in hosts if host.responded}
     unresponsive = overview.hosts.keys() - responsive.keys()
 
     errors = [*_collection_errors(record), *results.tool_errors]
     errors += _not_yet_reported(overview.crashes, errors)
-    effects = rules.edges.traits.having("effect")
+    effects = check_config.edges.traits.having("effect")
     try:
-        roots = causes.find(map(_skipped_if_waived, results.findings), rules.edges, overview.labels, results.unreported_of, effects)
-        waived = causes.find([finding for finding in results.findings if finding.waiver], rules.edges)
+        roots = causes.find(map(_skipped_if_waived, results.findings), check_config.edges, overview.labels, results.unreported_of, effects)
+        waived = causes.find([finding for finding in results.findings if finding.waiver], check_config.edges)
     except Exception as error:  # then each failure stands for itself
         roots = waived = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")
@@ -135,14 +135,14 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         errors.append(f"comparing hosts: {crash_text(error)}")
 
     run = record.run
-    suppression = _suppression(record, rules, overview, results)
+    suppression = _suppression(record, check_config, overview, results)
     unneeded = unneeded_commands(record)
     login, options = as_given(command_line(record), collection_checks()[-1].thresholds)
     return DiagnosisInput(
         run=run,
         hosts=hosts,
         findings=[*results.findings, *results.sightings_of(unresponsive)],
-        counts=results.counts_by_layer(rules),
+        counts=results.counts_by_layer(check_config),
         causes=root_causes,
         impact=suppression.impact,
         waived_ports=suppression.waived_ports(results.findings),
@@ -151,9 +151,9 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         waived=waived.causes,
         unconfirmed=roots.unconfirmed,
         unexplained=roots.unexplained,
-        today=rules.today,
+        today=check_config.today,
         asserts=results.asserts,
-        details=rules.details,
+        details=check_config.details,
         tool_errors=list(dict.fromkeys(errors)),
         unread=sorted({*record.problems, *overview.unread}),
         timeline=overview.timeline,
@@ -162,8 +162,8 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
         last_known=overview.last_known,
         cut_off=frozenset(host for host in unresponsive if run.is_interrupted and not record.failed_to_respond(host)),
         lacks_layers=[host for host in responsive if not unneeded.issuperset(record.host(host).skipped)],
-        passed_on={check: results.hosts_that_passed(check) for check in rules.details.having("shows")},
-        needed=_needed_checks(rules, suppression.impact),
+        passed_on={check: results.hosts_that_passed(check) for check in check_config.details.having("shows")},
+        needed=_needed_checks(check_config, suppression.impact),
         scope=scope(run),
         login=login,
         options=options,
@@ -171,10 +171,10 @@ def gather_input(record: Record, rules: Rules, by_role: Mapping[str, CheckResult
     )
 
 
-def _needed_checks(rules: Rules, impact: Impact) -> dict[str, str]:
+def _needed_checks(check_config: CheckConfig, impact: Impact) -> dict[str, str]:
     """Return the role of each check that a function needs, leaving out the services that this cloud can do without."""
     unused_services = {group.kind for group in impact.groups if group.members and group.needed == 0}
-    return {check.id: check.role for check in rules.checks if check.definition.report.needed_for and check.role not in unused_services}
+    return {check.id: check.role for check in check_config.checks if check.definition.report.needed_for and check.role not in unused_services}
 
 
 def _skipped_if_waived(finding: Finding) -> Finding:
@@ -198,15 +198,15 @@ def command_line(record: Record) -> dict[str, Any]:
     return given
 
 
-def checks_needing_unreported_subjects(statuses_by_check: Mapping[str, Collection[str]], rules: Rules) -> set[str]:
+def checks_needing_unreported_subjects(statuses_by_check: Mapping[str, Collection[str]], check_config: CheckConfig) -> set[str]:
     """The checks whose passed and skipped ("quiet") subjects matter for naming causes, given the statuses of each check's findings."""
     undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
     with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(UNREPORTED, _UNDECIDED)}
-    edges = rules.edges
+    edges = check_config.edges
     # One probe that gets through shows that a host is not cut off.
     probing_checks = edges.traits.having("shows_partition")
     probes = probing_checks if with_problems.intersection(probing_checks) else ()
-    return with_problems.union(rules.details.having("probes_peer"), probes, causes.checks_to_know(edges, undecided))
+    return with_problems.union(check_config.details.having("probes_peer"), probes, causes.checks_to_know(edges, undecided))
 
 
 def _collection_errors(record: Record) -> list[str]:

@@ -22,7 +22,7 @@ from .confirmation.rounds import Confirmation
 from .diagnosis_input import gather_input, with_suppression
 from .facts import LoadedFacts
 from .check_results import findings_of
-from .check_config import Rules, checks_of_trace, roles_of
+from .check_config import CheckConfig, checks_of_trace, roles_of
 from .cache_keys import findings_key
 
 _MAX_AT_ONCE = 5
@@ -42,31 +42,31 @@ class EarlyCauses:
         # In the record, because Ctrl-C ends Ansible's private directory.
         self._shown = Cache(record, "shown", list[_Shown], findings_key(record.path.resolve()))
 
-    def show_conclusive(self, facts: LoadedFacts, rules: Rules) -> None:
+    def show_conclusive(self, facts: LoadedFacts, check_config: CheckConfig) -> None:
         """Show what round 2 cannot change. Only the conclusive checks are evaluated, and those that could explain or confirm them."""
-        conclusive = rules.edges.traits.having("conclusive")
-        needed = {edge.cause for edge in rules.edges if edge.effect in conclusive}.union(conclusive)
-        for rule in rules.edges.traits.having("needs_confirmation").values():
+        conclusive = check_config.edges.traits.having("conclusive")
+        needed = {edge.cause for edge in check_config.edges if edge.effect in conclusive}.union(conclusive)
+        for rule in check_config.edges.traits.having("needs_confirmation").values():
             needed.update([rule.confirmed_by, *rule.witnesses])
-        findings = findings_of([check for check in rules.checks_of(*roles_of(self._record)) if check.id in needed], facts, rules)
+        findings = findings_of([check for check in check_config.checks_of(*roles_of(self._record)) if check.id in needed], facts, check_config)
 
         def is_certain(cause: Cause) -> bool:
-            may_be_suppressed = any(map(rules.may_suppress, cause.findings))
+            may_be_suppressed = any(map(check_config.may_suppress, cause.findings))
             return not may_be_suppressed and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
 
-        self._show(filter(is_certain, causes.find(findings, rules.edges, {}).causes), {})
+        self._show(filter(is_certain, causes.find(findings, check_config.edges, {}).causes), {})
 
-    def show_confirmed(self, confirmation: Confirmation, rules: Rules) -> None:
+    def show_confirmed(self, confirmation: Confirmation, check_config: CheckConfig) -> None:
         """Show the causes that are not merely suspected, and that no pending check is likely to explain."""
-        settled = rules.without_slow_checks().checks if confirmation.has_broken_nodes else checks_of_trace(rules.checks)
-        pending = {check.id for check in rules.checks} - {check.id for check in settled}
-        may_be_symptoms = {edge.effect for edge in rules.edges if edge.cause in pending and confirmation.is_preliminary}
+        settled = check_config.without_slow_checks().checks if confirmation.has_broken_nodes else checks_of_trace(check_config.checks)
+        pending = {check.id for check in check_config.checks} - {check.id for check in settled}
+        may_be_symptoms = {edge.effect for edge in check_config.edges if edge.cause in pending and confirmation.is_preliminary}
 
         def is_confirmed(root: Finding) -> bool:
             return not confirmation.is_unconfirmed(root) and root.check not in may_be_symptoms
 
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
-            inputs = gather_input(self._record, rules, with_suppression(confirmation.results_so_far(), self._record, rules))
+            inputs = gather_input(self._record, check_config, with_suppression(confirmation.results_so_far(), self._record, check_config))
             certain = (cause for cause in inputs.causes if cause.certainty != "possible")
             self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.impact.by_port)
 

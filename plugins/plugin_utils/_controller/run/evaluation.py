@@ -17,7 +17,7 @@ from .early_causes import EarlyCauses
 from .facts import LoadedFacts
 from .intent_verification import Verification, is_large_run
 from .check_results import begin_confirmation, apply_new_rounds, keep_results
-from .check_config import Rules, roles_of
+from .check_config import CheckConfig, roles_of
 
 
 def evaluate(
@@ -30,37 +30,37 @@ def evaluate(
     verification  of the intents, if it has been started
     Raises FileError when a file of checks, thresholds or waivers is wrong.
     """
-    facts, roles, rules = LoadedFacts(record), roles_of(record), Rules.of(record)
+    facts, roles, check_config = LoadedFacts(record), roles_of(record), CheckConfig.of(record)
 
     def plan_next_round(confirmation: Confirmation) -> RoundPlan | None:
-        apply_new_rounds(confirmation, facts, rules)
+        apply_new_rounds(confirmation, facts, check_config)
         return None if available is None else confirmation.plan_next_round(record, available)
 
     def show(confirmation: Confirmation) -> None:
         if record.run.playbook.collects:
-            EarlyCauses(record, say).show_confirmed(confirmation.concluded(record, rules) if available is None else confirmation, rules)
+            EarlyCauses(record, say).show_confirmed(confirmation.concluded(record, check_config) if available is None else confirmation, check_config)
 
     if is_large_run(record, facts.topology):
-        quick = begin_confirmation(facts, roles, rules.without_slow_checks())
+        quick = begin_confirmation(facts, roles, check_config.without_slow_checks())
         quick = replace(quick, is_preliminary=True, has_broken_nodes=bool(facts.topology.broken))
         plan = plan_next_round(quick)
         if plan and _is_urgent(quick, plan):
             show(quick)
             yield plan
-            apply_new_rounds(quick, facts, rules)
+            apply_new_rounds(quick, facts, check_config)
         show(quick)
         if verification:
             verification.finish(say)
-        confirmation = quick.completed_by(begin_confirmation(facts, roles, rules))
+        confirmation = quick.completed_by(begin_confirmation(facts, roles, check_config))
     else:
-        confirmation = begin_confirmation(facts, roles, rules)
+        confirmation = begin_confirmation(facts, roles, check_config)
 
     while plan := plan_next_round(confirmation):
         show(confirmation)
         if confirmation.rounds_done:
             gc.collect()  # the topology of the last pass
         yield plan
-    keep_results(confirmation, record, Rules.of(record))  # the cache key must cover the passes
+    keep_results(confirmation, record, CheckConfig.of(record))  # the cache key must cover the passes
 
 
 def _is_urgent(confirmation: Confirmation, plan: RoundPlan) -> bool:

@@ -29,7 +29,7 @@ from ..topology.model import Topology
 from ..topology.model.history import as_datetime
 from .host_facts import facts_of_hosts, topology_of
 from .intent_verification import verified
-from .check_config import Rules
+from .check_config import CheckConfig
 
 T = TypeVar("T")
 
@@ -54,12 +54,12 @@ class HostOverview(msgspec.Struct):
     last_known: str  # a clause, if the VMs and changes come from a reading without a quorum
 
     @classmethod
-    def of(cls, record: Record, rules: Rules) -> HostOverview:
+    def of(cls, record: Record, check_config: CheckConfig) -> HostOverview:
         """The overview that is kept in the record, or a new one if that is outdated or damaged."""
-        return Cache(record, "hosts", cls, rules.facts_key).or_else(lambda: LoadedFacts(record).overview)
+        return Cache(record, "hosts", cls, check_config.facts_key).or_else(lambda: LoadedFacts(record).overview)
 
-    def save(self, record: Record, rules: Rules) -> None:
-        Cache(record, "hosts", HostOverview, rules.facts_key).write(self)
+    def save(self, record: Record, check_config: CheckConfig) -> None:
+        Cache(record, "hosts", HostOverview, check_config.facts_key).write(self)
 
     @property
     def labels(self) -> dict[str, dict[str, str]]:

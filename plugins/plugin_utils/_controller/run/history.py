@@ -23,8 +23,8 @@ from ..record.names import records_in
 from ..record.record import Record, RecordError
 from ..texts import t
 from .diagnosis_input import gather_input
-from .previous_causes import FollowUp, open_causes
-from .check_config import Rules, roles, roles_of
+from .previous_causes import PreviousCauses, open_causes
+from .check_config import CheckConfig, roles, roles_of
 
 _RECORDS_SEARCHED = 20
 _DAMAGE = (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError)
@@ -69,12 +69,12 @@ class DiagnosedRun:
         return has_looked and could_see and key not in self.since and key not in self._set_aside
 
 
-def diagnose_with_history(record: Record, rules: Rules, results: Mapping[str, CheckResults]) -> Diagnosis:
+def diagnose_with_history(record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults]) -> Diagnosis:
     """Build the diagnosis with the age of each cause, and with what became of the earlier ones."""
-    inputs = gather_input(record, rules, results)
+    inputs = gather_input(record, check_config, results)
     diagnosis = _diagnose_with_ages(inputs, record)
     earlier = _earlier_causes(record, inputs.zones)
-    return FollowUp(record, rules, results.values(), diagnosis).with_outcomes(earlier) if earlier else diagnosis
+    return PreviousCauses(record, check_config, results.values(), diagnosis).with_outcomes(earlier) if earlier else diagnosis
 
 
 def checks_to_follow_up(record: Record, zones: Collection[str]) -> set[str]:
@@ -104,15 +104,15 @@ def _earlier_causes(record: Record, zones: Collection[str]) -> list[EarlierCause
 
 
 def _diagnose_with_ages(inputs: DiagnosisInput, record: Record) -> Diagnosis:
-    ageless = build_diagnosis(inputs)
+    without_history = build_diagnosis(inputs)
     earlier = _earlier_records(record)
     if not earlier or inputs.times["seconds"] is None:
-        return ageless
-    now = DiagnosedRun(record, ageless)
+        return without_history
+    now = DiagnosedRun(record, without_history)
     before, notes = _run_before(now, earlier, inputs.scope)
     if before is None:
-        return {**ageless, "history": notes}
-    dated = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now)) if ageless["causes"] else ageless
+        return {**without_history, "history": notes}
+    dated = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now)) if without_history["causes"] else without_history
     return {**dated, "history": notes}
 
 

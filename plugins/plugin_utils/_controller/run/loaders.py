@@ -17,7 +17,7 @@ from ..checks import load_thresholds
 from ..record.commands import load_commands
 from ..record.record import Record
 from ..schema import FileError, did_you_mean
-from ..topology.diff.history_window import OutOfReach, Past
+from ..topology.diff.history_window import HistoryUnavailable, HistoryWindow
 from ..topology.model.history import Since
 from . import layers, topology_readers
 from .errors import UserError
@@ -78,11 +78,11 @@ def open_record(path: object) -> Record:
     return Record.open(str(path))
 
 
-def past_of(record: Record, since: Since) -> Past:
+def history_window_of(record: Record, since: Since) -> HistoryWindow:
     """The time since midonet_since. Raises UserError if the reading does not reach back so far."""
     try:
-        return Past(topology_of(record), since, topology_readers.Progress.of(record).ensemble.failure)
-    except OutOfReach as error:
+        return HistoryWindow(topology_of(record), since, topology_readers.Progress.of(record).ensemble.failure)
+    except HistoryUnavailable as error:
         raise UserError(f"midonet_since: {error}") from None
 
 

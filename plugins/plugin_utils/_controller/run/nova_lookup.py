@@ -19,11 +19,11 @@ from ..network.endpoint import free_name
 from ..record.manifest import NovaHosts
 from ..record.record import Record
 from ..texts import plain, t
-from ..topology.model import Directory, group_by
+from ..topology.model import NameDirectory, group_by
 from ..trace.endpoints.resolve import host_key
 from . import loaders
 from .errors import one_line
-from .check_config import Rules
+from .check_config import CheckConfig
 from .vm_names import directory_of, late_names, owner_of
 
 Note = Callable[[str], None]
@@ -72,7 +72,7 @@ def fetch_maintenance_state(record: Record, cloud: str, note: Note) -> None:
     if not hosts or not has_openstack_settings(cloud):
         return
     by_short_name = group_by(hosts, host_key)
-    declared = set(filter(Rules.of(record).is_in_maintenance, hosts))
+    declared = set(filter(CheckConfig.of(record).is_in_maintenance, hosts))
 
     def in_inventory(name: str) -> str:
         namesakes = [name] if name in hosts else by_short_name.get(host_key(name), [])
@@ -94,14 +94,14 @@ def hosts_with_vms(record: Record) -> set[str]:
     return {host for host in record.hosts() if host in found}
 
 
-def directory_for_module(record_path: str, asked: Iterable[str] | None, cloud: str, note: Note) -> Directory:
+def directory_for_module(record_path: str, asked: Iterable[str] | None, cloud: str, note: Note) -> NameDirectory:
     """The names for a module, which cannot ask other hosts: from a record if one is given, else from Nova. Raises UserError.
 
     asked  the ends of its questions; None for the names of all servers
     """
     if record_path:
         return directory_of(loaders.open_record(record_path))
-    directory = Directory()
+    directory = NameDirectory()
     names = None if asked is None else free_names(asked)
     if names is None or names:
         vms, directory.gaps = fetch_vms(names, cloud, note)

@@ -20,7 +20,7 @@ from ..topology.model.history import LAST_HOUR, Since
 Accepts = Literal["whole", "shorter", "unconfirmed"]
 
 
-class Survey(msgspec.Struct):
+class MemberFiles(msgspec.Struct):
     """One member's files."""
 
     serves: bool
@@ -35,7 +35,7 @@ class Ensemble(msgspec.Struct):
     size: int = 0  # members in the run
     generation: str = ""  # of MidoNet, according to one of its hosts; "-" if that does not know
     root: str | None = None  # that host's root_key
-    surveys: dict[str, Survey] = {}  # by host
+    surveys: dict[str, MemberFiles] = {}  # by host
     failure: str = ""  # what the first member has met, or the best at its second attempt
     wasted_s: float = 0  # on members that told nothing
 
@@ -51,7 +51,7 @@ class Ensemble(msgspec.Struct):
         self.surveys.pop(host, None)
         try:
             if accepts == "whole":
-                self.surveys[host] = msgspec.convert(nsdb_journal.header_of(output), Survey)
+                self.surveys[host] = msgspec.convert(nsdb_journal.header_of(output), MemberFiles)
         except msgspec.ValidationError:
             self.wasted_s += seconds
 

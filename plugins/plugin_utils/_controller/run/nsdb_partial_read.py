@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
-from ..trace.partial_read import Inquiry
+from ..trace.partial_read import UserQuery
 from .nsdb_files import preceded_by
 from .topology_readers import NSDB_COMMAND
 
@@ -16,12 +16,12 @@ from .topology_readers import NSDB_COMMAND
 _MAX_QUESTION_LENGTH = 4000
 
 
-def narrowed(command: Command, inquiries: Iterable[Inquiry], with_copies: bool = False) -> Command:
+def narrowed(command: Command, user_queries: Iterable[UserQuery], with_copies: bool = False) -> Command:
     """The reader of NSDB for these questions only. Any other command, or one without questions, stays as it is.
 
     with_copies  it also reads all copies of Neutron's objects, for a comparison with Neutron
     """
-    names = {name for inquiry in inquiries for name in (*inquiry.names, *inquiry.vm_ids) if name}
+    names = {name for user_query in user_queries for name in (*user_query.names, *user_query.vm_ids) if name}
     if command.id != NSDB_COMMAND or not can_search(names):
         return command
     question = _encoded(names)

@@ -37,7 +37,7 @@ from ..model import Threshold
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError
 from ..report.html import comparison_html
-from ..topology.diff.history_window import Past
+from ..topology.diff.history_window import HistoryWindow
 from ..topology.model.history import as_datetime
 from .connection_changes import connection_changes
 from .diagnosis_input import gather_input
@@ -48,7 +48,7 @@ from .history import diagnose_with_history
 from .host_facts import facts_of
 from .reports import write_reports
 from .check_results import results_by_role, results_for_trace
-from .check_config import Rules, thresholds_of, roles_of
+from .check_config import CheckConfig, thresholds_of, roles_of
 
 _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
@@ -79,7 +79,7 @@ def plan(record: Record, servers: Record | None = None, say: Callable[[str], Non
         if record.run.watch_s:
             to_watch = fleet.plan_watch(facts.hosts, facts.topology)
         if say and record.run.playbook.shows_early_causes:
-            EarlyCauses(record, say).show_conclusive(facts, Rules.of(record))
+            EarlyCauses(record, say).show_conclusive(facts, CheckConfig.of(record))
     return Plan(params, to_watch)
 
 
@@ -98,7 +98,7 @@ def _plan_slice(record: Record, servers: Record | None) -> Plan:
 @without_garbage_collection()
 def plan_connectivity(record: Record, external_address: str) -> tuple[connectivity.Plan, dict[str, str]]:
     """Plan a connectivity test from the answers of round 1, and say why hosts are left out. Raises CannotTest."""
-    left_out = set(filter(Rules.of(record).is_out_of_service, record.hosts()))
+    left_out = set(filter(CheckConfig.of(record).is_out_of_service, record.hosts()))
     return connectivity.plan_test(LoadedFacts(record).indexed(), external_address, left_out)
 
 
@@ -121,7 +121,7 @@ def needs_watch(round_record: Record, host: str) -> bool:
 
 def fix_on(record: Record, host: str, fix: str) -> str:
     """A fix for that host, in a form that also works if its services run in containers."""
-    summary = HostOverview.of(record, Rules.of(record)).hosts.get(host)
+    summary = HostOverview.of(record, CheckConfig.of(record)).hosts.get(host)
     return remedy_for(summary, fix) if summary else fix
 
 
@@ -130,8 +130,8 @@ def evaluate(record: Record, role: str) -> CheckResults:
 
     Raises FileError when a file of checks, thresholds or waivers is wrong.
     """
-    rules = Rules.of(record)
-    return results_by_role(record, [role], rules)[role]
+    check_config = CheckConfig.of(record)
+    return results_by_role(record, [role], check_config)[role]
 
 
 def unconfirmed_members(record: Record, left_out: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
@@ -145,7 +145,7 @@ def unconfirmed_members(record: Record, left_out: Mapping[str, Sequence[str]]) -
 
 def every_finding(record: Record) -> dict[str, CheckResults]:
     """The results of all roles, with a finding for each subject that passed, too."""
-    return results_by_role(record, roles_of(record), Rules.of(record), every=True)
+    return results_by_role(record, roles_of(record), CheckConfig.of(record), every=True)
 
 
 @without_garbage_collection()
@@ -165,21 +165,21 @@ def diagnose(record: Record) -> Diagnosis:
 
 @without_garbage_collection()
 def _build_diagnosis(record: Record) -> Diagnosis:
-    rules = Rules.of(record)
-    return diagnose_with_history(record, rules, results_by_role(record, roles_of(record), rules))
+    check_config = CheckConfig.of(record)
+    return diagnose_with_history(record, check_config, results_by_role(record, roles_of(record), check_config))
 
 
 @without_garbage_collection()
 def diagnose_for_trace(record: Record) -> tuple[Diagnosis, CheckResults]:
     """The diagnosis and the underlay's results, without simulating the whole cloud. A record of an earlier run keeps its own diagnosis."""
-    rules = Rules.of(record)
+    check_config = CheckConfig.of(record)
     own_roles = roles_of(record)
     needed_roles = list(dict.fromkeys([*own_roles, "underlay"]))
     if not record.run.playbook.simulates_cloud and not (record.path / "diagnosis.json").exists():
-        results = results_by_role(record, needed_roles, rules)
+        results = results_by_role(record, needed_roles, check_config)
         return diagnose(record), results["underlay"]
-    results = results_for_trace(record, needed_roles, rules)
-    inputs = gather_input(record, rules, {role: results[role] for role in own_roles})
+    results = results_for_trace(record, needed_roles, check_config)
+    inputs = gather_input(record, check_config, {role: results[role] for role in own_roles})
     return diagnosis(inputs), results["underlay"]
 
 
@@ -201,12 +201,12 @@ def render(record: Record, result: Diagnosis, width: int = _SCREEN_WIDTH) -> lis
 
 
 @without_garbage_collection()
-def compare(before: Record | Past, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False) -> dict[str, Any]:
+def compare(before: Record | HistoryWindow, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False) -> dict[str, Any]:
     """What changed between two records, each evaluated by its own rules. It is kept in the later one, if that can be written.
 
     A Past of the later record has only its topology. Raises RecordError and FileError as diagnose() does.
     """
-    if isinstance(before, Past):
+    if isinstance(before, HistoryWindow):
         times_ms = before.time_ms, before.history.until_ms
         earlier, later = (Side.without_hosts(str(after.path), as_datetime(time_ms), after.run.tool.version) for time_ms in times_ms)
     else:

@@ -24,7 +24,7 @@ from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import group_by
 from .host_facts import facts_of, topology_of
-from .check_config import Rules
+from .check_config import CheckConfig
 
 # Otherwise a host that was removed for good would be mentioned for ever.
 _KEPT_OPEN_S = 3 * 86400
@@ -63,15 +63,15 @@ def open_causes(diagnosis: Diagnosis, hosts: Collection[str]) -> list[EarlierCau
     return msgspec.convert(causes, list[EarlierCause])
 
 
-class FollowUp:
+class PreviousCauses:
     """Looks up earlier causes in the results of this run."""
 
-    def __init__(self, record: Record, rules: Rules, results: Collection[CheckResults], diagnosis: Diagnosis) -> None:
+    def __init__(self, record: Record, check_config: CheckConfig, results: Collection[CheckResults], diagnosis: Diagnosis) -> None:
         self._record = record
-        self._rules = rules
+        self._check_config = check_config
         self._diagnosis = diagnosis
         self._named = cause_titles(diagnosis)
-        findings = _followed_findings(results, rules)
+        findings = _followed_findings(results, check_config)
         self._by_key = group_by(findings, finding_key)
         self._by_host = group_by(findings, lambda finding: (finding.check, finding.subject.host))
         self._seconds_sampled = cache(partial(_seconds_sampled, record))
@@ -94,7 +94,7 @@ class FollowUp:
         """Return the hosts of new intermittent causes. A fault may come back under another check, such as one of the watch."""
         known = {entry_key(root) for cause in earlier for root in cause["findings"]}
         new = [cause for cause in self._diagnosis["causes"] if known.isdisjoint(map(entry_key, cause["findings"]))]
-        return {host for cause in new if is_intermittent(cause, self._rules.details) for host in _ends_of(cause)}
+        return {host for cause in new if is_intermittent(cause, self._check_config.details) for host in _ends_of(cause)}
 
     def _with_outcome(self, cause: EarlierCause, lossy_hosts: set[str]) -> EarlierCause:
         if lossy_hosts & _ends_of(cause):
@@ -132,7 +132,7 @@ class FollowUp:
             yield t("unchecked.no_check", check=root["check"])
         for path, value in root["values"].items():
             scope, _dot, name = path.partition(".")
-            if scope == "limit" and self._rules.thresholds.get(name, value) != value:
+            if scope == "limit" and self._check_config.thresholds.get(name, value) != value:
                 yield t("unchecked.threshold", name=name)
 
     def _missing_watch(self, cause: EarlierCause) -> Iterator[str]:
@@ -158,7 +158,7 @@ class FollowUp:
                 yield finding.reason or finding.status
             elif finding.status == "fail" or finding.is_provisional:
                 yield t("unchecked.unconfirmed")
-            elif finding.status == "info" and self._rules.details[finding.check].shows:  # it saw no traffic either way
+            elif finding.status == "info" and self._check_config.details[finding.check].shows:  # it saw no traffic either way
                 yield finding.message
 
     def _has_covered_topology(self, check: str) -> bool:
@@ -186,7 +186,7 @@ class FollowUp:
 
     def _may_vanish_when_fixed(self, root: FindingEntry) -> bool:
         """Tell whether a fixed subject may have no finding, like a counter that stands still or an address that was removed."""
-        details = self._rules.details[root["check"]]
+        details = self._check_config.details[root["check"]]
         return details.merges_healthy or root["subject"]["kind"] in _ALWAYS_COVERED
 
 
@@ -198,9 +198,9 @@ def _renamed(subject: Subject, on_host: Sequence[Finding]) -> list[Finding]:
     return [finding for finding in on_host if finding.subject.name == subject.name]
 
 
-def _followed_findings(results: Iterable[CheckResults], rules: Rules) -> list[Finding]:
+def _followed_findings(results: Iterable[CheckResults], check_config: CheckConfig) -> list[Finding]:
     """Return all findings of the checks that found the earlier causes, including those that passed or were skipped."""
-    layers = {check.id: check.layer for check in rules.checks}
+    layers = {check.id: check.layer for check in check_config.checks}
     findings: list[Finding] = []
     for of_role in results:
         for check, subjects in of_role.followed_up.items():

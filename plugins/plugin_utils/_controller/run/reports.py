@@ -30,7 +30,7 @@ from .diagnosis_input import latest_vms
 from .facts import HostOverview
 from .host_facts import topology_of
 from .check_results import results_by_role
-from .check_config import Rules, roles_of
+from .check_config import CheckConfig, roles_of
 
 # A description goes on with special values after its first clause.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
@@ -39,14 +39,14 @@ _MAX_DESCRIPTION_LENGTH = 90
 
 def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]:
     """Returns one line for each report that crashed. Raises RecordError when the record cannot be written."""
-    rules = Rules.of(record)
-    results = results_by_role(record, roles_of(record), rules).values()
-    hosts = HostOverview.of(record, rules)
+    check_config = CheckConfig.of(record)
+    results = results_by_role(record, roles_of(record), check_config).values()
+    hosts = HostOverview.of(record, check_config)
     quote = _quotes_from(record)
-    to_draw = _findings_to_draw(results, rules.details)
+    to_draw = _findings_to_draw(results, check_config.details)
 
     def page() -> str:
-        return html(diagnosis, quote, hosts.labels, to_draw, meanings(rules.checks), _drawings(diagnosis, record))
+        return html(diagnosis, quote, hosts.labels, to_draw, meanings(check_config.checks), _drawings(diagnosis, record))
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),

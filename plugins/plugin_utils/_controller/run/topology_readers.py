@@ -46,8 +46,8 @@ _NSDB_READERS = 4
 _API_READERS = 3
 _FILE_READERS = 7
 # After attempts that took this long, ZooKeeper is slow or the topology is large. Another host would only add to the load.
-_NSDB_PATIENCE_S = 15
-_FILES_PATIENCE_S = 60
+_NSDB_TIMEOUT_S = 15
+_FILES_TIMEOUT_S = 60
 _ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
 _ROLES_WITH_NEUTRON = frozenset({"topology", "vm"})
 _PROGRESS_FILE = "plan/topology.json"
@@ -95,11 +95,11 @@ class Progress:
 
     def wants(self, host: str, source: Source) -> bool:
         """Whether this attempt should still be made."""
-        may_query_zookeeper = self.nsdb_s < _NSDB_PATIENCE_S and host not in self.failed_clients
+        may_query_zookeeper = self.nsdb_s < _NSDB_TIMEOUT_S and host not in self.failed_clients
         is_useful = {
             "part": may_query_zookeeper and not self.needs_whole,
             "root": not self.ensemble.generation,
-            "whole": self.ensemble.wasted_s < _FILES_PATIENCE_S,
+            "whole": self.ensemble.wasted_s < _FILES_TIMEOUT_S,
             "shorter": self.ensemble.size > 1 and host == self.ensemble.furthest_back(),
             "nsdb": may_query_zookeeper,
             "api": True,

@@ -15,14 +15,14 @@ from ..record.cache import Cache
 from ..record.manifest import Lookup
 from ..record.record import Record, to_json
 from ..topology.explain import names
-from ..topology.model import Directory, Owner
+from ..topology.model import NameDirectory, Owner
 
 (LIBVIRT_COMMAND,) = SUBSYSTEMS["libvirt"].commands
 
 
 def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
     """Fill in the matching servers for each name of the lookup that has none yet."""
-    directory = Directory()
+    directory = NameDirectory()
     directory.add(map(owner_of, vms))
     for queried in lookup.names:
         meant = set(directory.vms_named(queried.name))
@@ -34,14 +34,14 @@ def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
         ]
 
 
-def directory_of_lookup(lookup: Lookup) -> Directory:
+def directory_of_lookup(lookup: Lookup) -> NameDirectory:
     uuids = {queried.name: sorted({str(vm["id"]) for vm in queried.vms}) for queried in lookup.names}
-    directory = Directory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent), states=dict(lookup.states))
+    directory = NameDirectory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent), states=dict(lookup.states))
     directory.add(map(owner_of, lookup.vms))
     return directory
 
 
-def directory_of(record: Record) -> Directory:
+def directory_of(record: Record) -> NameDirectory:
     """All names in a record. What was looked up comes first, because Nova's names are newer than libvirt's."""
     with record.files.holding("hosts"):
         keys = {host: key for host in record.hosts() if (key := record.evidence_cache_key(host, LIBVIRT_COMMAND))}
@@ -78,7 +78,7 @@ def late_names(record: Record) -> Cache[list[Owner]]:
 
 
 def with_late_names(vms: Iterable[Vm], record: Record) -> list[Vm]:
-    directory = Directory()
+    directory = NameDirectory()
     directory.add(late_names(record).read() or ())
 
     def named(vm: Vm) -> Vm:

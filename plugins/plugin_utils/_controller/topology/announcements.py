@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ..network.ip import contains, is_ipv4
 from .relations import subnet_of
-from .model import BgpNetwork, BgpPeer, Listing, Port, Route, Topology
+from .model import BgpNetwork, BgpPeer, PartialListing, Port, Route, Topology
 
 
 class Announcements:
@@ -58,7 +58,7 @@ class Announcements:
     def _networks_of(self, edge: str) -> list[str]:
         return [entry.network for networks in self._lists_of(edge) for entry in networks.known if is_ipv4(entry.network)]
 
-    def _lists_of(self, edge: str) -> list[Listing[BgpNetwork]]:
+    def _lists_of(self, edge: str) -> list[PartialListing[BgpNetwork]]:
         sessions = self.port_sessions(edge)
         of_sessions = [peer.bgp_networks for peer in self._topology.port_bgp_peers.known if peer.id in sessions]
         return of_sessions or [self._topology.routers.resolve(edge).bgp_networks]

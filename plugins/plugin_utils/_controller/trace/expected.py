@@ -13,9 +13,9 @@ from ..network.ip import is_ipv4
 from ..network.packet import ICMP, TCP, UDP
 from ..network.service import Service
 from ..topology import traceroute
-from ..topology.explain.drops import Decision
+from ..topology.explain.drops import DropExplanation
 from ..topology.model import Topology
-from ..topology.traceroute import Answer, Decider, Narration, Question, Reachability
+from ..topology.traceroute import Answer, DropExplainer, Narration, Question, Reachability
 from .endpoints.pairs import routers_of
 from .endpoints.resolve import ResolvedEndpoint, has_further_address
 
@@ -54,9 +54,9 @@ class Expectation:
     narration: Narration
 
     @property
-    def decision(self) -> Decision | None:
+    def explanation(self) -> DropExplanation | None:
         """What stops the traffic, or may; None if it gets there and back, or was not simulated."""
-        return self.answer.round_trip.decision if self.answer.verdict in (Reachability.BLOCKED, Reachability.DEPENDS) else None
+        return self.answer.round_trip.explanation if self.answer.verdict in (Reachability.BLOCKED, Reachability.DEPENDS) else None
 
     @property
     def reaches(self) -> bool:
@@ -75,13 +75,13 @@ class Expectation:
     @property
     def loses_reply(self) -> bool:
         """Whether the request arrives, and the topology stops its reply."""
-        return self.decision is not None and self.answer.round_trip.reply is not None
+        return self.explanation is not None and self.answer.round_trip.reply is not None
 
     @property
     def rule_drops_request(self) -> bool:
         """Whether a rule drops the request, so that other traffic may pass."""
         request = self.answer.round_trip.request
-        if self.decision is None or self.loses_reply or request is None:
+        if self.explanation is None or self.loses_reply or request is None:
             return False
         return any(termination.rule for termination in request.terminations)
 
@@ -96,13 +96,13 @@ class PathSimulator:
     _known: dict[Traffic, Expectation] = field(default_factory=dict)
 
     @cached_property
-    def _decider(self) -> Decider:
-        return Decider(self.topology)
+    def _explainer(self) -> DropExplainer:
+        return DropExplainer(self.topology)
 
     def simulate(self, traffic: Traffic) -> Expectation:
         if traffic not in self._known:
             question = build_question(self.topology, self.source, self.destination, traffic)
-            answer = traceroute.ask(self.topology, question, decider=self._decider)
+            answer = traceroute.ask(self.topology, question, explainer=self._explainer)
             self._known[traffic] = Expectation(traffic, answer, traceroute.narrate(self.topology, answer.round_trip))
         return self._known[traffic]
 

@@ -11,62 +11,62 @@ from ..network.endpoint import free_name
 from ..network.ip import is_ipv4_address
 from ..network.service import Service
 from ..topology import audit, intent
-from ..topology.model import Directory, Topology
-from ..topology.traceroute import Answer, Decider, Reachability, RoundTrip, ask
+from ..topology.model import NameDirectory, Topology
+from ..topology.traceroute import Answer, DropExplainer, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
 from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_vm
 from .expected import Traffic, build_question
-from .vm_prerequisites import simulate_needs
+from .vm_prerequisites import simulate_prerequisites
 
 _FAULTS = (audit.Kind.MISSING_CHAIN, audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.BROKEN)
 
 
-class Inquiry(NamedTuple):
+class UserQuery(NamedTuple):
     """A question in the user's words. names: one VM to locate, or the two ends of a connection."""
 
     names: tuple[str, ...]
     service: Service
     vm_ids: tuple[str, ...] = ()  # UUIDs of those that the names mean
 
-    def with_vm_ids(self, directory: Directory) -> Inquiry:
+    def with_vm_ids(self, directory: NameDirectory) -> UserQuery:
         """The same question in a form that NSDB can be searched for."""
         free_names = filter(None, map(free_name, self.names))
         return self._replace(vm_ids=tuple(uuid for name in free_names for uuid in directory.vms_named(name)))
 
 
-def needs_whole(topology: Topology, inquiries: Iterable[Inquiry]) -> bool:
+def needs_whole(topology: Topology, user_queries: Iterable[UserQuery]) -> bool:
     """Whether the whole topology must be read: a packet leaves the part that was read, or hits a fault, which needs all to explain it."""
     if not topology.is_part:
         return False
     if not topology.is_finished_part:
         return True
-    decider = Decider(topology)
-    return not all(_is_answered(topology, inquiry, decider) for inquiry in inquiries)
+    explainer = DropExplainer(topology)
+    return not all(_is_answered(topology, user_query, explainer) for user_query in user_queries)
 
 
-def _is_answered(part: Topology, inquiry: Inquiry, decider: Decider) -> bool:
+def _is_answered(part: Topology, user_query: UserQuery, explainer: DropExplainer) -> bool:
     """Whether the partial topology is enough for this inquiry: every simulation reaches a verdict, and no fault shows."""
-    if any(may_lie_beyond(part, name) or _may_be_further_address(part, name) for name in inquiry.names):
+    if any(may_lie_beyond(part, name) or _may_be_further_address(part, name) for name in user_query.names):
         return False
     try:
-        ports_by_vm = [resolve_vm(part, name) for name in inquiry.names]
+        ports_by_vm = [resolve_vm(part, name) for name in user_query.names]
     except EndpointNotFound:
         return True  # the reader has searched the whole cloud for these names
     if len(ports_by_vm) == 1:
         ends = ports_by_vm[0]
-        answers = _answers_to_needs(part, ends, inquiry.service, decider)
+        answers = _answers_to_needs(part, ends, user_query.service, explainer)
         problems = intent.problems(part)
     else:
         source, destination, _notes = choose_pair(part, *ports_by_vm)
         ends = [source, destination]
-        answers = [ask(part, build_question(part, source, destination, Traffic(inquiry.service)), decider=decider)]
-        problems = decider.problems
+        answers = [ask(part, build_question(part, source, destination, Traffic(user_query.service)), explainer=explainer)]
+        problems = explainer.problems
     is_settled = all(_is_settled(round_trip) for answer in answers for round_trip in answer.round_trips)
     return is_settled and not any(_has_fault(end, problems) for end in ends)
 
 
-def _answers_to_needs(part: Topology, ends: Iterable[ResolvedEndpoint], service: Service, decider: Decider) -> list[Answer]:
-    return [answer for end in ends if end["kind"] == "vm" for answer in simulate_needs(part, end, service, decider).answers]
+def _answers_to_needs(part: Topology, ends: Iterable[ResolvedEndpoint], service: Service, explainer: DropExplainer) -> list[Answer]:
+    return [answer for end in ends if end["kind"] == "vm" for answer in simulate_prerequisites(part, end, service, explainer).answers]
 
 
 def _may_be_further_address(part: Topology, name: str) -> bool:
@@ -82,7 +82,7 @@ def _may_be_further_address(part: Topology, name: str) -> bool:
 
 
 def _is_settled(round_trip: RoundTrip) -> bool:
-    is_fault = round_trip.decision is not None and round_trip.decision.is_fault
+    is_fault = round_trip.explanation is not None and round_trip.explanation.is_fault
     return round_trip.verdict is not Reachability.UNKNOWN and not is_fault
 
 

@@ -13,7 +13,7 @@ from ..network.packet import ICMP, TCP, UDP
 from ..network.service import ANY, PING, Service
 from ..topology.explain import security_groups
 from ..topology.model import GroupRule, NotSimulated, Topology, is_neutrons_own
-from ..topology.traceroute import Answer, Decider, Question, ask
+from ..topology.traceroute import Answer, DropExplainer, Question, ask
 from ..topology.traceroute.next_hop import next_hop
 from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
 from .expected import Traffic, build_question
@@ -22,7 +22,7 @@ from .expected import Traffic, build_question
 _USUAL_SERVICES = (PING, Service(TCP, 22), Service(TCP, 80), Service(TCP, 443))
 
 
-class Needs(NamedTuple):
+class VmPrerequisites(NamedTuple):
     """The answers for one port. None or empty: the need does not apply.
 
     gateway  the next hop to the outside, which is not pinged: a tenant's rules may forbid that
@@ -55,7 +55,7 @@ class Needs(NamedTuple):
         return [*filter(None, (self.dhcp, self.metadata)), *self.egress.values(), *inbound]
 
 
-def simulate_needs(topology: Topology, vm: ResolvedEndpoint, service: Service, decider: Decider) -> Needs:
+def simulate_prerequisites(topology: Topology, vm: ResolvedEndpoint, service: Service, explainer: DropExplainer) -> VmPrerequisites:
     """The needs of a VM's port. service: what should get in, or ANY for what its security groups allow. Never raises."""
     outside = resolve_endpoint(topology, "external")
 
@@ -66,12 +66,12 @@ def simulate_needs(topology: Topology, vm: ResolvedEndpoint, service: Service, d
         return build_question(topology, outside, vm, Traffic(sent, target_address=address))
 
     def answer(question: Question) -> Answer:
-        return ask(topology, question, decider=decider)
+        return ask(topology, question, explainer=explainer)
 
     has_no_lease = bool(vm["role"]) or is_neutrons_own(topology.neutron.ports.get(vm["port"]))  # a shared address, or a DHCP agent
     outbound = _open_services(topology, vm, "egress")
     inbound = _open_services(topology, vm, "ingress") if service == ANY else [Traffic(service).simulated]
-    return Needs(
+    return VmPrerequisites(
         dhcp=None if has_no_lease else answer(to("dhcp")),
         gateway=_gateway(topology, to("external")),
         metadata=None if has_no_lease else answer(to("metadata")),

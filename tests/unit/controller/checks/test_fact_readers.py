@@ -13,7 +13,7 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import ValueShape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
 
@@ -23,19 +23,19 @@ REASONS: dict[str, list[str]] = yaml.safe_load(Path(__file__).with_name("unread_
 EXEMPT = [pattern for patterns in REASONS.values() for pattern in patterns]
 
 
-def fields_below(shape: Shape, path: str) -> Iterator[tuple[str, Shape]]:
+def fields_below(shape: ValueShape, path: str) -> Iterator[tuple[str, ValueShape]]:
     record = shape.items() or shape
     for name in record.fields():
         yield f"{path}.{name}".lstrip("."), record.field(name)
 
 
-def all_facts(shape: Shape, path: str = "") -> Iterator[str]:
+def all_facts(shape: ValueShape, path: str = "") -> Iterator[str]:
     for inner_path, inner in fields_below(shape, path):
         yield inner_path
         yield from all_facts(inner, inner_path)
 
 
-def unread_facts(shape: Shape, path: str, keys: set[str]) -> Iterator[str]:
+def unread_facts(shape: ValueShape, path: str, keys: set[str]) -> Iterator[str]:
     """The outermost fields that nothing reads."""
     for inner_path, inner in fields_below(shape, path):
         if inner_path.split(".")[-1] in keys:
@@ -49,11 +49,11 @@ def test_every_fact_has_a_reader_or_a_reason() -> None:
     keys = set(re.findall(r'"(\w+)"', code))
     for check in collection_checks():
         keys.update(check.subjects, *(path.split(".") for path in check.paths))
-    unread = unread_facts(Shape(known_schemas()["facts"]), "", keys)
+    unread = unread_facts(ValueShape(known_schemas()["facts"]), "", keys)
     unexplained = [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXEMPT)]
     assert not unexplained, " ".join(unexplained)
 
 
 def test_every_reason_is_about_a_fact() -> None:
-    facts = list(all_facts(Shape(known_schemas()["facts"])))
+    facts = list(all_facts(ValueShape(known_schemas()["facts"])))
     assert [pattern for pattern in EXEMPT if not any(fnmatchcase(fact, pattern) for fact in facts)] == []

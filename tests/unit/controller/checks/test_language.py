@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
     compile_condition,
     compile_value,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import Shape
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.schema import ValueShape
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.template import compile_template
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import load_waivers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Evidence, Subject
@@ -53,7 +53,7 @@ FLEET = {
 }
 CLOCK = {"type": "object", "properties": {"offset": NUMBER}}
 SCHEMAS = {"facts": {"type": "object", "properties": {"host": HOST, "links": LINKS, "clock": CLOCK}}, "fleet": FLEET}
-SCOPE = Scope({name: shape for name in LINK["properties"] if (shape := Shape(LINK).field(name))}, {"least": 1450, "word": "x"})
+SCOPE = Scope({name: shape for name in LINK["properties"] if (shape := ValueShape(LINK).field(name))}, {"least": 1450, "word": "x"})
 
 
 def run(text: str, **values: Any) -> Any:

@@ -90,7 +90,7 @@ def _neutron(lists: Sketch) -> model.NeutronObjects:
     return objects
 
 
-def _add(listing: model.Listing[Any], entry: object) -> None:
+def _add(listing: model.PartialListing[Any], entry: object) -> None:
     listing.fill([*listing.known, entry], is_whole=False)
 
 

@@ -156,7 +156,7 @@ def verdict_of(topology: Topology, command: str) -> str:
     options = dict(re.findall(r"-e midonet_(\w+)=(\S+)", command))
     ends = [resolve_endpoint(topology, options[end]) for end in ("from", "to")]
     question = build_question(topology, *ends, Traffic(parse_service(options["service"])))
-    return traceroute.verdict_of(traceroute.round_trips(topology, question, traceroute.Undecided(topology))).value
+    return traceroute.verdict_of(traceroute.round_trips(topology, question, traceroute.NullExplainer(topology))).value
 
 
 def contradicted(topology: Topology, rows: list[dict[str, str]]) -> list[Any]:

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.terminal_text import Page
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.terminal_text import TerminalPage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import hosts, natural, plain, shorten, wrap
 from hypothesis import given
@@ -150,7 +150,7 @@ def test_wrap_fits_and_keeps_everything(text: str, width: int) -> None:
 
 def test_text_is_never_read_as_markup() -> None:
     text = r"[red]a[/] [/b] \[c] :smile: [link=https://example.org]d"
-    page = Page(100, colour=True)
+    page = TerminalPage(100, colour=True)
     page.put("", text, "yellow")
     assert page.text() == f"\x1b[33m{text}\x1b[0m\n"
 
@@ -196,6 +196,6 @@ def test_hosts_that_are_unresponsive_for_one_reason_are_one_line() -> None:
 
 def test_a_command_in_a_fix_is_never_broken() -> None:
     command = f"`mm-ctl --unbind-port {'0' * 36} && mm-ctl --bind-port {'0' * 36} eth1`"
-    page = Page(80, colour=False)
+    page = TerminalPage(80, colour=False)
     page.fix(f"Run {command} on gw1.")
     assert [line.strip() for line in page.lines] == ["fix Run", command, "on gw1."]

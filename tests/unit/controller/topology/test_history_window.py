@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.history_window import OutOfReach, Past
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.history_window import HistoryUnavailable, HistoryWindow
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Since, Transaction, Write
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import topology_history
@@ -51,8 +51,8 @@ def cloud(text: str = SNAPSHOT):
 
 
 @pytest.fixture(scope="module")
-def past() -> Past:
-    return Past(cloud(), at("16:28:03"))
+def window() -> HistoryWindow:
+    return HistoryWindow(cloud(), at("16:28:03"))
 
 
 @pytest.fixture
@@ -60,8 +60,8 @@ def record(tmp_path) -> Record:
     return Record.open(real_records()["past-five-faults"].unpack(tmp_path))
 
 
-def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(past, record):
-    compared = pipeline.compare(past, record)
+def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(window, record):
+    compared = pipeline.compare(window, record)
     lost = (change for change in compared["connections"]["changes"] if change["kind"] == "lost")
     named = {event["time"][11:19]: event for change in lost for event in change["events"]}
     assert named.keys() == CUTS.keys() and compared["verdict"]["exceeded"]
@@ -71,30 +71,30 @@ def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(pas
 
 @pytest.mark.parametrize(("status", "words"), [("SHELVED_OFFLOADED", []), ("ACTIVE", ["host"]), (None, ["shelved"])])
 def test_an_unbound_vm_is_a_loss_unless_nova_has_shelved_it(record, status, words):
-    past = Past(cloud(), at("16:28:50"))
-    [vm] = past.unbound()
-    past.now.ports[vm.port_id].server = "a-vm"
+    window = HistoryWindow(cloud(), at("16:28:50"))
+    [vm] = window.unbound()
+    window.now.ports[vm.port_id].server = "a-vm"
     record.assume({"lookup": {"states": {"a-vm": {"status": status}} if status else {}}})
-    changes = pipeline.compare(past, record)["connections"]["changes"]
+    changes = pipeline.compare(window, record)["connections"]["changes"]
     assert [change["reason"].split()[-1] for change in changes if change["object"] == vm.port_id] == words
 
 
-def test_a_host_that_died_and_came_back_is_no_change(past, record):
-    compared = pipeline.compare(Past(past.now, at("16:31:30")), record)
+def test_a_host_that_died_and_came_back_is_no_change(window, record):
+    compared = pipeline.compare(HistoryWindow(window.now, at("16:31:30")), record)
     assert not compared["connections"]["changes"] and not compared["verdict"]["exceeded"]
 
 
-def test_a_cloud_that_loses_its_only_uplink_can_be_compared(past):
+def test_a_cloud_that_loses_its_only_uplink_can_be_compared(window):
     without_uplink = cloud(re.sub(r'"host_id":"[^"]+","interface_name":"eth1",', "", SNAPSHOT))
-    found = diff.changes(past.now, without_uplink)
+    found = diff.changes(window.now, without_uplink)
     assert not without_uplink.uplinks and not found.contradicted
     assert "uplink eth1" in found.changes[0].cause.edit.text
 
 
 @pytest.mark.parametrize("since", [at("16:28:02"), at("18:00:00"), Since(ago_s=86400)])
-def test_a_time_outside_the_snapshot_is_refused(past, since):
-    with pytest.raises(OutOfReach, match=r"reach back to 16:14:\d\d UTC.*from 16:28:03"):
-        Past(past.now, since)
+def test_a_time_outside_the_snapshot_is_refused(window, since):
+    with pytest.raises(HistoryUnavailable, match=r"reach back to 16:14:\d\d UTC.*from 16:28:03"):
+        HistoryWindow(window.now, since)
 
 
 @pytest.mark.parametrize(
@@ -104,21 +104,21 @@ def test_a_time_outside_the_snapshot_is_refused(past, since):
 def test_a_damaged_history_is_never_no_change(pattern, replacement):
     topology = cloud(re.sub(pattern, replacement, SNAPSHOT, count=1))
     assert topology.ports.is_whole
-    with pytest.raises(OutOfReach):
-        Past(topology, at("16:35:00"))
+    with pytest.raises(HistoryUnavailable):
+        HistoryWindow(topology, at("16:35:00"))
 
 
 @pytest.mark.parametrize(
     ("service", "words"), [("tcp/443", "was changed at 16:28:41"), ("tcp/80", "still does"), ("tcp/5432", "cannot reach")]
 )
-def test_a_trace_tells_whether_it_passed_then(past, service, words):
-    ends = [resolve_endpoint(past.now, name) for name in ("external", "web1")]
-    (clause,) = topology_history.of_trace(past, ends, Traffic(options.service(service)))
+def test_a_trace_tells_whether_it_passed_then(window, service, words):
+    ends = [resolve_endpoint(window.now, name) for name in ("external", "web1")]
+    (clause,) = topology_history.of_trace(window, ends, Traffic(options.service(service)))
     assert words in clause
 
 
-def test_a_vm_tells_of_the_floating_ip_that_it_had(past):
-    assert "203.0.113.22 was changed at 16:29:15" in str(topology_history.of_vm(past, [resolve_endpoint(past.now, "web2")], ANY))
+def test_a_vm_tells_of_the_floating_ip_that_it_had(window):
+    assert "203.0.113.22 was changed at 16:29:15" in str(topology_history.of_vm(window, [resolve_endpoint(window.now, "web2")], ANY))
 
 
 def test_sessions_that_expired_together_are_one_event():

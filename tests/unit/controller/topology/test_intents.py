@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, Reach, space
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import Engine, SenderReachability, space
 from oxidd.util import DDMemoryError
 from recorded_cloud import Listings, rules, uuid
 
@@ -187,7 +187,7 @@ def test_out_of_memory_the_run_is_incomplete_and_the_audit_works(tmp_path, monke
 
 
 def test_a_loss_that_the_simulator_does_not_confirm_is_no_finding(monkeypatch):
-    monkeypatch.setattr(Engine, "reach_from_outside", lambda engine, _edge, among: Reach(engine.space, []))
+    monkeypatch.setattr(Engine, "reach_from_outside", lambda engine, _edge, among: SenderReachability(engine.space, []))
     [(kind, text, _vms)] = found(recorded_cloud.listings())
     assert (kind, text.startswith("internal error")) == (Kind.NOT_COMPUTED, True)
 

@@ -23,7 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import builder
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Undecided
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, NullExplainer
 from compare_cases import has_address, has_service
 from recorded_cloud import Listings, rules, uuid
 from simulator import generate, tenants, topology
@@ -43,10 +43,10 @@ def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Walk, st
     pairs = [
         (source, destination) for source, destination in product([*vms, *hosts], [*receivers, *hosts]) if source.port != destination.port
     ]
-    decider = Undecided(listed)
+    explainer = NullExplainer(listed)
     verdicts = {}
     for (source, destination), service in product(pairs, SERVICES):
-        possible = traceroute.round_trips(listed, Question(source, destination, service), decider)
+        possible = traceroute.round_trips(listed, Question(source, destination, service), explainer)
         walk = source.port or source.address, destination.port or "", destination.target_address or destination.address, service
         verdicts[walk] = traceroute.verdict_of(possible).value
     return verdicts

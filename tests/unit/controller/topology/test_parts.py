@@ -18,13 +18,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     all_port_endpoints,
     resolve_endpoint,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import Inquiry, needs_whole
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery, needs_whole
 from part_and_whole import answer, read
 from recorded_nsdb import MODELS, recording
 from simulator.printers import nsdb
 
 PING = Service(1)
-OUTWARDS = Inquiry(("10.0.0.11", "external"), PING)
+OUTWARDS = UserQuery(("10.0.0.11", "external"), PING)
 
 
 @pytest.fixture
@@ -42,8 +42,8 @@ def test_a_part_gives_the_answer_of_the_whole(name):
     first, last = vms[0], vms[-1]
     goals = ["external", "8.8.8.8", "dhcp", "nobody", last["mac"], last["interface"], *last["addresses"], *last["floating"]]
     for names in [(first["port"],), *((first["port"], goal) for goal in goals if goal)]:
-        inquiry = Inquiry(names, PING)
-        assert answer(read(tree, names), inquiry) == answer(whole, inquiry), names
+        user_query = UserQuery(names, PING)
+        assert answer(read(tree, names), user_query) == answer(whole, user_query), names
 
 
 def test_a_fault_on_the_path_needs_the_whole(tree):
@@ -81,12 +81,12 @@ def test_a_part_is_enough_for_addresses_with_their_places(tree):
     whole = read(tree)
     source, goal = (f"{address}@{resolve_endpoint(whole, address)['port']}" for address in ("10.0.0.11", "10.0.0.12"))
     for destination in (goal, "10.0.0.12@any", "8.8.8.8@external"):
-        inquiry = Inquiry((source, destination), PING)
-        part = read(tree, inquiry.names)
-        assert not needs_whole(part, [inquiry])
-        assert answer(part, inquiry) == answer(whole, inquiry)
+        user_query = UserQuery((source, destination), PING)
+        part = read(tree, user_query.names)
+        assert not needs_whole(part, [user_query])
+        assert answer(part, user_query) == answer(whole, user_query)
 
 
 def test_an_address_that_no_port_has_may_be_shared_and_needs_the_whole(tree):
-    inquiries = [Inquiry((name,), PING) for name in ("10.0.0.250", "nobody")]
-    assert [needs_whole(read(tree, inquiry.names), [inquiry]) for inquiry in inquiries] == [True, False]
+    user_queries = [UserQuery((name,), PING) for name in ("10.0.0.250", "nobody")]
+    assert [needs_whole(read(tree, user_query.names), [user_query]) for user_query in user_queries] == [True, False]

@@ -54,7 +54,7 @@ def ask(topology: Topology, source: str, destination: str, service: Service = PI
 def test_what_the_healthy_cloud_allows(source, destination, service):
     answer = ask(recorded_cloud.topology(), source, destination, service)
     assert answer.verdict is Reachability.REACHES
-    assert all(round_trip.decision is None for round_trip in answer.round_trips)
+    assert all(round_trip.explanation is None for round_trip in answer.round_trips)
 
 
 @pytest.mark.parametrize(
@@ -97,13 +97,13 @@ def test_what_the_healthy_cloud_allows(source, destination, service):
 def test_the_deciding_object(variant, source, destination, service, subject, is_fault, fix):
     topology = recorded_cloud.topology(variant)
     answer = ask(topology, source, destination, service)
-    decision = answer.round_trip.decision
+    explanation = answer.round_trip.explanation
     assert answer.verdict is Reachability.BLOCKED
-    assert str(decision.subject).startswith(subject)
-    assert decision.is_fault is is_fault
-    assert fix in decision.fix
+    assert str(explanation.subject).startswith(subject)
+    assert explanation.is_fault is is_fault
+    assert fix in explanation.fix
     narration = traceroute.narrate(topology, answer.round_trip)
-    assert [line.text for line in (*narration.request, *narration.reply) if line.stops] == [decision.text]
+    assert [line.text for line in (*narration.request, *narration.reply) if line.stops] == [explanation.text]
 
 
 def test_agents_disagree_about_a_deleted_chain():
@@ -232,6 +232,6 @@ def test_values_cannot_break_out_of_a_command():
     bodies = recorded_cloud.listings("blackhole-route")
     for route in bodies[f"/routers/{uuid('router:r-alpha')}/routes"]:
         route["id"] = "a` b"
-    fix = ask(recorded_cloud.topology_of(bodies), "web1", "db1", POSTGRES).round_trip.decision.fix
+    fix = ask(recorded_cloud.topology_of(bodies), "web1", "db1", POSTGRES).round_trip.explanation.fix
     assert fix.count("`") == 2
     assert """delete route 'a'"'"' b'`""" in fix

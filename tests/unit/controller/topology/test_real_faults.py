@@ -58,8 +58,8 @@ def test_a_fault_is_one_problem_and_decides_the_trace(variant, question, words, 
     assert (problem.kind, vm_names(topology, problem)) == (Kind.NOT_MADE, vms)
     assert words in problem.text
     assert fix in problem.fix
-    decision = ask(topology, *question).round_trip.decision
-    assert (decision.text, decision.is_fault) == (problem.text, True)
+    explanation = ask(topology, *question).round_trip.explanation
+    assert (explanation.text, explanation.is_fault) == (problem.text, True)
 
 
 def test_a_wrong_gateway_is_found_without_the_dhcp_entries():

@@ -123,5 +123,5 @@ def test_an_edge_without_an_uplink_is_not_told_to_set_a_gateway():
     for port in listings["/ports"]:
         if port.get("interfaceName") == "eth1":
             port.update(hostId=None, interfaceName=None, active=False)
-    fix = real_neutron.ask(recorded_cloud.topology_of(listings), "web1", "8.8.8.8", "tcp/443").round_trip.decision.fix
+    fix = real_neutron.ask(recorded_cloud.topology_of(listings), "web1", "8.8.8.8", "tcp/443").round_trip.explanation.fix
     assert "has no uplink" in fix

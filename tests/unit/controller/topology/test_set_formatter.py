@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.value_sets import Prefix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.space import header_space
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.set_formatter import Wording
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.set_formatter import SetFormatter
 
 
 @pytest.fixture(scope="module", name="space")
@@ -34,7 +34,7 @@ def services(space, text):
     ],
 )
 def test_few_services(space, present, words):
-    assert ", ".join(Wording(space).services(services(space, present))) == words
+    assert ", ".join(SetFormatter(space).services(services(space, present))) == words
 
 
 @pytest.mark.parametrize(
@@ -47,14 +47,14 @@ def test_few_services(space, present, words):
     ],
 )
 def test_most_services(space, absent, words):
-    assert ", ".join(Wording(space).services(space.unfragmented - services(space, absent))) == words
+    assert ", ".join(SetFormatter(space).services(space.unfragmented - services(space, absent))) == words
 
 
 def test_a_set_is_split_by_client_and_server(space):
     office = space.client.within(Prefix("198.51.100.0/24")) - space.client.equal_to("198.51.100.7")
     ssh = office & services(space, "tcp/22") & space.server.within(frozenset(["10.0.0.1", "10.0.0.9"]))
     web = services(space, "tcp/80") - space.client.within(Prefix("198.0.0.0/8"))
-    assert list(map(str, Wording(space).blocks(ssh | web))) == [
+    assert list(map(str, SetFormatter(space).blocks(ssh | web))) == [
         "tcp/80 from all but 198.0.0.0/8",
         "tcp/22 from 198.51.100.0/24 but 198.51.100.7 to 10.0.0.1, 10.0.0.9",
     ]
@@ -63,9 +63,9 @@ def test_a_set_is_split_by_client_and_server(space):
 def test_addresses_that_are_not_in_question_are_no_exceptions(space):
     outside = ~space.server.within(Prefix("10.0.0.0/8"))
     half = outside & space.server.within(Prefix("0.0.0.0/1"))
-    assert list(map(str, Wording(space).blocks(half, all_servers=outside))) == ["all, their fragments to 0.0.0.0/1"]
+    assert list(map(str, SetFormatter(space).blocks(half, all_servers=outside))) == ["all, their fragments to 0.0.0.0/1"]
 
 
 def test_ipv6_addresses(space):
     (ranges,) = space.remote_ipv6.partition(~space.remote_ipv6.within(Prefix("2001:db8::/32"))).values()
-    assert str(Wording(space).addresses(space.remote_ipv6, ranges)) == "all but 2001:db8::/32"
+    assert str(SetFormatter(space).addresses(space.remote_ipv6, ranges)) == "all but 2001:db8::/32"

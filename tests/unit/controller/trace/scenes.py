@@ -15,8 +15,8 @@ from typing import Any, NamedTuple
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, TCP, UDP, Packet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.drops import Decision
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import Named
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.drops import DropExplanation
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import NamedObject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import (
     Answer,
     Narration,
@@ -164,8 +164,8 @@ def expectation(verdict: str = "unknown", rule: bool = False, reply: bool = Fals
     """rule: a rule drops the request. reply: the request arrives. subject: the ID of what decides."""
     termination = Termination(Disposition.DROPPED, Packet(MAC_A, MAC_B, A, B, ICMP), "net", rule={"id": "rule"} if rule else None)
     outcome = Outcome((), (termination,), None, (), State())
-    decision = None if verdict == "reaches" else Decision(Named("port", subject, subject), "the reason", "the fix", is_fault=fault)
-    trip = RoundTrip(Reachability(verdict), outcome, outcome if reply else None, termination if reply else None, decision)
+    explanation = None if verdict == "reaches" else DropExplanation(NamedObject("port", subject, subject), "the reason", "the fix", is_fault=fault)
+    trip = RoundTrip(Reachability(verdict), outcome, outcome if reply else None, termination if reply else None, explanation)
     return Expectation(Traffic(ANY), Answer(trip.verdict, "the summary", trip, (trip,), Question(DHCP, DHCP)), Narration([], []))
 
 

@@ -35,7 +35,7 @@ def test_a_ping_or_a_usual_port_stands_in_for_what_is_not_known():
 
 def test_only_a_block_has_a_decision():
     verdicts = [expectation(verdict) for verdict in ("reaches", "blocked", "depends", "unknown")]
-    assert [(one.reaches, one.is_certain, bool(one.decision)) for one in verdicts] == [
+    assert [(one.reaches, one.is_certain, bool(one.explanation)) for one in verdicts] == [
         (True, True, False),
         (False, True, True),
         (False, False, True),

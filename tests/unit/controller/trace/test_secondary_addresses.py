@@ -84,7 +84,7 @@ def test_a_router_is_no_place():
 
 @pytest.mark.parametrize("address", ["10.20.1.210", "10.20.1.226", "10.20.1.212"])
 def test_a_dead_failover_address_needs_an_announcement(address):
-    assert "gratuitous ARP reply" in ask(edge_cloud.topology(False), "srv", address, "tcp/80").round_trip.decision.fix
+    assert "gratuitous ARP reply" in ask(edge_cloud.topology(False), "srv", address, "tcp/80").round_trip.explanation.fix
 
 
 def eucalyptus():

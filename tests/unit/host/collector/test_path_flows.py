@@ -40,7 +40,7 @@ def test_flows_between_two_vms(generation: str, tmp_path: Path) -> None:
     ends = [
         (addresses["src"], addresses["dst"], flow["packets"])
         for flow in flow_parser.flows(dump.read_text().partition("\n")[2])
-        for view in [flow_fields.View(flow)]
+        for view in [flow_fields.FlowEndpoints(flow)]
         if view.ethertype == 0x0800 and flow["packets"] > 0
         for addresses in [{side: value for kind, side, value in view.shown if kind == "address"}]
     ]

@@ -52,8 +52,8 @@ def test_web_reaches_db_and_nothing_else_does(ask):
 @pytest.mark.slow
 def test_a_lost_rule_is_named(ask):
     [question] = ask(("external", "203.0.113.21", "tcp/80"), variant="rule-missing")
-    decision = question["answers"][0]["decision"]
-    assert (decision["kind"], decision["is_fault"]) == ("security group rule", True)
+    explanation = question["answers"][0]["decision"]
+    assert (explanation["kind"], explanation["is_fault"]) == ("security group rule", True)
 
 
 @pytest.mark.slow

@@ -11,7 +11,7 @@ from typing import Any
 import printer
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import CRITERIA, Matching
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import CRITERIA, FlowFilter
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -77,7 +77,7 @@ def test_filters_in_any_combination_find_what_has_it_all(data: Any, layout: str,
         return
     expected = [made for made, shown in zip(flows, its, strict=True) if all(value in shown[name] for name, value in wanted.items())]
     most = data.draw(st.integers(0, 3))
-    result = read(printer.dump(flows, layout), size=size, top=most, match=Matching(**wanted))
+    result = read(printer.dump(flows, layout), size=size, top=most, match=FlowFilter(**wanted))
     assert (result["flows"], result["matched"], result["unknown_lines"]) == (number, len(expected), 0)
     assert [identity(flow) for flow in result["matches"]] == [identity(made) for made in expected[:most]]
     # The number of flows is that of the dump, all else that of what matches.

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import Matching
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import FlowFilter
 
 TESTS = Path(__file__).parents[3]
 # Flows 0 and 2 come out of tunnels, 1 and 3 are routed pings, and 4 is an ARP request for 10.0.0.12.
@@ -17,7 +17,7 @@ PACKETS = [46, 36, 49, 4, 37]
 
 
 def matching(dump: bytes, **wanted: Any) -> dict[str, Any]:
-    return summary.reduce(io.BytesIO(dump), top=1000, match=Matching(wildcards=True, **wanted))
+    return summary.reduce(io.BytesIO(dump), top=1000, match=FlowFilter(wildcards=True, **wanted))
 
 
 @pytest.mark.parametrize("dump", [PINGS, PINGS.replace(b"\n", b"\r\n")], ids=["whole flows", "line by line"])

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import CRITERIA, Matching
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import CRITERIA, FlowFilter
 
 ROOT = Path(__file__).parents[4]
 GOLDEN = Path(os.environ.get("GOLDEN_DIR") or ROOT / "tests" / "golden" / "data")
@@ -59,7 +59,7 @@ def identity(flow):
 
 
 def reduced(data, size=1 << 18, **wanted):
-    return summary.reduce(io.BytesIO(data), top=10**6, size=size, match=Matching(**wanted))
+    return summary.reduce(io.BytesIO(data), top=10**6, size=size, match=FlowFilter(**wanted))
 
 
 @pytest.mark.sweep
@@ -110,7 +110,7 @@ def test_a_summary_of_what_matches():
 
 def test_few_of_many_matches():
     data = (ROOT / "tests/golden/data/v5/dump-06.txt").read_bytes()
-    result = summary.reduce(io.BytesIO(data), top=2, match=Matching(in_port=3))
+    result = summary.reduce(io.BytesIO(data), top=2, match=FlowFilter(in_port=3))
     assert len(result["matches"]) == 2 < result["matched"]
 
 
@@ -128,10 +128,10 @@ def test_few_of_many_matches():
 )
 def test_nonsense_is_refused_in_one_line(wanted, problem):
     with pytest.raises(ValueError) as raised:
-        Matching(**wanted)
+        FlowFilter(**wanted)
     assert str(raised.value) == problem
 
 
 def test_nothing_wanted_is_no_filter():
-    assert not Matching()
-    assert not Matching(address=None)
+    assert not FlowFilter()
+    assert not FlowFilter(address=None)

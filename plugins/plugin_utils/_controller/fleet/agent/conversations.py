@@ -14,7 +14,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet
-from .flows import MAX_FLOWS, Replay, from_samples, sample_size
+from .flows import MAX_FLOWS, FlowReplay, from_samples, sample_size
 
 _NAT_BLOCK_PORTS = 64  # SNAT leases its ports to the agents in blocks of this size
 _FLOWS_READ = 20_000  # by roles/overlay/files/sample_flows.py
@@ -31,10 +31,10 @@ class Conversation(NamedTuple):
     failed     those that are known to have got none
     """
 
-    replay: Replay
+    replay: FlowReplay
     sent: Packet
     egress: str
-    replies: Sequence[Replay]
+    replies: Sequence[FlowReplay]
     completed: int = 0
     failed: int = 0
 
@@ -81,7 +81,7 @@ def addresses_of(conversations: Iterable[Conversation]) -> list[str]:
 
 
 @intermediate("conversations")
-def build_conversations(fleet: Fleet, replays: list[Replay]) -> list[Conversation]:
+def build_conversations(fleet: Fleet, replays: list[FlowReplay]) -> list[Conversation]:
     """Pair the forwarded TCP and UDP flows with those in the other direction."""
     flows = [replay for replay in replays if replay.flow.received.protocol in (TCP, UDP)]
     by_ends = group_by(flows, lambda replay: _ends(replay.flow.received))
@@ -105,7 +105,7 @@ def _ends(packet: Packet) -> tuple[int, str, str]:
     return packet.protocol, packet.source, packet.destination
 
 
-def _is_reply(candidate: Replay, request: Replay, sent: Packet) -> bool:
+def _is_reply(candidate: FlowReplay, request: FlowReplay, sent: Packet) -> bool:
     """Tell whether a flow answers the request's conversation. Two hosts rarely sample the same connection of it."""
     packet = candidate.flow.received
     if candidate.flow.is_opening or packet.source_port != sent.destination_port:

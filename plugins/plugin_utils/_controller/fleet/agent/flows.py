@@ -17,7 +17,7 @@ from .....module_utils._host.overlay.flow_sample import COMMAND, Ends, Handshake
 from ...network.ip import MalformedAddress
 from ...network.packet import ARP, ARP_REQUEST, ICMP, IPV4, TCP, UDP, Packet
 from ...texts import t
-from ...topology.diff.history_window import Past
+from ...topology.diff.history_window import HistoryWindow
 from ...topology.explain import drops, names
 from ...topology.explain.events import Event
 from ...topology.model import NotSimulated, Topology, group_by
@@ -69,7 +69,7 @@ class FlowCounts(Struct, kw_only=True):
     undecided: Annotated[int, "Those that depend on state that only the agent has (count)."]
 
 
-class Replay(NamedTuple):
+class FlowReplay(NamedTuple):
     host: Host
     revalidator: Revalidator
     flow: InstalledFlow
@@ -105,7 +105,7 @@ def sample_size(host_count: int | None) -> int:
 
 
 @intermediate("replays")
-def build_replays(fleet: Fleet) -> list[Replay]:
+def build_replays(fleet: Fleet) -> list[FlowReplay]:
     """The sampled flows that enter at a bound port."""
     topology = fleet.topology
     ports = {(binding.host_id, binding.interface): binding.port for binding in fleet.bindings}
@@ -123,7 +123,7 @@ def build_replays(fleet: Fleet) -> list[Replay]:
             port_id = ports.get((host_id, interfaces.get(sampled["in_port"], "")))
             if port_id:
                 flow = _installed(sampled, port_id, sampled["tunnel_to"] or interfaces.get(sampled["out_port"]))
-                replays.append(Replay(host, revalidator, flow, *revalidator.replay(flow), sampled["handshakes"]))
+                replays.append(FlowReplay(host, revalidator, flow, *revalidator.replay(flow), sampled["handshakes"]))
     return replays
 
 
@@ -149,7 +149,7 @@ def from_samples(fleet: Fleet, fact: T) -> Built[T | None]:
 
 
 @fleet_fact("flow_counts")
-def build_flow_counts(fleet: Fleet, replays: list[Replay]) -> Built[FlowCounts | None]:
+def build_flow_counts(fleet: Fleet, replays: list[FlowReplay]) -> Built[FlowCounts | None]:
     """How many flows were replayed."""
     verdicts = Counter(replay.verdict for replay in replays)
     installed = sum(sample["installed"] for host in fleet.agents if (sample := host.facts["flow_sample"]))
@@ -158,16 +158,16 @@ def build_flow_counts(fleet: Fleet, replays: list[Replay]) -> Built[FlowCounts |
 
 
 @fleet_fact("revalidated_flows")
-def build_revalidated_flows(fleet: Fleet, replays: list[Replay]) -> Built[Iterable[RevalidatedFlows]]:
+def build_revalidated_flows(fleet: Fleet, replays: list[FlowReplay]) -> Built[Iterable[RevalidatedFlows]]:
     """What the replay of each agent's flows has shown."""
     by_host = group_by(replays, lambda replay: replay.host.name)
     outvoted = _outvoted_decisions(replays)
-    past = _past(fleet.topology)
-    recent = _past(fleet.topology, _RECENT_S)
+    window = _history_window(fleet.topology)
+    recent = _history_window(fleet.topology, _RECENT_S)
     entries = []
     for host in fleet.agents:
         own = by_host.get(host.name, [])
-        entries += _disagreements(own, outvoted, past, recent) or [_without_disagreement(host, own)]
+        entries += _disagreements(own, outvoted, window, recent) or [_without_disagreement(host, own)]
         if host.is_collected_again:
             entries[-1].agreeing = sorted({replay.traffic for replay in own if replay.verdict == "agrees"})
     explained = {entry.ending for entry in entries if entry.changed}
@@ -176,7 +176,7 @@ def build_revalidated_flows(fleet: Fleet, replays: list[Replay]) -> Built[Iterab
     return entries, about(evidence=[COMMAND])
 
 
-def _without_disagreement(host: Host, replays: Sequence[Replay]) -> RevalidatedFlows:
+def _without_disagreement(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFlows:
     for subsystem in ("flow_sample", "datapath"):
         if host.state("flow_sample") != "not_applicable" and (host.state(subsystem) == "unknown" or not host.is_complete(subsystem)):
             return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why(subsystem))
@@ -184,7 +184,7 @@ def _without_disagreement(host: Host, replays: Sequence[Replay]) -> RevalidatedF
     return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in forwarding))
 
 
-def _outvoted_decisions(replays: Sequence[Replay]) -> set[tuple[str, str]]:
+def _outvoted_decisions(replays: Sequence[FlowReplay]) -> set[tuple[str, str]]:
     """The simulator's decisions that no agent shares, and that several contradict in the same way."""
     shared = {replay.decision for replay in replays if replay.verdict == "agrees"}
     unsupported = (replay for replay in replays if replay.verdict == "disagrees" and replay.decision not in shared)
@@ -193,15 +193,15 @@ def _outvoted_decisions(replays: Sequence[Replay]) -> set[tuple[str, str]]:
     return {replay.decision for group in widespread for replay in group}
 
 
-def _past(topology: Topology, most_s: int = sys.maxsize) -> Past | None:
+def _history_window(topology: Topology, most_s: int = sys.maxsize) -> HistoryWindow | None:
     history = topology.history
     if history is None or history.until_ms < history.since_ms:
         return None
-    return Past(topology, Since(ago_s=min(most_s, (history.until_ms - history.since_ms) // 1000)))
+    return HistoryWindow(topology, Since(ago_s=min(most_s, (history.until_ms - history.since_ms) // 1000)))
 
 
 def _disagreements(
-    replays: Sequence[Replay], outvoted: set[tuple[str, str]], past: Past | None, recent: Past | None
+    replays: Sequence[FlowReplay], outvoted: set[tuple[str, str]], window: HistoryWindow | None, recent: HistoryWindow | None
 ) -> list[RevalidatedFlows]:
     """The entries of one host. One missed change shows that its agent is at fault, and an old one that waiting will not help."""
     disagreeing = [replay for replay in replays if replay.verdict == "disagrees"]
@@ -212,7 +212,7 @@ def _disagreements(
     for entry, replay in zip(entries, examples[:_MAX_EXPLAINED], strict=False):
         # Most first disagreements are gone at the second look, and not worth an earlier topology.
         is_worth_it = replay.host.is_collected_again or replay.decision in outvoted
-        if past and is_worth_it and (event := _missed_change(past, replay, entry.path.split())):
+        if window and is_worth_it and (event := _missed_change(window, replay, entry.path.split())):
             entry.changed = event.text
             ages_s.append(event.age_s)
     for entry, replay in zip(entries, examples, strict=True):
@@ -222,7 +222,7 @@ def _disagreements(
     return entries
 
 
-def _outdated_at(recent: Past | None, replay: Replay, path: Sequence[str]) -> float | None:
+def _outdated_at(recent: HistoryWindow | None, replay: FlowReplay, path: Sequence[str]) -> float | None:
     """Return when the flow became wrong. Where ZooKeeper's log does not reach, the last write to an object on its path must do."""
     written_at = max(filter(None, map(replay.revalidator.topology.versions.get, path)), default=0)
     if recent is None or written_at * 1000 > recent.history.until_ms:
@@ -231,14 +231,14 @@ def _outdated_at(recent: Past | None, replay: Replay, path: Sequence[str]) -> fl
     return event.time_ms / 1000 if event and event.time_ms else None
 
 
-def _missed_change(past: Past, replay: Replay, path: Sequence[str]) -> Event | None:
+def _missed_change(window: HistoryWindow, replay: FlowReplay, path: Sequence[str]) -> Event | None:
     """The change until which the flow was right. One from before the agent started is a coincidence."""
-    event = past.last_ending(partial(replay.revalidator.agrees_with, replay.flow), path)
+    event = window.last_ending(partial(replay.revalidator.agrees_with, replay.flow), path)
     uptime_s = replay.host.agent["uptime_s"]
     return None if event and uptime_s and event.age_s > uptime_s else event
 
 
-def _entry(replay: Replay) -> RevalidatedFlows:
+def _entry(replay: FlowReplay) -> RevalidatedFlows:
     topology, flow = replay.revalidator.topology, replay.flow
     return RevalidatedFlows(
         host=replay.host.name,

@@ -8,14 +8,14 @@ from typing import Literal, NamedTuple
 
 from .....module_utils._host.bgp.model import Router as Daemon
 from .....module_utils._host.bgp.model import Routes
-from ...topology.model import BgpNetwork, Listing
+from ...topology.model import BgpNetwork, PartialListing
 from ..hosts import Host
 from ..index import Fleet
 from .daemons import daemons_of, without_prefix_length
-from .route_stages import Stop, configured_networks, normalise, outward_stop
+from .route_stages import RouteStop, configured_networks, normalise, outward_stop
 
 
-class Wanted(NamedTuple):
+class ExpectedNetworks(NamedTuple):
     networks: list[str]
     source: Literal["nsdb", "gateways", "configuration"]
 
@@ -39,26 +39,26 @@ def of_agents(fleet: Fleet) -> list[Announcement]:
     return announcements
 
 
-def wanted_networks(fleet: Fleet, host: Host, daemon: Daemon, all_announcements: list[Announcement]) -> Wanted | None:
+def wanted_networks(fleet: Fleet, host: Host, daemon: Daemon, all_announcements: list[Announcement]) -> ExpectedNetworks | None:
     """The networks that a daemon should announce. Without NSDB, these are the ones that all other daemons in its AS announce."""
     if not host.is_in("gateway"):
-        return Wanted(configured_networks(daemon), "configuration")
+        return ExpectedNetworks(configured_networks(daemon), "configuration")
     lists = _network_lists(fleet, daemon)
     in_nsdb = sorted({normalise(entry.network) for networks in lists for entry in networks.known})
     were_read = any(networks.is_whole for networks in lists)  # even if they are empty
     if in_nsdb or were_read:
-        return Wanted(in_nsdb, "nsdb")
+        return ExpectedNetworks(in_nsdb, "nsdb")
     announced_by_others = []
     for other in all_announcements:
         is_same_daemon = other.host is host and other.daemon == daemon
         if other.daemon["local_as"] == daemon["local_as"] and not is_same_daemon:
             announced_by_others.append(other.networks)
     if announced_by_others:
-        return Wanted(sorted(set.intersection(*announced_by_others)), "gateways")
+        return ExpectedNetworks(sorted(set.intersection(*announced_by_others)), "gateways")
     return None
 
 
-def missing_networks(host: Host, daemon: Daemon, wanted: list[str]) -> dict[str, Stop] | None:
+def missing_networks(host: Host, daemon: Daemon, wanted: list[str]) -> dict[str, RouteStop] | None:
     """The wanted networks that the daemon does not announce, each with where it stops; None if that is unknown."""
     routes = daemon["routes"]
     if routes is None:
@@ -76,7 +76,7 @@ def _announced_networks(daemon: Daemon, routes: Routes) -> set[str]:
     return {network for network in own_networks if outward_stop(daemon, routes, network) is None}
 
 
-def _network_lists(fleet: Fleet, daemon: Daemon) -> list[Listing[BgpNetwork]]:
+def _network_lists(fleet: Fleet, daemon: Daemon) -> list[PartialListing[BgpNetwork]]:
     """NSDB's lists of what a daemon announces.
 
     In 5.x that of the virtual router that has a port with the daemon's address, up to 2015.06 those of that port's BGP peers.

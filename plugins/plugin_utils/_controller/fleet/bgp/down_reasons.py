@@ -16,7 +16,7 @@ from ..hosts import Host
 from .daemons import WORKING_STATES, session_details
 
 
-class End(NamedTuple):
+class DownReason(NamedTuple):
     """A reason, matched by text and by direction: "received" if the peer closed the session, "sent" if this host did, "" for either."""
 
     direction: str
@@ -37,52 +37,52 @@ _CHECK_LOSS = "Check for packet loss on the uplink and high load at both ends"
 # The first match wins, so deliberate actions come before their consequences. The patterns are RFC 4271 and RFC 4486 terms as FRR and Quagga
 # print them.
 _ENDS = (
-    End("received", "Administrative(?:ly)? Shutdown", "the peer's operator shut it down", f"{_ASK_OPERATOR} when it will be back"),
-    End(
+    DownReason("received", "Administrative(?:ly)? Shutdown", "the peer's operator shut it down", f"{_ASK_OPERATOR} when it will be back"),
+    DownReason(
         "received", "Peer (?:De-|Un)configured", "the peer no longer has this host as a neighbor", f"{_ASK_OPERATOR} to configure it again"
     ),
-    End(
+    DownReason(
         "received",
         "Maximum Number of Prefixes",
         "the peer's prefix limit was exceeded",
         "Announce fewer networks, or have the peer's operator raise the limit; then clear the session",
     ),
-    End(
+    DownReason(
         "sent",
         "Maximum Number of Prefixes",
         "the peer exceeded the local prefix limit",
         "Correct what the peer announces or raise the limit here (neighbor … maximum-prefix), then clear the session",
     ),
-    End("", BAD_AS, "one end expects a different AS number", "Compare the AS numbers that both ends are configured with"),
-    End("", "Bad BGP Identifier", "the router ID is invalid or used by both ends", "Give each end its own router ID"),
-    End("", "Authentication Failure|MD5 Hash", "the passwords differ", "Set the same password at both ends"),
-    End(
+    DownReason("", BAD_AS, "one end expects a different AS number", "Compare the AS numbers that both ends are configured with"),
+    DownReason("", "Bad BGP Identifier", "the router ID is invalid or used by both ends", "Give each end its own router ID"),
+    DownReason("", "Authentication Failure|MD5 Hash", "the passwords differ", "Set the same password at both ends"),
+    DownReason(
         "", "Unsupported Capability|Role Mismatch", "the ends do not agree on capabilities", "Compare the neighbor's settings at both ends"
     ),
-    End(
+    DownReason(
         "",
         _OPEN_REFUSED,
         "the peer connects and is refused: its AS number or router ID is not the expected one",
         "Compare AS numbers and router IDs of both ends",
     ),
-    End("received", "Connection Rejected", "the peer rejects connections from this host", f"{_ASK_OPERATOR} why"),
-    End("received", "Out of Resource", "the peer ran out of resources", _ASK_OPERATOR),
-    End(
+    DownReason("received", "Connection Rejected", "the peer rejects connections from this host", f"{_ASK_OPERATOR} why"),
+    DownReason("received", "Out of Resource", "the peer ran out of resources", _ASK_OPERATOR),
+    DownReason(
         "received",
         "Administrative(?:ly)? Reset",
         "the peer's operator reset it",
         f"Check again in two minutes; then {_ASK_OPERATOR.lower()}",
     ),
-    End("", "BFD [Dd]own", "BFD lost the peer", _CHECK_LOSS),
-    End("received", "Hold Timer Expired", "the peer heard nothing from this host within the hold time", _CHECK_LOSS),
-    End("sent", "Hold Timer Expired", "nothing came from the peer within the hold time", f"{_CHECK_LOSS}; make sure the peer is up"),
-    End(
+    DownReason("", "BFD [Dd]own", "BFD lost the peer", _CHECK_LOSS),
+    DownReason("received", "Hold Timer Expired", "the peer heard nothing from this host within the hold time", _CHECK_LOSS),
+    DownReason("sent", "Hold Timer Expired", "nothing came from the peer within the hold time", f"{_CHECK_LOSS}; make sure the peer is up"),
+    DownReason(
         "",
         "No path to specified Neighbor|Waiting for NHT",
         "there is no route to the peer",
         "Restore the uplink or the route to the peer",
     ),
-    End("", "closed the session", "the peer closed the connection", "Check that the peer's BGP daemon is running"),
+    DownReason("", "closed the session", "the peer closed the connection", "Check that the peer's BGP daemon is running"),
 )
 _QUOTED_MESSAGE = re.compile(r'"(.+)"')
 _NOTIFICATION = re.compile(r"(?i)notification[^(]{1,100}\(([^()]{1,100})\)")
@@ -90,7 +90,7 @@ _DIRECTION = re.compile(r"\b(received|sen[dt]|sending)\b")
 _SLACK_S = 60  # a log is read some time after the daemon has shown its sessions
 
 
-def of_session(host: Host, daemon: Daemon, peer: Peer) -> End | None:
+def of_session(host: Host, daemon: Daemon, peer: Peer) -> DownReason | None:
     """Why the session with a peer is down; None if it is not, or if no reason was reported."""
     if peer["state"] in (None, *WORKING_STATES):
         return None
@@ -122,7 +122,7 @@ def _has_refused_opens(session: Session) -> bool:
     return (session["opens_received"] or 0) > established and bool(session["notifications_sent"])
 
 
-def _known_end(messages: list[str]) -> End | None:
+def _known_end(messages: list[str]) -> DownReason | None:
     for end in _ENDS:
         for message in messages:
             if re.search(end.pattern, message) and end.direction in ("", _direction(message)):
@@ -130,7 +130,7 @@ def _known_end(messages: list[str]) -> End | None:
     return None
 
 
-def _with_quoted_message(end: End, message: str) -> End:
+def _with_quoted_message(end: DownReason, message: str) -> DownReason:
     """Add the text that came with the notification, if any, to the reason."""
     quoted = _QUOTED_MESSAGE.search(message)
     if quoted is None:
@@ -138,14 +138,14 @@ def _with_quoted_message(end: End, message: str) -> End:
     return end._replace(reason=f'{end.reason} ("{quoted[1]}")')
 
 
-def _other_notification(messages: list[str]) -> End | None:
+def _other_notification(messages: list[str]) -> DownReason | None:
     """A generic reason that quotes the first BGP notification in the messages. The fallback when nothing in _ENDS matches."""
     for message in messages:
         direction = _direction(message)
         notification = _NOTIFICATION.search(message)
         if direction and notification:
             sender = "the peer" if direction == "received" else "this host"
-            return End(
+            return DownReason(
                 direction=direction,
                 pattern=notification[1],
                 reason=f"{sender} ended it with {notification[1]}",

@@ -19,7 +19,7 @@ from .daemons import peers_of
 Stage = Literal["negotiated", "configured", "in_table", "steady", "valid", "chosen", "has_policy", "permitted", "sent"]
 
 
-class Stop(Struct, kw_only=True):
+class RouteStop(Struct, kw_only=True):
     """Where a route stops."""
 
     stage: Annotated[Stage, "The first stage that it fails."]
@@ -29,31 +29,31 @@ class Stop(Struct, kw_only=True):
 _FIRST_UPDATE_S = 60  # by then, a new session has sent its routes
 
 
-def outward_stop(daemon: Daemon, routes: Routes, network: str) -> Stop | None:
+def outward_stop(daemon: Daemon, routes: Routes, network: str) -> RouteStop | None:
     """Why a network is not announced; None if it is, or if it only waits for a session."""
     paths = [path for path in routes["own"] if normalise(path["network"]) == network]
     if not paths:
         is_unconfigured = daemon["configured"] is not None and network not in configured_networks(daemon)
-        return Stop(stage="configured" if is_unconfigured else "in_table")
+        return RouteStop(stage="configured" if is_unconfigured else "in_table")
     if not any(path["best"] for path in paths):
-        return Stop(stage="chosen" if any(path["valid"] for path in paths) else "valid")
+        return RouteStop(stage="chosen" if any(path["valid"] for path in paths) else "valid")
     stops = [_stop_towards(daemon, routes, peer, network) for peer in _established(daemon)]
     return stops[0] if stops and all(stops) else None
 
 
-def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> Stop | None:
+def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> RouteStop | None:
     """Why a network is not sent to this peer; None if nothing is known to stop it."""
     if peer["policy_blocked"] and peer["prefixes_sent"] is None:
-        return Stop(stage="has_policy")
+        return RouteStop(stage="has_policy")
     # The count of sent prefixes includes the peer's own routes, so only 0 proves anything.
     sends_nothing = peer["prefixes_sent"] == 0
-    denying_filter = denier(daemon, peer, "out", network)
+    denying_filter = find_denying_filter(daemon, peer, "out", network)
     if denying_filter and not _sends_aggregate(daemon, routes, peer, network):
-        return Stop(stage="permitted", detail=denying_filter)
+        return RouteStop(stage="permitted", detail=denying_filter)
     if sends_nothing and daemon["filters_out"]:
-        return Stop(stage="permitted")
+        return RouteStop(stage="permitted")
     if sends_nothing and (peer["uptime_s"] or 0) >= _FIRST_UPDATE_S:
-        return Stop(stage="sent")
+        return RouteStop(stage="sent")
     return None
 
 
@@ -63,28 +63,28 @@ def _sends_aggregate(daemon: Daemon, routes: Routes, peer: Peer, network: str) -
     for path in routes["own"]:
         outer = ip.network_or_none(path["network"])
         contains = inner and outer and inner != outer and inner in outer
-        if contains and path["best"] and not denier(daemon, peer, "out", str(outer)):
+        if contains and path["best"] and not find_denying_filter(daemon, peer, "out", str(outer)):
             return True
     return False
 
 
-def default_route_stop(daemon: Daemon, routes: Routes) -> Stop:
+def default_route_stop(daemon: Daemon, routes: Routes) -> RouteStop:
     """Why a daemon has no default route in use."""
     if routes["default"]:
         path = max(routes["default"], key=lambda path: path["valid"])
         if path["dampened"]:
-            return Stop(stage="steady", detail=path["next_hop"])
-        return Stop(stage="chosen" if path["valid"] else "valid", detail=path["next_hop"])
+            return RouteStop(stage="steady", detail=path["next_hop"])
+        return RouteStop(stage="chosen" if path["valid"] else "valid", detail=path["next_hop"])
     for peer in _established(daemon):
         # FRR prints NoNeg in place of the count.
         if peer["prefixes_received"] is None and not peer["policy_blocked"] and "IPv6" not in (peer["family"] or ""):
-            return Stop(stage="negotiated", detail=peer["address"])
-        if denying_filter := denier(daemon, peer, "in"):
-            return Stop(stage="permitted", detail=denying_filter)
-    return Stop(stage="in_table")
+            return RouteStop(stage="negotiated", detail=peer["address"])
+        if denying_filter := find_denying_filter(daemon, peer, "in"):
+            return RouteStop(stage="permitted", detail=denying_filter)
+    return RouteStop(stage="in_table")
 
 
-def denier(daemon: Daemon, peer: Peer, direction: str, network: str = "0.0.0.0/0") -> str | None:
+def find_denying_filter(daemon: Daemon, peer: Peer, direction: str, network: str = "0.0.0.0/0") -> str | None:
     """The filter that denies a network on a session ("in" or "out"), if one is known to."""
     for denial in daemon["configured"]["denials"] if daemon["configured"] else ():
         if (denial["peer"], denial["direction"]) == (peer["address"], direction) and normalise(denial["network"]) == network:

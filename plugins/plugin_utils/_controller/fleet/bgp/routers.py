@@ -29,7 +29,7 @@ from .daemons import (
     without_prefix_length,
     works_in_nsdb,
 )
-from .route_stages import Stop, default_route_stop
+from .route_stages import RouteStop, default_route_stop
 
 
 class BgpRouter(HostEntry, kw_only=True):
@@ -63,8 +63,8 @@ class BgpRouter(HostEntry, kw_only=True):
     missing_networks: Annotated[
         list[str] | None, "The first network that it fails to announce, and all that stop at the same stage; null if that is unknown."
     ] = None
-    outward: Annotated[Stop | None, "Where they stop; null if none does."] = None
-    inward: Annotated[Stop | None, "Where the default route stops; null if it does not."] = None
+    outward: Annotated[RouteStop | None, "Where they stop; null if none does."] = None
+    inward: Annotated[RouteStop | None, "Where the default route stops; null if it does not."] = None
     numbers_told: Annotated[bool | None, "Whether NSDB lists the AS numbers of routers (since 5.0)."] = None
     listens: Annotated[bool | None, "Something listens on TCP port 179 in the namespace."] = None
     established: Annotated[int | None, "Its established sessions (count)."] = None
@@ -290,7 +290,7 @@ def _peers_refused_for_as(host: Host, daemon: Daemon) -> list[str] | None:
 # --- routes
 
 
-def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: announcements.Wanted | None) -> None:
+def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: announcements.ExpectedNetworks | None) -> None:
     """Fill in the networks that the daemon should announce and does not."""
     if wanted is None:
         return

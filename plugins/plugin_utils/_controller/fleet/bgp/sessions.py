@@ -20,7 +20,7 @@ from ..index import Fleet
 from ..majority import lower
 from . import down_reasons
 from .daemons import bgp_hosts, daemons_of, namespace_label, peers_of, received_prefixes, session_details, why_daemons_are_unknown
-from .route_stages import denier
+from .route_stages import find_denying_filter
 
 
 class BgpPeer(PairEntry, kw_only=True):
@@ -80,7 +80,7 @@ def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
         by_agent=host.is_in("gateway"),
         address=peer["address"],
         session={**peer, "prefixes_received": received_prefixes(peer), "neighbour_state": lower(_neighbour_state(host, peer))},
-        inbound_filter=denier(daemon, peer, "in"),
+        inbound_filter=find_denying_filter(daemon, peer, "in"),
         own_networks=own_networks,
         is_on_link=any(ip.is_in_range(peer["address"], network) for network in own_networks) if own_networks else None,
         agent_uptime_s=_service_uptime_s(host),

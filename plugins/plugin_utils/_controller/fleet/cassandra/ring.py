@@ -63,39 +63,39 @@ def build_ring(fleet: Fleet) -> Built[list[RingNode]]:
 # --- the ring
 
 
-class _Sighting(NamedTuple):
+class _StatusRow(NamedTuple):
     """A node's line in the output of `nodetool status` on one host."""
 
     viewer: str
     member: RingMember
 
 
-class _Complaints(NamedTuple):
+class _DownReports(NamedTuple):
     """The hosts that see a node as down, and those that do not list it."""
 
     down_for: list[str]
     missing_for: list[str]
 
-    def without(self, hosts: set[str]) -> _Complaints:
+    def without(self, hosts: set[str]) -> _DownReports:
         down_for = [host for host in self.down_for if host not in hosts]
         missing_for = [host for host in self.missing_for if host not in hosts]
-        return _Complaints(down_for, missing_for)
+        return _DownReports(down_for, missing_for)
 
 
 def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     """One entry per node, combining the views of all nodes that answered."""
-    sightings_by_address = _sightings_by_address(viewers)
+    rows_by_address = _rows_by_address(viewers)
     # A node that is absent from a partial view may still be in the ring.
     complete_viewers = {host.name for host in viewers if host.is_complete("cassandra", _STATUS_COMMAND_ID)}
-    complaints = _credible_complaints(fleet, sightings_by_address, complete_viewers, len(viewers))
-    down_nodes = sum(bool(complaint.down_for) for complaint in complaints.values())
+    down_reports = _credible_down_reports(fleet, rows_by_address, complete_viewers, len(viewers))
+    down_nodes = sum(bool(report.down_for) for report in down_reports.values())
     has_other_schema = _compare_schemas(fleet)
     seed_lists = {frozenset(host.cassandra_config["seeds"] or ()) for host in viewers}
     ring: list[RingNode] = []
-    for address, sightings in sorted(sightings_by_address.items()):
+    for address, rows in sorted(rows_by_address.items()):
         name = fleet.named(address)
         server = fleet.by_name.get(name)
-        states = sorted({str(sighting.member["state"]) for sighting in sightings if sighting.member["state"]})
+        states = sorted({str(row.member["state"]) for row in rows if row.member["state"]})
         other_schema = has_other_schema.get(address)
         ring.append(
             RingNode(
@@ -106,10 +106,10 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
                 gossip=server.cassandra["gossip"] if server else None,
                 same_seeds=len(seed_lists) == 1,
                 viewers=len(viewers),
-                up_views=sum(sighting.member["up"] is True for sighting in sightings),
-                down_views=len(complaints[address].down_for),
-                down_for=complaints[address].down_for,
-                missing_views=len(complaints[address].missing_for),
+                up_views=sum(row.member["up"] is True for row in rows),
+                down_views=len(down_reports[address].down_for),
+                down_for=down_reports[address].down_for,
+                missing_views=len(down_reports[address].missing_for),
                 states=states,
                 normal=states == ["normal"] if states else None,
                 down_nodes=down_nodes,
@@ -120,30 +120,30 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     return ring
 
 
-def _sightings_by_address(viewers: list[Host]) -> dict[str, list[_Sighting]]:
-    sightings = (_Sighting(host.name, member) for host in viewers for member in host.cassandra["ring"] or ())
-    return group_by(sightings, lambda sighting: sighting.member["address"])
+def _rows_by_address(viewers: list[Host]) -> dict[str, list[_StatusRow]]:
+    rows = (_StatusRow(host.name, member) for host in viewers for member in host.cassandra["ring"] or ())
+    return group_by(rows, lambda row: row.member["address"])
 
 
-def _credible_complaints(
-    fleet: Fleet, sightings_by_address: dict[str, list[_Sighting]], complete_viewers: set[str], viewer_count: int
-) -> dict[str, _Complaints]:
+def _credible_down_reports(
+    fleet: Fleet, rows_by_address: dict[str, list[_StatusRow]], complete_viewers: set[str], viewer_count: int
+) -> dict[str, _DownReports]:
     """By node address, the hosts that see it as down or don't list it.
 
     An outsider, which most hosts complain about, says the same of them. So its complaints count only against other outsiders.
     """
-    complaints = {}
+    down_reports = {}
     outsiders = set()
-    for address, sightings in sightings_by_address.items():
-        down_for = [sighting.viewer for sighting in sightings if sighting.member["up"] is False]
-        missing_for = sorted(complete_viewers - {sighting.viewer for sighting in sightings})
-        complaints[address] = _Complaints(down_for, missing_for)
+    for address, rows in rows_by_address.items():
+        down_for = [row.viewer for row in rows if row.member["up"] is False]
+        missing_for = sorted(complete_viewers - {row.viewer for row in rows})
+        down_reports[address] = _DownReports(down_for, missing_for)
         if 2 * len(down_for + missing_for) > viewer_count:
             outsiders.add(fleet.named(address))
-    for address, complaint in complaints.items():
+    for address, report in down_reports.items():
         if fleet.named(address) not in outsiders:
-            complaints[address] = complaint.without(outsiders)
-    return complaints
+            down_reports[address] = report.without(outsiders)
+    return down_reports
 
 
 def _compare_schemas(fleet: Fleet) -> dict[str, bool]:

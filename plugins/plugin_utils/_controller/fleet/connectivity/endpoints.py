@@ -167,13 +167,13 @@ def _times_by_step(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[float
 _CHAIN_NAME = re.compile(r"(midonet-diagnostics-[0-9a-f]{7})-until-([0-9]{8}T[0-9]{6}Z)-filter")
 
 
-class OwnNetwork(Struct, kw_only=True):
+class ProbeNetwork(Struct, kw_only=True):
     name: Annotated[str, "How the names of its objects begin."]
     expired_s: Annotated[float | None, "Seconds since it should have been removed; negative while its test may be running."] = None
 
 
 @fleet_fact("test_networks")
-def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
+def build_test_networks(fleet: Fleet) -> Built[list[ProbeNetwork] | None]:
     """The virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
     shared = fleet.shared("topology.rest")
     if fleet.topology.is_part:
@@ -182,7 +182,7 @@ def build_test_networks(fleet: Fleet) -> Built[list[OwnNetwork] | None]:
         return None, about("not_applicable", f"{fleet.topology.origin.source_name} did not list its chains", shared=shared)
     now_s = fleet.readers_time_s
     names = (_CHAIN_NAME.fullmatch(chain.name or "") for chain in fleet.topology.test_chains)
-    networks = [OwnNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]
+    networks = [ProbeNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]
     if fleet.test_hosts:  # the list is from before this run's test, which has dealt with the expired ones
         networks = [network for network in networks if (network.expired_s or 0) <= 0]
     return networks, about(shared=shared)

@@ -14,7 +14,7 @@ from ...topology.flow_state import FlowState
 from ...topology.model import Topology, group_by
 from ...topology.simulation import Disposition, simulate
 from ..agent.conversations import Conversation, addresses_of, is_searched
-from ..agent.flows import Replay, from_samples
+from ..agent.flows import FlowReplay, from_samples
 from ..agent.packet_processing import current_metrics
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
@@ -94,7 +94,7 @@ def _delivery(fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_n
     )
 
 
-def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Conversation]) -> tuple[list[Replay], list[Replay]]:
+def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Conversation]) -> tuple[list[FlowReplay], list[FlowReplay]]:
     """Return the peer's flows for replies that pass only with flow state: those that forward, and those that drop."""
     accepted, dropped = {}, {}
     for request in requests:
@@ -113,12 +113,12 @@ def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Convers
     return list(accepted.values()), list(dropped.values())
 
 
-def _passes_with_state(topology: Topology, request: Replay, reply: Replay) -> bool:
+def _passes_with_state(topology: Topology, request: FlowReplay, reply: FlowReplay) -> bool:
     simulated_port = request.outcome.deliveries[0].packet.source_port  # SNAT has picked another one
     packet = replace(reply.flow.received, destination_port=simulated_port)
     outcomes = simulate(topology, reply.flow.port_id, packet, request.outcome.state)
     return all(outcome.disposition is Disposition.DELIVERED for outcome in outcomes)
 
 
-def _connections(reply: Replay) -> int:
+def _connections(reply: FlowReplay) -> int:
     return max(1, reply.handshakes["completed"] + reply.handshakes["failed"]) if reply.handshakes else 1

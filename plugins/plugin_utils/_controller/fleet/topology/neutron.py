@@ -26,7 +26,7 @@ from ..entry import Built, about
 from ..index import Fleet
 from . import neutron_kinds as kinds
 from .neutron_fixes import Fixes
-from .neutron_drift_impact import Drift, Harm
+from .neutron_drift_impact import Drift, DriftImpact
 from .neutron_kinds import NeutronObject
 
 
@@ -131,10 +131,10 @@ class _Comparison:
         doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
         drifts = {kind: self._drifts(kind) for kind, doubt in doubts.items() if not doubt}
         with collecting_offers():  # and discarding them: they are for an imagined topology
-            harm = Harm(self._topology, self._neutron, list(chain.from_iterable(drifts.values())))
+            impact = DriftImpact(self._topology, self._neutron, list(chain.from_iterable(drifts.values())))
         entries = []
         for kind, doubt in doubts.items():
-            found = [] if doubt else [*self._drift_entries(drifts[kind], harm), *self._further_entries(kind, drifts[kind])]
+            found = [] if doubt else [*self._drift_entries(drifts[kind], impact), *self._further_entries(kind, drifts[kind])]
             entries += found or [_entry(kind.list_name.replace("_", " "), "", None if doubt else "", reason=doubt or None)]
         return entries
 
@@ -159,13 +159,13 @@ class _Comparison:
         pairs = (Drift(kind, in_neutron.get(uuid), in_midonet.get(uuid)) for uuid in sorted(listed_ids & self._compared_ids))
         return [pair for pair in pairs if _how_it_differs(pair)]
 
-    def _drift_entries(self, drifts: Sequence[Drift], harm: Harm) -> Iterator[NeutronDifference]:
+    def _drift_entries(self, drifts: Sequence[Drift], impact: DriftImpact) -> Iterator[NeutronDifference]:
         """One entry per differing object, with the VMs that it hurts. A group's rules that the same side lacks share one entry."""
         for together in group_by(drifts, _grouping_key).values():
             first = together[0]
             ports = [getattr(side, "port_id", None) or side.id for side in (first.in_neutron, first.in_midonet) if side]
             host = next(filter(None, map(self._vm_host, ports)), "")
-            vms = list(dict.fromkeys(vm for drift in together for vm in harm.vms_affected_by(drift)))
+            vms = list(dict.fromkeys(vm for drift in together for vm in impact.vms_affected_by(drift)))
             text = UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
             entry = _entry(self._label(together), first.either.id, text, self._fixes.of(together), host)
             assumed = sorted(set(filter(self._vm_host, ports))) if host and self._affects_any_vm(first) else []

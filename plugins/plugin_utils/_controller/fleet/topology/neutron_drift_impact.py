@@ -34,7 +34,7 @@ class Drift(NamedTuple):
         return self.in_neutron or self.in_midonet
 
 
-class Harm:
+class DriftImpact:
     """Finds the VMs that each drift hurts. Faults that also show against MidoNet's own copy are ignored: no drift caused them."""
 
     def __init__(self, topology: Topology, neutron: NeutronObjects, drifts: Sequence[Drift]) -> None:

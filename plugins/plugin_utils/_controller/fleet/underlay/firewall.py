@@ -48,7 +48,7 @@ class FirewallPort(HostEntry, kw_only=True):
     peers_gap: Annotated[str, "Why the command may not cover all peers; empty if it does."] = ""
 
 
-class _Trial(NamedTuple):
+class _PacketTest(NamedTuple):
     """A packet that was tried on the rules."""
 
     packet: FirstPacket
@@ -127,10 +127,10 @@ class _HostFirewall:
             return replace(unknown, verdict="accept", rule="no rule can stop it")
         networks = list(networks_of(self._host))
         if service.senders_guessed:
-            trials = [_try_guessed_senders(self._rules, service, networks)]
+            tests = [_try_guessed_senders(self._rules, service, networks)]
         else:
-            trials = _try_known_senders(self._rules, service, networks)
-        worst = min((self._with_verdict(unknown, trial) for trial in trials), key=_rank)
+            tests = _try_known_senders(self._rules, service, networks)
+        worst = min((self._with_verdict(unknown, test) for test in tests), key=_rank)
         doubt = self._doubt(service, worst)
         if doubt:
             return replace(unknown, reason=doubt)
@@ -141,20 +141,20 @@ class _HostFirewall:
             worst, accept_command=fix.command, is_permanent=fix.is_permanent, has_placeholder=fix.has_placeholder, peers_gap=fix.gap
         )
 
-    def _with_verdict(self, port: FirewallPort, trial: _Trial) -> FirewallPort:
-        verdict = trial.verdict
+    def _with_verdict(self, port: FirewallPort, test: _PacketTest) -> FirewallPort:
+        verdict = test.verdict
         measured = UNMEASURED
         if verdict.outcome != "accept":
-            measured = self._traffic.measured(port.host, port.key, trial.clients, verdict.stops)
+            measured = self._traffic.measured(port.host, port.key, test.clients, verdict.stops)
         is_tunnel = port.service == "tunnel"
-        if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, trial.packet, is_tunnel):
+        if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, test.packet, is_tunnel):
             port = replace(port, is_aimed=True, new_packets=_new_packets(self._rules, verdict.rule))
             # That some packets get through does not refute a rule that is counting the others.
             if port.new_packets != 0 and measured.outcome != "fails":
                 measured = UNMEASURED
         return replace(
             port,
-            source=trial.packet.source or None,
+            source=test.packet.source or None,
             verdict=verdict.outcome,
             rule=verdict.rule,
             packets=verdict.packets,
@@ -208,38 +208,38 @@ def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
     )
 
 
-def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_Trial]:
+def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:
     """One trial for each class of sender that the rules distinguish."""
     if not service.senders and not service.unmeasured:
-        return [_Trial(service.packet, verdict_of(firewall, service.packet, networks))]
+        return [_PacketTest(service.packet, verdict_of(firewall, service.packet, networks))]
     clients_at = group_by(service.senders, service.senders.__getitem__)
-    trials = []
+    tests = []
     for addresses in (*source_classes(firewall, tuple(clients_at)), *source_classes(firewall, service.unmeasured)):
         packet = service.packet._replace(source=min(addresses))
         clients = [client for address in addresses for client in clients_at.get(address, ())]
-        trials.append(_Trial(packet, verdict_of(firewall, packet, networks), clients))
-    if len({trial.verdict.outcome for trial in trials}) == 1:
-        return [trial._replace(clients=None) for trial in trials]
-    return trials
+        tests.append(_PacketTest(packet, verdict_of(firewall, packet, networks), clients))
+    if len({test.verdict.outcome for test in tests}) == 1:
+        return [test._replace(clients=None) for test in tests]
+    return tests
 
 
-def _try_guessed_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> _Trial:
+def _try_guessed_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> _PacketTest:
     """The verdict for a service with no known clients.
 
     Rules that block networks outside the fleet are ignored. A rule that allows a specific network or interface is treated as deliberate.
     Otherwise the verdict must be the same for all hosts.
     """
     packets = [service.packet._replace(source=address) for address in service.senders.values()] or [service.packet]
-    trials = [_Trial(packet, verdict_of(firewall, packet, networks)) for packet in packets]
-    stopped = next((trial for trial in trials if trial.verdict.outcome != "accept"), None)
+    tests = [_PacketTest(packet, verdict_of(firewall, packet, networks)) for packet in packets]
+    stopped = next((test for test in tests if test.verdict.outcome != "accept"), None)
     if stopped is None:
-        return trials[0]
+        return tests[0]
     for packet in dict.fromkeys(_packets_that_may_be_allowed(firewall, service.packet, networks)):
         verdict = verdict_of(firewall, packet, networks)
         if verdict.outcome == "accept":
-            return _Trial(packet, verdict)
-    if any(trial.verdict.outcome != stopped.verdict.outcome for trial in trials):
-        return _Trial(stopped.packet, stopped.verdict._replace(outcome="undecidable"))
+            return _PacketTest(packet, verdict)
+    if any(test.verdict.outcome != stopped.verdict.outcome for test in tests):
+        return _PacketTest(stopped.packet, stopped.verdict._replace(outcome="undecidable"))
     return stopped
 
 

@@ -37,7 +37,7 @@ class Fix(NamedTuple):
     gap: str  # why it may not cover all peers
 
 
-class _Place(NamedTuple):
+class _InsertionPoint(NamedTuple):
     """Where an accept rule belongs."""
 
     tool: Literal["iptables", "nft", "firewalld", "ufw"]
@@ -49,7 +49,7 @@ def fix_for(host: Host, firewall: Firewall, service: RequiredTraffic) -> Fix | N
     """Return the fix for traffic that the firewall stops; None if no safe one is known. It never opens a port to everybody."""
     networks = list(networks_of(host))
     chains = chain_names(firewall)
-    by_place: dict[_Place, list[str]] = {}
+    by_place: dict[_InsertionPoint, list[str]] = {}
     for packet, addresses in _packets(host, firewall, service):
         verdict = verdict_of(firewall, packet, networks)
         if verdict.outcome == "accept":
@@ -57,8 +57,8 @@ def fix_for(host: Host, firewall: Firewall, service: RequiredTraffic) -> Fix | N
         places = _places(verdict, chains)
         if not places:
             return None
-        for place in places:
-            by_place.setdefault(place, []).extend(addresses)
+        for point in places:
+            by_place.setdefault(point, []).extend(addresses)
     return _write_fix(service, by_place) if by_place else None
 
 
@@ -76,26 +76,26 @@ def _packets(host: Host, firewall: Firewall, service: RequiredTraffic) -> Iterat
 # --- who owns the rule
 
 
-def _places(verdict: FilterResult, chains: Collection[str]) -> list[_Place]:
+def _places(verdict: FilterResult, chains: Collection[str]) -> list[_InsertionPoint]:
     """Find where to accept a stopped packet. firewalld or ufw can do so only if the packet gets as far as their chains."""
     if not _CHAIN.fullmatch(verdict.chain):
         return []
     table = _table(verdict.chain)
     visited = sorted(chain for chain in verdict.visited if _table(chain) == table)
-    zones = [place for chain in visited if (place := _zone(chain, verdict.chain, chains))]
+    zones = [point for chain in visited if (point := _zone(chain, verdict.chain, chains))]
     # Newer releases of firewalld lock their table.
     if zones or verdict.chain.startswith(_FIREWALLD_TABLE):
         return zones
     if "ufw-user-input" in visited or "ufw-user-output" in visited:
-        return [_Place("ufw", overrules=verdict.chain.startswith("ufw-user-"))]
-    return [_Place("nft" if " " in table else "iptables", verdict.chain)]
+        return [_InsertionPoint("ufw", overrules=verdict.chain.startswith("ufw-user-"))]
+    return [_InsertionPoint("nft" if " " in table else "iptables", verdict.chain)]
 
 
 def _table(chain: str) -> str:
     return chain.rpartition(" ")[0]
 
 
-def _zone(chain: str, stopping_chain: str, chains: Collection[str]) -> _Place | None:
+def _zone(chain: str, stopping_chain: str, chains: Collection[str]) -> _InsertionPoint | None:
     """Return the zone of firewalld that begins with this chain, if a rule in it can let the packet pass."""
     match = _ZONE_CHAIN.fullmatch(chain)
     if match is None:
@@ -106,23 +106,23 @@ def _zone(chain: str, stopping_chain: str, chains: Collection[str]) -> _Place | 
         return None
     overrules = stopping_chain in (f"{chain}_pre", f"{chain}_deny")
     has_priorities = f"{chain}_pre" in chains
-    return _Place("firewalld", zone, overrules) if has_priorities or not overrules else None
+    return _InsertionPoint("firewalld", zone, overrules) if has_priorities or not overrules else None
 
 
 # --- the commands
 
 
-def _write_fix(service: RequiredTraffic, by_place: dict[_Place, list[str]]) -> Fix:
+def _write_fix(service: RequiredTraffic, by_place: dict[_InsertionPoint, list[str]]) -> Fix:
     packet = service.packet
     gap = service.peers.gap
-    sources = {place: _shortened(addresses) for place, addresses in by_place.items()}
+    sources = {point: _shortened(addresses) for point, addresses in by_place.items()}
     is_too_long = sum(map(len, sources.values())) > _MAX_NETWORKS
     if is_too_long:
         gap = f"its {len(service.peers.addresses)} peers are too many to list"
     needs_sources = not packet.outgoing and packet.link != metadata.INTERFACE
     has_placeholder = needs_sources and (is_too_long or not service.peers.addresses)
-    commands = [_WRITERS[place.tool](place, packet, [_PLACEHOLDER] if has_placeholder else sources[place]) for place in by_place]
-    is_permanent = all(place.tool in ("firewalld", "ufw") for place in by_place)
+    commands = [_WRITERS[point.tool](point, packet, [_PLACEHOLDER] if has_placeholder else sources[point]) for point in by_place]
+    is_permanent = all(point.tool in ("firewalld", "ufw") for point in by_place)
     return Fix(" && ".join(commands), is_permanent, has_placeholder, gap)
 
 
@@ -130,8 +130,8 @@ def _shortened(addresses: Sequence[str]) -> Sequence[str]:
     return addresses if len(addresses) <= _MAX_ADDRESSES else ip.merged(tuple(addresses))
 
 
-def _iptables_command(place: _Place, packet: FirstPacket, sources: Sequence[str]) -> str:
-    *table, chain = place.name.split()
+def _iptables_command(point: _InsertionPoint, packet: FirstPacket, sources: Sequence[str]) -> str:
+    *table, chain = point.name.split()
     words = ["iptables"]
     if table:
         words += ["-t", *table]
@@ -146,8 +146,8 @@ def _iptables_command(place: _Place, packet: FirstPacket, sources: Sequence[str]
     return " ".join([*words, "-j", "ACCEPT"])
 
 
-def _nft_command(place: _Place, packet: FirstPacket, sources: Sequence[str]) -> str:
-    words = ["insert", "rule", place.name]
+def _nft_command(point: _InsertionPoint, packet: FirstPacket, sources: Sequence[str]) -> str:
+    words = ["insert", "rule", point.name]
     if sources:
         words.append(f"ip saddr {{ {', '.join(sources)} }}")
     elif not packet.outgoing:
@@ -156,18 +156,18 @@ def _nft_command(place: _Place, packet: FirstPacket, sources: Sequence[str]) -> 
     return f"nft '{' '.join(words)} accept'"
 
 
-def _firewalld_command(place: _Place, packet: FirstPacket, sources: Sequence[str]) -> str:
+def _firewalld_command(point: _InsertionPoint, packet: FirstPacket, sources: Sequence[str]) -> str:
     """Add rich rules to both configurations. A reload would discard other runtime rules, and --runtime-to-permanent would keep them."""
-    priority = f" priority={_FIRST_PRIORITY}" if place.overrules else ""
+    priority = f" priority={_FIRST_PRIORITY}" if point.overrules else ""
     traffic = f"port port={packet.port} protocol={packet.protocol}" if packet.port else f"protocol value={packet.protocol}"
     # A rich rule cannot name an interface.
     origin = "source address=PEER" if sources else f"source address={metadata.NETWORK} destination address={metadata.ADDRESS}"
     rule = f"rule{priority} family=ipv4 {origin} {traffic} accept"
-    at_runtime = _for_each(sources, f"firewall-cmd --zone={place.name} --add-rich-rule='{rule}'")
+    at_runtime = _for_each(sources, f"firewall-cmd --zone={point.name} --add-rich-rule='{rule}'")
     return f"{at_runtime} && {at_runtime} --permanent"
 
 
-def _ufw_command(place: _Place, packet: FirstPacket, sources: Sequence[str]) -> str:
+def _ufw_command(point: _InsertionPoint, packet: FirstPacket, sources: Sequence[str]) -> str:
     """Append a rule, or else insert it. `insert 1` fails if there is no rule yet, and `prepend` needs ufw 0.36."""
     origin = "from PEER" if sources else f"in on {metadata.INTERFACE}"
     port = f" port {packet.port}" if packet.port else ""
@@ -175,7 +175,7 @@ def _ufw_command(place: _Place, packet: FirstPacket, sources: Sequence[str]) -> 
     append = _for_each(sources, f"ufw {rule}")
     insert = _for_each(sources, f"ufw insert 1 {rule}")
     # If a rule denies exactly this traffic, ufw skips the insertion, but the plain form replaces that rule.
-    return f"{insert} && {append}" if place.overrules else append
+    return f"{insert} && {append}" if point.overrules else append
 
 
 def _for_each(sources: Sequence[str], command: str) -> str:

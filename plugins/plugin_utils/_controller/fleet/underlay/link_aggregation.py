@@ -16,7 +16,7 @@ from ..index import Fleet
 from .links import LinkUses
 
 
-class Bundle(HostEntry, kw_only=True):
+class LinkAggregate(HostEntry, kw_only=True):
     name: Annotated[str | None, "The bond or team; ovs-system for the cards of Open vSwitch."] = None
     up: Annotated[bool | None, "It has a link."] = None
     used_for: Annotated[list[str] | None, "What it, or an interface on top of it, carries."] = None
@@ -33,26 +33,26 @@ _OPEN_VSWITCH = "ovs-system"
 
 
 @fleet_fact("bundles")
-def build_bundles(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[Bundle]]:
+def build_bundles(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[LinkAggregate]]:
     """Bonds, teams and cards of Open vSwitch; a null entry for a host where they are unknown."""
-    bundles: list[Bundle] = []
+    aggregates: list[LinkAggregate] = []
     for host in fleet.hosts:
-        bundles += _bundles_of(host, link_uses.get(host.name, {}))
-    return bundles, about(evidence=["underlay.resources", "underlay.ip_link"])
+        aggregates += _aggregates_of(host, link_uses.get(host.name, {}))
+    return aggregates, about(evidence=["underlay.resources", "underlay.ip_link"])
 
 
-def _bundles_of(host: Host, link_uses: LinkUses) -> Iterator[Bundle]:
+def _aggregates_of(host: Host, link_uses: LinkUses) -> Iterator[LinkAggregate]:
     if host.facts["bonds"] is None:
-        yield Bundle(host=host.name, reason=host.why("bonds"))
+        yield LinkAggregate(host=host.name, reason=host.why("bonds"))
     bonds = {bond["name"]: bond for bond in host.facts["bonds"] or ()}
     members_by_master = _members_by_master(host)
     for name in sorted(bonds.keys() | members_by_master.keys()):
         members = members_by_master.get(name, [])
-        bundle = _bundle(host, name, members, _uses_above(host, name, link_uses))
+        aggregate = _aggregate(host, name, members, _uses_above(host, name, link_uses))
         if name in bonds:
-            _add_bond_status(bundle, bonds[name], host)
-        if name != _OPEN_VSWITCH or bundle.used_for:
-            yield bundle
+            _add_bond_status(aggregate, bonds[name], host)
+        if name != _OPEN_VSWITCH or aggregate.used_for:
+            yield aggregate
 
 
 def _members_by_master(host: Host) -> dict[str, list[Link]]:
@@ -79,11 +79,11 @@ def _uses_above(host: Host, name: str, link_uses: LinkUses) -> list[str]:
     return sorted({use for upper in carried for use in link_uses.get(upper, ())})
 
 
-def _bundle(host: Host, name: str, members: list[Link], used_for: list[str]) -> Bundle:
+def _aggregate(host: Host, name: str, members: list[Link], used_for: list[str]) -> LinkAggregate:
     """A bundle as the carriers of its members show it."""
     down_members = [member["name"] for member in members if not member["carrier"]]
     live_members = len(members) - len(down_members)
-    return Bundle(
+    return LinkAggregate(
         host=host.name,
         name=name,
         up=live_members > 0,
@@ -98,18 +98,18 @@ def _bundle(host: Host, name: str, members: list[Link], used_for: list[str]) -> 
     )
 
 
-def _add_bond_status(bundle: Bundle, bond: Bond, host: Host) -> None:
+def _add_bond_status(aggregate: LinkAggregate, bond: Bond, host: Host) -> None:
     """Add what the bonding driver believes."""
     members = [member["name"] for member in bond["members"]]
-    without_carrier = set(bundle.down_members or ())
+    without_carrier = set(aggregate.down_members or ())
     unnoticed = without_carrier.difference(bond["down_members"])
     down_members = without_carrier.union(bond["down_members"])
     senders = [bond["active"]] if "active-backup" in (bond["mode"] or "") else members
-    bundle.up = bond["up"]
-    bundle.down_members = sorted(down_members)
-    bundle.live_members = len(set(members) - down_members)
-    bundle.dead_senders = sorted(unnoticed.intersection(senders))
-    bundle.min_links = bond["min_links"] or 0
-    bundle.failures = sum(member["failures"] or 0 for member in bond["members"])
+    aggregate.up = bond["up"]
+    aggregate.down_members = sorted(down_members)
+    aggregate.live_members = len(set(members) - down_members)
+    aggregate.dead_senders = sorted(unnoticed.intersection(senders))
+    aggregate.min_links = bond["min_links"] or 0
+    aggregate.failures = sum(member["failures"] or 0 for member in bond["members"])
     deltas = [counter["delta"] for counter in host.stack["member_failures"] or () if counter["link"] in members]
-    bundle.new_failures = sum(filter(None, deltas)) if set(deltas) - {None} else None
+    aggregate.new_failures = sum(filter(None, deltas)) if set(deltas) - {None} else None

@@ -52,7 +52,7 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
             yield Netmask(host=host.name, reason=host.why("addresses"))
         addresses += _used_addresses(host, link_uses.get(host.name, {}))
         next_hop_users.update(set(map(_describe_next_hop, host.routes)))
-    survey = _Survey(addresses, next_hop_users)
+    usage = _SubnetUsage(addresses, next_hop_users)
     for used in addresses:
         host = used.host
         knows_routes = host.facts["routes"] is not None
@@ -61,8 +61,8 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
             link=used.link,
             address=used.address,
             prefix_length=used.prefix_length,
-            common_prefix_length=survey.common_prefix_length(used),
-            odd_routes=survey.odd_routes(used, link_uses[host.name]) if knows_routes else None,
+            common_prefix_length=usage.common_prefix_length(used),
+            odd_routes=usage.odd_routes(used, link_uses[host.name]) if knows_routes else None,
             reason=None if knows_routes else host.why("routes"),
         )
 
@@ -77,7 +77,7 @@ def _used_addresses(host: Host, link_uses: LinkUses) -> Iterator[_UsedAddress]:
             yield _UsedAddress(host, own.link, own.address, number, length)
 
 
-class _Survey:
+class _SubnetUsage:
     """Which subnets, prefix lengths and next hops the fleet uses, and how often."""
 
     def __init__(self, addresses: list[_UsedAddress], next_hop_users: Counter[str]) -> None:

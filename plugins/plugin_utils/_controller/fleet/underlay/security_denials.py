@@ -20,7 +20,7 @@ from .kernel_messages import possible_programs
 System = Literal["selinux", "apparmor"]
 
 
-class Refusals(HostEntry, kw_only=True):
+class SecurityDenials(HostEntry, kw_only=True):
     system: Annotated[str, "selinux or apparmor."]
     mode: Annotated[str | None, "enforcing, permissive or disabled (SELinux); enabled or disabled (AppArmor)."] = None
     refused: Annotated[list[str] | None, "Enforced denials: program, action, object."] = None
@@ -41,16 +41,16 @@ _CONTAINER_LABELS = re.compile(
 
 
 @fleet_fact("access_control")
-def build_access_control(fleet: Fleet) -> Built[Iterable[Refusals]]:
+def build_access_control(fleet: Fleet) -> Built[Iterable[SecurityDenials]]:
     """SELinux and AppArmor denials for the cloud's services in the last hour, per host."""
     refusals = [_refusals(host, system) for host in fleet.hosts for system in _SYSTEMS]
     return refusals, about(evidence=["underlay.security", "underlay.kernel_log"])
 
 
-def _refusals(host: Host, system: System) -> Refusals:
+def _refusals(host: Host, system: System) -> SecurityDenials:
     security = host.facts["security"]
     if security is None:
-        return Refusals(host=host.name, system=system, programs=[], log_read=False, reason=host.why("security"))
+        return SecurityDenials(host=host.name, system=system, programs=[], log_read=False, reason=host.why("security"))
     mode = _mode(security, system)
     is_enforcing = mode in ("enforcing", "enabled")
     # Without logs the result is unknown, unless nothing is enforced.
@@ -66,7 +66,7 @@ def _refusals(host: Host, system: System) -> Refusals:
             programs.update(_affected_programs(denial, host))
         elif denial["enforced"] is False:
             only_logged.append(_describe(denial))
-    return Refusals(
+    return SecurityDenials(
         host=host.name,
         system=system,
         mode=mode,

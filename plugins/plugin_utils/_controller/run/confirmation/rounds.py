@@ -18,7 +18,7 @@ from typing import NamedTuple
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
 from ...fleet.agent.bindings import tap_name
-from ...fleet.agent.flows import Replay, build_replays
+from ...fleet.agent.flows import FlowReplay, build_replays
 from ...fleet.agent.packet_processing import FLOW_LIFETIME_S
 from ...fleet.agent.transitional_states import PLUG_LIMIT_S, is_newly_bound
 from ...fleet.index import index_hosts
@@ -34,7 +34,7 @@ from ...topology.model import Topology, group_by
 from .. import intent_verification
 from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
-from ..check_config import Rules
+from ..check_config import CheckConfig
 from .concurrent_changes import ConcurrentChanges
 from .resampling import Resampling
 from .unconfirmed import (
@@ -126,7 +126,7 @@ class ConfirmationRound:
         return {replay.verdict for replay in same} == {"agrees"}
 
     @cached_property
-    def _earlier_replays(self) -> list[Replay]:
+    def _earlier_replays(self) -> list[FlowReplay]:
         return build_replays(index_hosts(self.facts.replaced, self.topology))
 
     def _has_expired_in_time(self, flow: Finding) -> bool:
@@ -210,19 +210,19 @@ class Confirmation:
     has_broken_nodes: bool = False  # as far as that is known without them
 
     @classmethod
-    def begin(cls, facts: LoadedFacts, rules: Rules, results: dict[str, CheckResults]) -> Confirmation:
+    def begin(cls, facts: LoadedFacts, check_config: CheckConfig, results: dict[str, CheckResults]) -> Confirmation:
         """Find the suspicions: problems that come from comparing readings of different moments, grouped by the object they are about."""
         record = facts.record
-        comparing = [check for check in rules.checks_of(*results) if compares_across_time(check, record)]
+        comparing = [check for check in check_config.checks_of(*results) if compares_across_time(check, record)]
         confirmation = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
-        unconfirmed = find_unconfirmed(record, rules, results, confirmation._first_findings())
+        unconfirmed = find_unconfirmed(record, check_config, results, confirmation._first_findings())
         topology = topology_of(record)
         confirmation.ports = _port_states(topology)
         confirmation.oldest_version = min(topology.versions.values(), default=0)
-        confirmation.plan_resampling(rules)
+        confirmation.plan_resampling(check_config)
         if not unconfirmed and not confirmation.resampling.open:
             return confirmation
-        overview = HostOverview.of(record, rules)
+        overview = HostOverview.of(record, check_config)
         confirmation.vms = {vm.port: vm for vm in overview.vms}
         confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
         confirmation.unresponsive = set(filter(record.failed_to_respond, record.hosts()))
@@ -231,13 +231,13 @@ class Confirmation:
             confirmation.open[topic] = confirmation._build_problem(by_topic[topic], topology)
         return confirmation
 
-    def plan_resampling(self, rules: Rules) -> None:
+    def plan_resampling(self, check_config: CheckConfig) -> None:
         """Note the inconclusive findings that no failure explains, and that no test has ruled out."""
         results = self.results_so_far()
         findings = (finding for of_role in results.values() for finding in of_role.reported() if finding.check not in self.rests_on)
         self.resampling.open = {}
-        for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, rules):
-            tests = product(results.values(), rules.edges.traits[finding.check].ruled_out_by)
+        for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, check_config):
+            tests = product(results.values(), check_config.edges.traits[finding.check].ruled_out_by)
             if any(_has_passed(of_role, test, finding) for of_role, test in tests):
                 self.revised[finding_key(finding)] = _gone(finding, "refuted")
             else:
@@ -312,13 +312,13 @@ class Confirmation:
                 hosts |= problem.hosts
         return chosen, hosts
 
-    def checks_to_repeat(self, rules: Rules, topology: Topology) -> list[Check]:
+    def checks_to_repeat(self, check_config: CheckConfig, topology: Topology) -> list[Check]:
         """Return all checks of the run. Those that simulate a large cloud are repeated only if its topology is in question."""
         doubts_topology = any(problem.kind in ("object", "fleet") for problem in self.open.values())
         if topology.searched_hosts or (len(topology.ports) >= intent_verification.LARGE_CLOUD_PORTS and not doubts_topology):
-            rules = rules.without_slow_checks()
+            check_config = check_config.without_slow_checks()
         evaluated = {check for results in self.results.values() for check in results.asserts}
-        return [check for check in rules.checks if check.id in evaluated]
+        return [check for check in check_config.checks if check.id in evaluated]
 
     def apply_round(self, this_round: ConfirmationRound) -> None:
         """Settle what this look confirms or rules out."""
@@ -453,7 +453,7 @@ class Confirmation:
         self.settled[topic] = findings
         del self.open[topic]
 
-    def concluded(self, record: Record, rules: Rules) -> Confirmation:
+    def concluded(self, record: Record, check_config: CheckConfig) -> Confirmation:
         """With nothing left open. Suspicions become unknown; if no look was taken, they stand unless a change may explain them."""
         settled = dict(self.settled)
         changes = ConcurrentChanges(record)
@@ -461,11 +461,11 @@ class Confirmation:
             if problem.blocker == "overtaken":
                 settled[topic] = [_gone(finding, "overtaken") for finding in problem.findings]
             elif self.rounds_done:
-                settled[topic] = [_unconfirmed(finding, problem.blocker, rules) for finding in problem.findings]
+                settled[topic] = [_unconfirmed(finding, problem.blocker, check_config) for finding in problem.findings]
             elif changes.is_overtaken(list(filter(is_problem, problem.findings))):
                 settled[topic] = [_gone(finding, "overtaken") for finding in problem.findings]
             elif changes.was_being_written(problem.findings[0]) or problem.kind in ("pair", "flow"):
-                settled[topic] = [_unconfirmed(finding, "changing", rules) for finding in problem.findings]
+                settled[topic] = [_unconfirmed(finding, "changing", check_config) for finding in problem.findings]
         return replace(self, open={}, settled=settled)
 
     def results_so_far(self) -> dict[str, CheckResults]:
@@ -541,13 +541,13 @@ def _gone(finding: Finding, how: str) -> Finding:
     return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: how})
 
 
-def _unconfirmed(finding: Finding, blocker: str, rules: Rules) -> Finding:
+def _unconfirmed(finding: Finding, blocker: str, check_config: CheckConfig) -> Finding:
     """Turn a problem that no look could confirm into "unknown". obstacle: the reason, as in UnconfirmedProblem.
 
     A finding about a pair of hosts keeps its status: its packet loss was measured, even if not recently.
     """
     is_pair = finding.subject.kind == "pair"
-    is_uncompared = is_pair and finding.status == "unknown" and bool(rules.details[finding.check].shows)
+    is_uncompared = is_pair and finding.status == "unknown" and bool(check_config.details[finding.check].shows)
     if is_uncompared:
         return replace(finding, remedy=t("confirmation.tunnel_fix"), values={CONFIRMATION: "unsettled"})
     if is_pair or not (is_problem(finding) or needs_watch(finding)):

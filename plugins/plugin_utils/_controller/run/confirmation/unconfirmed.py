@@ -18,7 +18,7 @@ from ...record.record import Record
 from ...topology.model import Topology
 from ...topology.sources import neutron
 from ..host_facts import topology_of
-from ..check_config import Rules
+from ..check_config import CheckConfig
 
 # Neutron makes some changes in several transactions, so a reading soon after one may show half of the change.
 _SETTLED_S = 30
@@ -76,11 +76,11 @@ def compares_across_time(check: Check, record: Record) -> bool:
     return check.definition.rests_on is not None or (is_sliced(record) and check.reads_fleet)
 
 
-def find_unconfirmed(record: Record, rules: Rules, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
+def find_unconfirmed(record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
     """Those findings of comparing checks that need a second look. results: of all checks, by role."""
     topology = topology_of(record)
     is_consistent = is_consistent_snapshot(topology)
-    declared = {check.id for check in rules.checks if check.definition.rests_on is not None}
+    declared = {check.id for check in check_config.checks if check.definition.rests_on is not None}
     servers = server_hosts(record)
 
     def may_be_race(finding: Finding) -> bool:
@@ -96,7 +96,7 @@ def find_unconfirmed(record: Record, rules: Rules, results: Mapping[str, CheckRe
         return _may_have_torn_gaps(topology) if finding.is_doubt else not is_consistent
 
     unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if may_be_race(finding)]
-    return without_symptoms(unconfirmed, results, rules)
+    return without_symptoms(unconfirmed, results, check_config)
 
 
 def _needs_confirmation(finding: Finding) -> bool:
@@ -122,7 +122,7 @@ def is_consistent_snapshot(topology: Topology) -> bool:
     return not topology.overlaps_writes and not topology.changing and all(age_s >= _SETTLED_S for age_s in ages_s)
 
 
-def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResults], rules: Rules) -> list[Finding]:
+def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResults], check_config: CheckConfig) -> list[Finding]:
     """Drop the findings that a definite failure explains, so that a dead agent is named without rechecking each of its ports."""
     if not unconfirmed:
         return []
@@ -133,7 +133,7 @@ def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResu
 
     findings = chain.from_iterable(of_role.reported() for of_role in results.values())
     try:
-        found = causes.find(map(at_worst, findings), rules.edges)
+        found = causes.find(map(at_worst, findings), check_config.edges)
     except Exception:  # the diagnosis will meet the same error and report it
         return unconfirmed
     explained = set()

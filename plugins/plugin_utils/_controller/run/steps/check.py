@@ -16,7 +16,7 @@ from ...report.screen import screen
 from ...texts import count, plain, t
 from .. import layers, pipeline
 from ..jobs import LAYER_PLAYS, Step
-from ..check_config import Rules, collection_checks, roles_of
+from ..check_config import CheckConfig, collection_checks, roles_of
 from ..state import Invocation, RunState
 
 _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
@@ -46,9 +46,9 @@ def show_role(run: RunState) -> None:
 def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[str, Any]:
     """Return the findings of a role that is used alone, and what else decides which hosts fail."""
     record = run.record
-    rules = Rules.of(record)
-    _note_checks_of_other_roles(run, rules.checks, role)
-    needed_for = {check.id: check.definition.report.needed_for for check in rules.checks}
+    check_config = CheckConfig.of(record)
+    _note_checks_of_other_roles(run, check_config.checks, role)
+    needed_for = {check.id: check.definition.report.needed_for for check in check_config.checks}
     groups = sorted(layers.REDUNDANT_GROUPS.intersection(layers.ROLES[role]))
     inclusion_hint = _inclusion_hint(run.invocation, record.hosts(), groups)
     entries = [_as_dict(finding, needed_for.get(finding.check, ()), inclusion_hint) for finding in findings if finding.status != "skipped"]
@@ -63,7 +63,7 @@ def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[
         # The refusal for each group that has members of unknown state.
         "unasked": {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unconfirmed.items()},
         # The members that must not be counted on, whether they were asked or not.
-        "out_of_service": {group: list(filter(rules.is_out_of_service, collected[group] + others)) for group, others in left_out.items()},
+        "out_of_service": {group: list(filter(check_config.is_out_of_service, collected[group] + others)) for group, others in left_out.items()},
     }
 
 

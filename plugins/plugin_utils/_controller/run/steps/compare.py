@@ -11,7 +11,7 @@ from ...record.record import Record
 from ...report.comparison_screen import comparison_screen
 from ...texts import t
 from ...texts.plain import moment
-from ...topology.diff.history_window import Past
+from ...topology.diff.history_window import HistoryWindow
 from ...topology.model.history import LAST_HOUR
 from .. import loaders, errors, nova_lookup, pipeline, topology_readers
 from ..record_dir import short_path
@@ -39,10 +39,10 @@ def _compare(run: RunState, before: Record | None, after: Record) -> dict[str, A
         raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
     for record in filter(None, (before, after)):
         record.assume({"judged_by": criteria_for(run, record, f"{short_path(record.path)}: ")})
-    earlier = before or loaders.past_of(after, options.since or LAST_HOUR)
+    earlier = before or loaders.history_window_of(after, options.since or LAST_HOUR)
     # Nova knows only the present, so it is not asked about a record of an earlier run.
     is_live = not options.after and not topology_readers.Progress.of(after).is_replayed
-    if is_live and isinstance(earlier, Past):
+    if is_live and isinstance(earlier, HistoryWindow):
         nova_lookup.fetch_vm_states(after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), run.invocation.cloud, run.note)
     return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
 

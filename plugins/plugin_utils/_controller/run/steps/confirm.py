@@ -19,7 +19,7 @@ from ..confirmation.rounds import RoundPlan
 from ..errors import one_line
 from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent
-from ..check_config import Rules, roles_of
+from ..check_config import CheckConfig, roles_of
 from ..state import RunState
 from .collect import first_round, known_params, snapshot_jobs
 
@@ -32,7 +32,7 @@ def start_verifying_intents(run: RunState) -> None:
     record = run.record
     if record.run.plan or not intent_verification.is_large_run(record, topology_of(record)):
         return
-    checks = Rules.of(record).checks_of(*roles_of(record))
+    checks = CheckConfig.of(record).checks_of(*roles_of(record))
     if any(check.definition.not_in_trace for check in checks) and not intent_verification.is_verified(record):
         run.verification = intent_verification.Verification(record)
 

@@ -58,7 +58,7 @@ def begin_test(run: RunState) -> Iterator[Step]:
         return
     for host, blocker in blockers.items():
         _leave_out(run, host, blocker)
-    batch_s = 2 * _WAITS_PER_COMMAND * _patience_s(run) + run.record.run.watch_s
+    batch_s = 2 * _WAITS_PER_COMMAND * _timeout_s(run) + run.record.run.watch_s
     lifetime_s = _api_timeout_s(run, plan) + run.record.run.turns * batch_s
     lifetime_s += _SECONDS_PER_PEER * len(plan.agents)  # a gateway has every host as a peer
     _tell(run, t("connectivity.expiry", seconds=lifetime_s))
@@ -133,7 +133,7 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
             "test_run": plan.run,
             "test_endpoints": plan.endpoints_parameter(host),
             "test_uplinks": plan.uplinks_parameter(host),
-            "test_patience": _patience_s(run),
+            "test_patience": _timeout_s(run),
             "test_target": run.options.external_target or NONE,
         }
     for host in plan.agents.keys() - test.params.keys():
@@ -151,7 +151,7 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
 
 def _agent_jobs(run: RunState, test: ConnectivityTest, command_id: str, hosts: Iterable[str]) -> dict[str, Job]:
     def job(params: dict[str, Any]) -> Job:
-        timeout_s = _WAITS_PER_COMMAND * _patience_s(run) + _SECONDS_PER_PEER * len(params.get("test_peers", ()))
+        timeout_s = _WAITS_PER_COMMAND * _timeout_s(run) + _SECONDS_PER_PEER * len(params.get("test_peers", ()))
         return RunTestCommand(command_id, params, timeout_s, test.expires_s - _EXPIRY_MARGIN_S)
 
     return {host: job(test.params[host]) for host in sorted(hosts)}
@@ -164,7 +164,7 @@ def _run_on_api_host(run: RunState, plan: Plan, title: str, command_id: str, par
     return run.record.outputs_beside(plan.api_host, command_id).get((command_id, 1), not_run)
 
 
-def _patience_s(run: RunState) -> int:
+def _timeout_s(run: RunState) -> int:
     return max(_MIN_PATIENCE_S, math.ceil(run.options.host_deadline / 3))
 
 

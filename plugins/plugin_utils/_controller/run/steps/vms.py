@@ -24,13 +24,13 @@ from ...network.service import Service
 from ...record.manifest import Lookup, QueriedName
 from ...record.record import COLLECTED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
-from ...report.terminal_text import Page
+from ...report.terminal_text import TerminalPage
 from ...report.path_screen import path_screen, vm_screen
 from ...report.vm_page import vm_page
 from ...texts import t
 from ...texts.plain import hosts as list_hosts
 from ...texts.plain import plain
-from ...topology.diff.history_window import Past
+from ...topology.diff.history_window import HistoryWindow
 from ...topology.model import Topology
 from ...trace import diagnose, topology_history
 from ...trace.conclude.causes import match_causes, unless_provisional
@@ -107,7 +107,7 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
     record, options = run.record, run.options
     if not topology_readers.Progress.of(record).is_final:
         nova_lookup.fetch_vm_states(record, _named_vm_ids(_topology(record), _names(run)), run.invocation.cloud, run.note)
-    endpoints, _choices, _past = _resolve(run)
+    endpoints, _choices, _history_window = _resolve(run)
     hosts_by_id = _hosts_by_id(record)
     is_unplugged = any(port["server"] and (port["active"] is False or not port["host_id"]) for port in endpoints)
     if options.vm and is_unplugged:
@@ -177,7 +177,7 @@ def undo_tools(run: RunState) -> Iterator[Step]:
 def show_status(run: RunState) -> None:
     """Show where a VM is, whether it works, and who has to act."""
     record, options = run.record, run.options
-    topology, ports_with_hosts, past = _resolve_to_show(run)
+    topology, ports_with_hosts, window = _resolve_to_show(run)
     diagnosis = pipeline.diagnose(record)
     evidence = _port_evidence(record, ports_with_hosts)
     vm_status = evaluate_vm_status(topology, diagnosis, evidence, options.service)
@@ -187,7 +187,7 @@ def show_status(run: RunState) -> None:
         stage["fix"] = with_login(stage["fix"], command_line(record))
 
     tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
-    of_past = _dated(past, topology_history.of_vm(past, [port.vm for port in evidence], options.service)) if past else []
+    of_past = _dated(window, topology_history.of_vm(window, [port.vm for port in evidence], options.service)) if window else []
     notes = _notes(tool_results, diagnosis) + of_past
     run.say("\n" + vm_screen(_page(run.invocation), ports, verdict, notes))
     _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), of_past))
@@ -199,7 +199,7 @@ def show_status(run: RunState) -> None:
 def show_trace(run: RunState) -> None:
     """Show each hop, where packets end, and the causes on the hosts where they do."""
     record, options = run.record, run.options
-    topology, endpoints_with_hosts, past = _resolve_to_show(run)
+    topology, endpoints_with_hosts, window = _resolve_to_show(run)
     facts = {host: facts_of(record, host) for host in record.hosts() if _has_host_evidence(record, host)}
     start, goal = endpoints_with_hosts
     endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
@@ -223,7 +223,7 @@ def show_trace(run: RunState) -> None:
     if path["fix"] and len(path["hosts"]) == 1:
         path["fix"] = pipeline.fix_on(record, path["hosts"][0], path["fix"])
     traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
-    of_past = _dated(past, topology_history.of_trace(past, endpoints, traffic)) if past else []
+    of_past = _dated(window, topology_history.of_trace(window, endpoints, traffic)) if window else []
     notes = _notes(tool_results, diagnosis) + of_past
 
     run.say("\n" + path_screen(_page(run.invocation), endpoints, path, causes, notes))
@@ -248,21 +248,21 @@ def _hosts_by_id(record: Record) -> Mapping[str, str | None]:
     return inventory_names(_topology(record), {host: record.host(host).address for host in record.hosts()})
 
 
-def _resolve_to_show(run: RunState) -> tuple[Topology, list[tuple[ResolvedEndpoint, str | None]], Past | None]:
+def _resolve_to_show(run: RunState) -> tuple[Topology, list[tuple[ResolvedEndpoint, str | None]], HistoryWindow | None]:
     """Return the topology, the endpoints with their hosts, and the past. Print how the endpoints were chosen."""
-    endpoints, choices, past = _resolve(run)
+    endpoints, choices, window = _resolve(run)
     for choice in choices:
         run.note(plain(choice))
     hosts_by_id = _hosts_by_id(run.record)
-    return _topology(run.record), [(endpoint, _host_of(endpoint, hosts_by_id)) for endpoint in endpoints], past
+    return _topology(run.record), [(endpoint, _host_of(endpoint, hosts_by_id)) for endpoint in endpoints], window
 
 
 def _blames_firewall(causes: Iterable[Mapping[str, Any]]) -> bool:
     return any(finding["check"] == _FIREWALL_CHECK for cause in causes for finding in cause["findings"])
 
 
-def _page(invocation: Invocation) -> Page:
-    return Page(invocation.width, invocation.is_coloured, is_verbose=invocation.is_verbose)
+def _page(invocation: Invocation) -> TerminalPage:
+    return TerminalPage(invocation.width, invocation.is_coloured, is_verbose=invocation.is_verbose)
 
 
 def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
@@ -341,29 +341,29 @@ def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Diagnosis) -> lis
     return notes
 
 
-def _resolve(run: RunState) -> tuple[list[ResolvedEndpoint], list[str], Past | None]:
+def _resolve(run: RunState) -> tuple[list[ResolvedEndpoint], list[str], HistoryWindow | None]:
     """Return the endpoints, notes on their choice, and the past. The UserError for an unknown one tells what became of it."""
     names, options, topology = _names(run), run.options, _topology(run.record)
-    past = loaders.past_of(run.record, options.since) if options.since else None
+    window = loaders.history_window_of(run.record, options.since) if options.since else None
     try:
-        return *_resolve_endpoints(topology, names), past
+        return *_resolve_endpoints(topology, names), window
     except UserError as error:
-        raise UserError("; ".join([str(error), *(_of_former_ends(past, names, options.service) if past else ())])) from None
+        raise UserError("; ".join([str(error), *(_of_former_ends(window, names, options.service) if window else ())])) from None
 
 
-def _of_former_ends(past: Past, names: Sequence[str], service: Service) -> list[str]:
+def _of_former_ends(window: HistoryWindow, names: Sequence[str], service: Service) -> list[str]:
     """What became of a VM or a floating IP that is no longer found; nothing if it was not there then either."""
     try:
-        ends, _choices = _resolve_endpoints(past.then, names)
+        ends, _choices = _resolve_endpoints(window.then, names)
     except UserError:
         return []
-    clauses = topology_history.of_trace(past, ends, Traffic(service)) if len(names) == 2 else topology_history.of_vm(past, ends, service)
-    return [plain(f"{label}: {text}") for label, text in _dated(past, clauses)]
+    clauses = topology_history.of_trace(window, ends, Traffic(service)) if len(names) == 2 else topology_history.of_vm(window, ends, service)
+    return [plain(f"{label}: {text}") for label, text in _dated(window, clauses)]
 
 
-def _dated(past: Past, clauses: Iterable[str]) -> list[tuple[str, str]]:
+def _dated(window: HistoryWindow, clauses: Iterable[str]) -> list[tuple[str, str]]:
     """Notes about the time of midonet_since."""
-    return [*((t("past.at", when=past.when), clause) for clause in clauses), (t("word.log"), past.reach)]
+    return [*((t("past.at", when=window.when), clause) for clause in clauses), (t("word.log"), window.reach)]
 
 
 def _has_host_evidence(record: Record, host: str) -> bool:

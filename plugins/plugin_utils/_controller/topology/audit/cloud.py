@@ -11,8 +11,8 @@ from functools import cached_property
 
 from ...model import Function
 from ...network.ip import contains
-from ..explain.drops import Decision
-from ..explain.names import Named
+from ..explain.drops import DropExplanation
+from ..explain.names import NamedObject
 from ..running_vms import has_running_vm
 from ..relations import subnet_of
 from ..model import NeutronPort, Port, Topology, group_by
@@ -49,7 +49,7 @@ class Problem:
     """
 
     kind: Kind
-    subject: Named
+    subject: NamedObject
     text: str
     fix: str
     vms: Sequence[str]
@@ -66,10 +66,10 @@ class Problem:
         return not self.place or self.place in places or self.far_side in places
 
     @classmethod
-    def of(cls, decision: Decision, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
+    def of(cls, explanation: DropExplanation, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
         """The problem for an explained drop. Its kind is NOT_MADE if MidoNet is at fault, else `otherwise`."""
-        kind = Kind.NOT_MADE if decision.is_fault else otherwise
-        return cls(kind, decision.subject, decision.text, decision.fix, vms, nodes=decision.nodes)
+        kind = Kind.NOT_MADE if explanation.is_fault else otherwise
+        return cls(kind, explanation.subject, explanation.text, explanation.fix, vms, nodes=explanation.nodes)
 
 
 class Cloud:

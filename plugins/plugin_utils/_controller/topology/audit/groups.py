@@ -10,7 +10,7 @@ from typing import Literal
 from ..explain import api_repairs, drops, names, security_groups
 from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild, resend
 from ..explain.changes import listed_in
-from ..explain.names import Named
+from ..explain.names import NamedObject
 from ..explain.remedies import delete_rule, midonet_cli, remedy
 from ..relations import floating_ips
 from ..model import Port, Rule, Topology
@@ -50,7 +50,7 @@ def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
         yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _depending_on(cloud, group))
 
 
-def lost_group(topology: Topology, group: str) -> tuple[Named, str]:
+def lost_group(topology: Topology, group: str) -> tuple[NamedObject, str]:
     """The name of a missing group that rules still refer to, and the fix. If its security group is gone too, the rules are stale."""
     if topology.chain_for("OS_SG_INGRESS", group):
         fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
@@ -60,7 +60,7 @@ def lost_group(topology: Topology, group: str) -> tuple[Named, str]:
     from_copy = [api_repairs.delete_leftover(SECURITY_GROUP_RULES, rule) for rule in copied]
     from_chains = [api_repairs.delete_rule(rule) for rule in topology.rules.known if group in rule.condition.groups]
     purpose = "Do not restart any agent yet. Delete the rules that name it."
-    return Named("group", group, group), api_repairs.repair("delete", [group], purpose, from_copy or from_chains)
+    return NamedObject("group", group, group), api_repairs.repair("delete", [group], purpose, from_copy or from_chains)
 
 
 def _depending_on(cloud: Cloud, group: str) -> list[str]:
@@ -72,7 +72,7 @@ def _depending_on(cloud: Cloud, group: str) -> list[str]:
     return list(dict.fromkeys([*naming, *(vm for device in devices for vm in cloud.affected_by(device))]))
 
 
-def lost_chain(topology: Topology, chain: str, device: str) -> tuple[Named, str]:
+def lost_chain(topology: Topology, chain: str, device: str) -> tuple[NamedObject, str]:
     """The owner of a chain that a device is missing, and the fix.
 
     The chain's name is lost, so the owner is taken to be the first security group in use that lacks a chain, or else the device.
@@ -126,7 +126,7 @@ def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
             continue
         wanted = security_groups.describe(topology, rule)
         text = f"MidoNet lacks Neutron's rule {rule.id} of {names.group(topology, group)} ({wanted})"
-        subject = Named("security group rule", rule.id, rule.id)
+        subject = NamedObject("security group rule", rule.id, rule.id)
         fix = restore_rule(topology, rule.id)
         suspect = None if rule.ether_type == "ipv6" or not security_groups.is_understood(rule) else rule.id
         vms = _members(cloud, group)

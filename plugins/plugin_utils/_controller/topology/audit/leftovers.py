@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Mapping
 from ...network.ip import is_ipv4
 from ..explain import admin_state, api_repairs, names
 from ..explain.api_repairs import Request, repair
-from ..explain.names import Named
+from ..explain.names import NamedObject
 from ..relations import neighbours
 from ..model import FloatingAddress, NeutronNetwork, NeutronPort, NeutronRouter, Port, Rule, Topology, group_by
 from ..simulation.nat import is_static
@@ -55,7 +55,7 @@ def _stale_translation(cloud: Cloud, router: str, rules: list[Rule]) -> Problem:
     ports = [port for bridge in neighbours(topology, router) for port in cloud.neutron_ports_on(bridge)]
     holders = [port.id for port in ports if fixed in (port.addresses or ())]
     floating = cloud.floating_ips.get(public)
-    subject = Named("floating IP", floating.id if floating else public, public)
+    subject = NamedObject("floating IP", floating.id if floating else public, public)
     holder = f"{fixed} of {names.port(topology, holders[0])}" if holders else fixed
     text = f"{names.device(topology, router)} still translates {subject} to {holder}, which Neutron does not associate with it"
     requests = list(map(api_repairs.delete_rule, rules))

@@ -10,7 +10,7 @@ from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import Request, rebuild, repair, resend
-from ..explain.names import Named
+from ..explain.names import NamedObject
 from ..explain.remedies import midonet_cli, remedy, route_addition
 from ..relations import subnet_of
 from ..model import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, Topology, is_neutrons_own
@@ -46,7 +46,7 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     bridge = wanted.network_id
     if not is_ipv4(wanted.prefix) or bridge not in cloud.topology.bridges:
         return
-    subject = Named("subnet", wanted.id, wanted.name or wanted.prefix)
+    subject = NamedObject("subnet", wanted.id, wanted.name or wanted.prefix)
     vms = cloud.in_subnet(bridge, wanted.prefix)
     if wanted.dhcp is False:
         yield _dhcp_off(cloud, subject, wanted, vms)
@@ -71,7 +71,7 @@ def dhcp(cloud: Cloud, wanted: NeutronSubnet) -> Iterator[Problem]:
     yield from _missing_leases(cloud, subject, made[0], vms)
 
 
-def _wrong_host_routes(cloud: Cloud, subject: Named, wanted: NeutronSubnet, made: Subnet, vms: list[str]) -> Iterator[Problem]:
+def _wrong_host_routes(cloud: Cloud, subject: NamedObject, wanted: NeutronSubnet, made: Subnet, vms: list[str]) -> Iterator[Problem]:
     """Report host routes that differ between Neutron and MidoNet's DHCP. The metadata route is ignored: MidoNet adds it itself."""
     asked, given = (
         {f"{parse_network(route.destination)} via {route.gateway}" for route in routes if route.destination != _METADATA}
@@ -140,7 +140,7 @@ def _ids(ports: list[NeutronPort]) -> list[str]:
     return [port.id for port in ports]
 
 
-def _dhcp_off(cloud: Cloud, subject: Named, wanted: NeutronSubnet, vms: list[NeutronPort]) -> Problem:
+def _dhcp_off(cloud: Cloud, subject: NamedObject, wanted: NeutronSubnet, vms: list[NeutronPort]) -> Problem:
     """The problem of a subnet without DHCP. That is a common choice, unless a remaining DHCP port shows that it was disabled lately."""
     bridge = wanted.network_id
     neighbours = cloud.neutron_ports_on(bridge)
@@ -152,7 +152,7 @@ def _dhcp_off(cloud: Cloud, subject: Named, wanted: NeutronSubnet, vms: list[Neu
     return Problem(Kind.DISABLED if had_dhcp else Kind.CHOICE, subject, text, fix, _ids(vms), bridge, _DHCP_CLIENTS)
 
 
-def _missing_leases(cloud: Cloud, subject: Named, subnet: Subnet, vms: list[NeutronPort]) -> Iterator[Problem]:
+def _missing_leases(cloud: Cloud, subject: NamedObject, subnet: Subnet, vms: list[NeutronPort]) -> Iterator[Problem]:
     leases = subnet.leases_by_mac
     offered = {mac: lease.address for mac, lease in leases.items()}
     lacking = [port for port in vms if offered.get(str(port.mac)) not in (port.addresses or ())]

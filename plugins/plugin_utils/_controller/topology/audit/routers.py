@@ -12,7 +12,7 @@ from ...network.packet import METADATA_ADDRESS
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
 from ..explain.changes import listed_in
-from ..explain.names import Named
+from ..explain.names import NamedObject
 from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
 from ..relations import is_default_route, subnet_of
@@ -277,7 +277,7 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     address = floating.address
     if router not in topology.routers or not is_ipv4(address) or not is_ipv4(floating.fixed_address):
         return
-    subject = Named("floating IP", floating.id, address)
+    subject = NamedObject("floating IP", floating.id, address)
     vms = cloud.among([floating.port_id])
     about = f"{subject} of {names.port(topology, str(floating.port_id))}"
     lack, chains = _floating_lack(cloud, floating)

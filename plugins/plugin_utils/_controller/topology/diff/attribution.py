@@ -21,14 +21,14 @@ from ..simulation.conditions import port_range
 from ..simulation.value_sets import Prefix
 from ..symbolic import OUTSIDE, Connections, Space
 from ..symbolic.sets import AddressVariable
-from .edits import Edit, Found
-from .witness import Cause, Examiner, Sender, Witness, pick_witness
+from .edits import Edit, LocatedEdit
+from .witness import Cause, WitnessSimulator, Sender, Witness, pick_witness
 
 CONTRADICTED = Edit("", "the simulator sees no difference")
 _ANYWHERE = (None, "0.0.0.0/0")
 
 
-class Part(NamedTuple):
+class AttributedPart(NamedTuple):
     """The labelled connections that one cause has changed for each of these senders."""
 
     cause: Cause
@@ -47,20 +47,20 @@ class _Scope(NamedTuple):
 class Attribution:
     """Finds the edits behind the differences of one kind: all that is lost, or all that is gained."""
 
-    def __init__(self, examiner: Examiner) -> None:
-        self._examiner = examiner
-        self._cloud = examiner.passing
-        self._topology = examiner.passing.topology
-        self._space = examiner.passing.space
+    def __init__(self, simulator: WitnessSimulator) -> None:
+        self._simulator = simulator
+        self._cloud = simulator.passing
+        self._topology = simulator.passing.topology
+        self._space = simulator.passing.space
         self._for_any_sender: list[_Scope] = []
         self._receivers_on = cache(self._find_receivers)
         self._members_of = cache(self._find_members)
 
-    def parts(self, difference: Connections, senders: Sequence[Sender]) -> Iterator[Part]:
+    def parts(self, difference: Connections, senders: Sequence[Sender]) -> Iterator[AttributedPart]:
         """Split the senders' common difference by cause. A part that the simulator contradicts has the edit CONTRADICTED."""
         for scope in self._for_any_sender:
             if part := difference & scope.connections:
-                yield Part(scope.cause, senders, part)
+                yield AttributedPart(scope.cause, senders, part)
                 difference -= part
         for index, sender in enumerate(tracked(senders, "explaining the changes of VMs")):
             rest = difference
@@ -68,7 +68,7 @@ class Attribution:
                 scope = self._scope_of(sender, pick_witness(self._space, rest))
                 part = rest & scope.connections
                 rest -= part
-                yield Part(scope.cause, senders[index:] if scope.is_for_any_sender else [sender], part)
+                yield AttributedPart(scope.cause, senders[index:] if scope.is_for_any_sender else [sender], part)
                 if scope.is_for_any_sender:
                     self._for_any_sender.append(scope._replace(connections=part))
                     difference -= part
@@ -77,8 +77,8 @@ class Attribution:
         """Find the edit behind a witness, and widen the witness to all receivers and headers that this edit can affect."""
         space = self._space
         space.collect_garbage()
-        found = self._examiner.examine(sender, witness) or Found(CONTRADICTED)
-        cause = self._examiner.cause(found.edit, sender.passing, witness)
+        found = self._simulator.examine(sender, witness) or LocatedEdit(CONTRADICTED)
+        cause = self._simulator.cause(found.edit, sender.passing, witness)
         if sender.passing is None:  # the outside
             receivers = self._receivers_behind(found, witness, ()) or space.everything
             return _Scope(cause, receivers & headers_in_scope(space, found, witness.connection, [space.client, space.server]), False)
@@ -88,20 +88,20 @@ class Attribution:
         is_for_any_sender = bool(behind) and not _looks_at_sender(found)
         return _Scope(cause, receivers & headers_in_scope(space, found, witness.connection, [space.server]), is_for_any_sender)
 
-    def _receivers_behind(self, found: Found, witness: Witness, senders_home: Sequence[str]) -> Connections:
+    def _receivers_behind(self, found: LocatedEdit, witness: Witness, senders_home: Sequence[str]) -> Connections:
         """The receivers that an edit near the witness's receiver affects; else none. senders_home: the sender's network and routers."""
-        stage, edit = found.stage, found.edit
-        if stage is None or witness.receiver == OUTSIDE:
+        segment, edit = found.segment, found.edit
+        if segment is None or witness.receiver == OUTSIDE:
             return self._space.nothing
         receiver = self._space.receiver.equal_to(witness.receiver)
-        if stage.port == witness.receiver:
+        if segment.port == witness.receiver:
             return receiver | self._members_of(edit.rule.chain_id if edit.rule else None)
-        if stage.device in senders_home:
+        if segment.device in senders_home:
             return self._space.nothing
         if witness.example.server in edit.prefixes:
             return receiver
-        port = self._topology.ports.get(stage.port or "")
-        devices = {stage.device, port.peer.device_id} if port and port.peer else {stage.device}
+        port = self._topology.ports.get(segment.port or "")
+        devices = {segment.device, port.peer.device_id} if port and port.peer else {segment.device}
         home = self._cloud.home_of(witness.receiver)
         return self._space.nothing if devices.isdisjoint(home) else receiver | self._receivers_on(home[:1])
 
@@ -127,7 +127,7 @@ class Attribution:
         return self._space.union(map(self._space.receiver.equal_to, uuids))
 
 
-def headers_in_scope(space: Space, found: Found, witness: Connections, addresses: Sequence[AddressVariable]) -> Connections:
+def headers_in_scope(space: Space, found: LocatedEdit, witness: Connections, addresses: Sequence[AddressVariable]) -> Connections:
     """The addresses and services that an edit is about.
 
     NAT and replies change which field a rule tests. So each of its conditions is applied to the fields in which the witness meets it.
@@ -151,11 +151,11 @@ def _services_of(space: Space, rule: Rule) -> Iterator[Connections]:
         yield space.server_port.within(port_range(bounds)) | ~space.with_ports
 
 
-def _looks_at_sender(found: Found) -> bool:
+def _looks_at_sender(found: LocatedEdit) -> bool:
     """Whether the edited rule tests the sender's address, which in a reply is the destination."""
-    if found.edit.rule is None or found.stage is None:
+    if found.edit.rule is None or found.segment is None:
         return False
     condition = found.edit.rule.condition
-    if found.stage.is_reply:
+    if found.segment.is_reply:
         return bool(condition.destination_group) or condition.destination not in _ANYWHERE
     return bool(condition.source_group) or condition.source not in _ANYWHERE

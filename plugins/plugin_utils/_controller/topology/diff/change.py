@@ -15,8 +15,8 @@ from ..running_vms import RunningVm
 from ..model import group_by
 from ..simulation.value_sets import Prefix
 from ..symbolic import OUTSIDE, Connections
-from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, Wording
-from .attribution import Part
+from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, SetFormatter
+from .attribution import AttributedPart
 from ..matrix.receivers import THE_OUTSIDE, each_address, receiver_name
 from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import Cause
@@ -82,7 +82,7 @@ class Describer:
     def __init__(self, cloud: SymbolicCloud, other: SymbolicCloud) -> None:
         self._cloud = cloud
         self._space = cloud.space
-        self._wording = Wording(cloud.space)
+        self._formatter = SetFormatter(cloud.space)
         # Each tenant's own networks are missing from its outside. To list them as exceptions would only confuse.
         private = cloud.routed_inside | other.routed_inside
         self._outside_clients, self._outside_servers = (
@@ -91,7 +91,7 @@ class Describer:
         )
         self._not_to_private_outside = self._outside_servers | ~self._space.receiver.equal_to(OUTSIDE)
 
-    def changes(self, kind: Kind, parts: Iterable[Part]) -> Iterator[Change]:
+    def changes(self, kind: Kind, parts: Iterable[AttributedPart]) -> Iterator[Change]:
         """One for each edit and direction: from the outside, to it, or inside the cloud."""
         by_edit = group_by(parts, lambda part: f"{part.cause.edit.object_id} {part.cause.edit.text}")
         for of_edit in by_edit.values():
@@ -102,7 +102,7 @@ class Describer:
             for of_direction in group_by(of_vms, self._direction).values():
                 yield self._change(kind, of_direction)
 
-    def _direction(self, part: Part) -> str:
+    def _direction(self, part: AttributedPart) -> str:
         return "outward" if part.connections & self._space.receiver.equal_to(OUTSIDE) else "inside"
 
     def unknown(self, cause: Cause, senders: Sequence[RunningVm | None], connections: Connections) -> Change:
@@ -110,14 +110,14 @@ class Describer:
         space = self._space
         any_client = space.client.forget(connections)
         destinations = [
-            NamedEndpoint.of_addresses(self._wording.addresses(space.server, ranges), self._wording.plain_services(services), "any address")
+            NamedEndpoint.of_addresses(self._formatter.addresses(space.server, ranges), self._formatter.plain_services(services), "any address")
             for services, ranges in space.server.partition(any_client).items()
         ]
         sources = [NamedEndpoint.of_vm(vm) if vm else NamedEndpoint.of_addresses(EVERY_ADDRESS) for vm in senders]
-        all_services = self._wording.plain_services(space.server.forget(any_client))
+        all_services = self._formatter.plain_services(space.server.forget(any_client))
         return Change("unknown", sources, destinations, all_services, cause, is_uniform=False)
 
-    def _most_significant(self, parts: list[Part]) -> list[Part]:
+    def _most_significant(self, parts: list[AttributedPart]) -> list[AttributedPart]:
         """Without the fragments and ICMP errors that go with a change, unless they are all of it."""
         for kept in (~self._space.one_way, self._space.unfragmented):
             narrowed = [part._replace(connections=part.connections & kept) for part in parts if part.connections & kept]
@@ -125,7 +125,7 @@ class Describer:
                 return narrowed
         return parts
 
-    def _change(self, kind: Kind, parts: Sequence[Part]) -> Change:
+    def _change(self, kind: Kind, parts: Sequence[AttributedPart]) -> Change:
         space = self._space
         by_sender: dict[RunningVm | None, Connections] = defaultdict(lambda: space.nothing)
         for part in parts:
@@ -135,7 +135,7 @@ class Describer:
         united = space.union(set(by_sender.values()))
         any_client = space.client.forget(united)
         destinations = list(self._destinations(any_client))
-        services = self._wording.plain_services(space.receiver.forget(space.server.forget(any_client)))
+        services = self._formatter.plain_services(space.receiver.forget(space.server.forget(any_client)))
         sources, have_all = self._outside_sources(united) if None in by_sender else self._vm_sources(by_sender, united)
         is_uniform = have_all and all(endpoint.services == services for endpoint in destinations)
         blocks = [] if is_uniform else self._blocks(self._equivalence_classes(by_sender))
@@ -158,7 +158,7 @@ class Describer:
         for changed in client.partition((connections & internet) or connections):
             with_at_least_that = ~space.clients_of(changed - connections)
             [ranges] = client.partition(with_at_least_that).values()
-            addresses = self._wording.addresses(client, ranges, internet if connections & internet else self._outside_clients)
+            addresses = self._formatter.addresses(client, ranges, internet if connections & internet else self._outside_clients)
             yield changed, [NamedEndpoint.of_addresses(addresses, everywhere="the internet")]
 
     def _blocks(self, classes: dict[Connections, list[NamedEndpoint]]) -> list[Block]:
@@ -176,7 +176,7 @@ class Describer:
         classes = client.partition(connections)
         ranges = sorted((values for ranges in classes.values() for values in ranges), key=lambda values: values.start)
         have_all = len(client.partition((connections & self._outside_clients) or connections)) == 1
-        return [NamedEndpoint.of_addresses(self._wording.addresses(client, ranges, self._outside_clients))], have_all
+        return [NamedEndpoint.of_addresses(self._formatter.addresses(client, ranges, self._outside_clients))], have_all
 
     def _vm_sources(self, by_sender: dict[RunningVm | None, Connections], united: Connections) -> tuple[list[NamedEndpoint], bool]:
         """The sending VMs, and whether all of `united` changed for each, apart from its connections to itself."""
@@ -190,15 +190,15 @@ class Describer:
         for at_addresses, addresses in space.server.partition(connections).items():
             for services, numbers in space.receiver.partition(at_addresses).items():
                 for number in chain.from_iterable(numbers):
-                    yield from self._endpoints_of(space.receiver.names[number], addresses, self._wording.plain_services(services))
+                    yield from self._endpoints_of(space.receiver.names[number], addresses, self._formatter.plain_services(services))
 
     def _endpoints_of(self, receiver: str, ranges: Sequence[range], services: tuple[str, ...]) -> Iterator[NamedEndpoint]:
         if receiver == OUTSIDE:
-            yield NamedEndpoint.of_addresses(self._wording.addresses(self._space.server, ranges, self._outside_servers), services)
+            yield NamedEndpoint.of_addresses(self._formatter.addresses(self._space.server, ranges, self._outside_servers), services)
             return
         name = receiver_name(self._cloud.topology, receiver)
         fixed = tuple(vm.address for vm in self._cloud.vms.by_port.get(receiver, ()))
-        for addresses in each_address(self._wording, self._space.server, ranges):
+        for addresses in each_address(self._formatter, self._space.server, ranges):
             is_implied = addresses.prefixes == fixed or name.endswith(f" {addresses}")
             label = name if is_implied else f"{name} at {names.listing(addresses.prefixes)}"
             yield NamedEndpoint(name, receiver, addresses, label, services)

@@ -12,14 +12,14 @@ from ..explain import names
 from ..running_vms import RunningVm
 from ..model import Topology
 from ..progress import tracked
-from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space
+from ..symbolic import OUTSIDE, Connections, Disposition, SenderReachability, header_space
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER
 from ..symbolic.sets import AddressVariable
 from .attribution import CONTRADICTED, Attribution
 from .change import Change, Describer, Kind, NamedEndpoint
 from .ipv6 import filter_changes
 from ..matrix.symbolic_cloud import SymbolicCloud
-from .witness import Examiner, Sender, explain_unknown
+from .witness import WitnessSimulator, Sender, explain_unknown
 
 
 class Changes(NamedTuple):
@@ -69,7 +69,7 @@ class _Differences:
     def __init__(self, kind: Kind, passing: SymbolicCloud, failing: SymbolicCloud, describer: Describer) -> None:
         self._kind = kind
         self._space = passing.space
-        self._examiner = Examiner(passing, failing, passing_is_later=kind == "gained")
+        self._simulator = WitnessSimulator(passing, failing, passing_is_later=kind == "gained")
         self._describer = describer
         receiver = self._space.receiver
         # `_absent` holds the connections to receivers that `failing` lacks. As a rule, these do not count as a change.
@@ -102,7 +102,7 @@ class _Differences:
 
     def changes(self) -> Iterator[Change]:
         for differences, on_some_paths in ((self._entirely, False), (self._partly, True)):
-            attribution = Attribution(self._examiner)
+            attribution = Attribution(self._simulator)
             classes = tracked(differences.items(), "explaining the differences")
             parts = (part for difference, senders in classes for part in attribution.parts(difference, senders))
             yield from (change._replace(on_some_paths=on_some_paths) for change in self._describer.changes(self._kind, parts))
@@ -153,11 +153,11 @@ class _Comparison:
     def _outside_for(self, receiver: str, variable: AddressVariable) -> Connections:
         return self._before.outside_for(receiver, variable) & self._after.outside_for(receiver, variable)
 
-    def _passing(self, reach: Reach) -> Connections:
+    def _passing(self, reach: SenderReachability) -> Connections:
         """The connections that work, labelled with their receiver: they are answered, or they arrive and expect no reply."""
         return reach.labelled(Disposition.ANSWERED) | reach.labelled(Disposition.ARRIVED, self._space.one_way)
 
-    def _note_unknown(self, sender: RunningVm | None, old_reach: Reach, new_reach: Reach) -> Connections:
+    def _note_unknown(self, sender: RunningVm | None, old_reach: SenderReachability, new_reach: SenderReachability) -> Connections:
         """Note the connections that have become unknown. Returns all that are unknown in either version."""
         before = self._space.union(self._before.unknown(old_reach).values())
         by_reason = self._after.unknown(new_reach)

@@ -10,11 +10,11 @@ from collections.abc import Callable, Sequence
 from functools import cached_property, lru_cache
 
 from ...texts import t
-from ..explain.events import Event, Narrator, may_matter
+from ..explain.events import Event, TransactionDescriber, may_matter
 from ..running_vms import RunningVm, RunningVms
 from ..model import Topology, group_by
 from ..model.history import Since, Transaction
-from ..traceroute import Question, Reachability, Undecided, round_trips
+from ..traceroute import Question, Reachability, NullExplainer, round_trips
 from .edits import Edit
 
 # Each version is built anew, in about a second for 100,000 nodes.
@@ -23,27 +23,27 @@ _MAX_TRIED = 24  # transactions, for one connection
 _MAX_NAMED = 3
 
 
-class OutOfReach(ValueError):
+class HistoryUnavailable(ValueError):
     """The topology of that time is not known. The message is one line, with the oldest time that is."""
 
 
-class Past:
+class HistoryWindow:
     """The time from a moment until a topology was read. failure: why ZooKeeper's files were not used. Raises OutOfReach."""
 
     def __init__(self, now: Topology, since: Since, failure: str = "") -> None:
         if now.history is None:
-            raise OutOfReach(t("past.no_history", why=failure or now.origin.reason))
+            raise HistoryUnavailable(t("past.no_history", why=failure or now.origin.reason))
         self.now = now
         self.history = history = now.history
         self.time_ms = history.time_of(since)
         if not history.since_ms <= self.time_ms <= history.until_ms:
             key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_snapshot"
             oldest = history.clock(history.since_ms + 999)
-            raise OutOfReach(t(key, when=self.when, oldest=oldest, newest=history.clock(history.until_ms), reach=self.reach))
+            raise HistoryUnavailable(t(key, when=self.when, oldest=oldest, newest=history.clock(history.until_ms), reach=self.reach))
         self._first_zxid = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), math.inf)
         self.transactions = [transaction for transaction in history.transactions if transaction.zxid >= self._first_zxid]
         self._before = lru_cache(2)(history.before)
-        self._narrator = Narrator(now, history)
+        self._describer = TransactionDescriber(now, history)
 
     @cached_property
     def then(self) -> Topology:
@@ -71,12 +71,12 @@ class Past:
             for write in transaction.writes
             if write.kind == "Port" and write.node["at"] == [port] and {"host_id", "hostId"}.intersection(write.old or ())
         ]
-        return list(map(self._narrator.event, bound[-1:]))
+        return list(map(self._describer.event, bound[-1:]))
 
     def last_event(self, uuid: str) -> Event:
         """The last transaction that wrote an object's own node. There must be one."""
         own = (step for step in reversed(self.history.by_object[uuid]) if any(write.node["at"] == [uuid] for write in step.writes))
-        return self._narrator.event(next(own))
+        return self._describer.event(next(own))
 
     def events_behind(self, edit: Edit, question: Question | None) -> list[Event]:
         """The transaction that made an edit. If several touch its object, and the question cannot tell them apart, the last few."""
@@ -84,14 +84,14 @@ class Past:
         if question and len(candidates) != 1:
             turning = self._last_turning(candidates, question) if candidates else self._any_turning(question)
             candidates = turning or candidates
-        events = list(map(self._narrator.event, candidates[-_MAX_NAMED:]))
+        events = list(map(self._describer.event, candidates[-_MAX_NAMED:]))
         return [event._replace(text=t("past.perhaps", change=event.text, n=len(candidates))) for event in events] if events[1:] else events
 
     def last_ending(self, holds: Callable[[Topology], bool], uuids: Sequence[str]) -> Event | None:
         """The last change to these objects before which something held, and after which it did not."""
         for transaction in reversed(self._writing(*uuids)[-_MAX_TRIED:]):
             if self._may_build() and holds(self._before(transaction.zxid)):
-                return None if holds(self._before(transaction.zxid + 1)) else self._narrator.event(transaction)
+                return None if holds(self._before(transaction.zxid + 1)) else self._describer.event(transaction)
         return None
 
     def _writing(self, *uuids: str) -> list[Transaction]:
@@ -109,7 +109,7 @@ class Past:
 
     @cached_property
     def _by_owner(self) -> dict[str, list[Transaction]]:
-        return group_by(filter(may_matter, self.transactions), lambda transaction: self._narrator.event(transaction).owner.id)
+        return group_by(filter(may_matter, self.transactions), lambda transaction: self._describer.event(transaction).owner.id)
 
     def _last_turning(self, candidates: Sequence[Transaction], question: Question) -> list[Transaction]:
         """The last candidate that changed the answer. Failing that, because of another obstacle, the last that changed the path."""
@@ -139,10 +139,10 @@ class Past:
 
 def _answer(topology: Topology, question: Question) -> set[object]:
     """The ports at which the connection succeeds, and "blocked" if it can fail."""
-    trips = round_trips(topology, question, Undecided(topology))
+    trips = round_trips(topology, question, NullExplainer(topology))
     return {trip.arrival and trip.arrival.port if trip.verdict is Reachability.REACHES else "blocked" for trip in trips}
 
 
 def _path(topology: Topology, question: Question) -> set[tuple[str, str | None]]:
-    trips = round_trips(topology, question, Undecided(topology))
+    trips = round_trips(topology, question, NullExplainer(topology))
     return {(step.device, step.port) for trip in trips for outcome in trip.outcomes for step in outcome.steps}

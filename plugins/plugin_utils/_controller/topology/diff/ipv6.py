@@ -18,10 +18,10 @@ from ..progress import tracked
 from ..simulation import Disposition, filter_outcome
 from ..simulation.value_sets import Prefix
 from ..symbolic import Connections
-from ..symbolic.set_formatter import Addresses, Wording
+from ..symbolic.set_formatter import Addresses, SetFormatter
 from .attribution import CONTRADICTED, headers_in_scope
 from .change import Change, Kind, NamedEndpoint
-from .edits import Edit, Found, Versions, find_edit
+from .edits import Edit, LocatedEdit, Versions, find_edit
 from ..matrix.receivers import each_address
 from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import Cause
@@ -59,7 +59,7 @@ class _FilterComparison:
         self._before = before
         self._after = after
         self._space = space = before.space
-        self._wording = Wording(space)
+        self._formatter = SetFormatter(space)
         old, new = set(_filters(before)), set(_filters(after))
         self._filters = sorted(old & new)
         self._by_network = group_by((one for one in self._filters if one.is_inbound), self._network_of)
@@ -112,10 +112,10 @@ class _FilterComparison:
         """Describe a difference that these filters share. Their VMs are the local end, and the addresses in the set the remote one."""
         space = self._space
         connections = (difference.connections & space.unfragmented) or difference.connections
-        services = self._wording.plain_services(space.remote_ipv6.forget(connections))
+        services = self._formatter.plain_services(space.remote_ipv6.forget(connections))
         local = [self._endpoint(one.port_id, one.address) for one in filters]
         classes = space.remote_ipv6.partition(connections)
-        networks = (addresses for ranges in classes.values() for addresses in each_address(self._wording, space.remote_ipv6, ranges))
+        networks = (addresses for ranges in classes.values() for addresses in each_address(self._formatter, space.remote_ipv6, ranges))
         neighbours = self._neighbours(filters, connections)
         named = {endpoint.addresses for endpoint in (*neighbours, *local)}
         others = [NamedEndpoint.of_addresses(addresses, everywhere="any IPv6 address") for addresses in networks if addresses not in named]
@@ -141,13 +141,13 @@ class _FilterComparison:
         return NamedEndpoint(name, port_id, Addresses((address,)), f"{name} at {address}")
 
 
-def _examine(versions: Versions, one: _Filter, packet: Packet) -> Found:
+def _examine(versions: Versions, one: _Filter, packet: Packet) -> LocatedEdit:
     passing = filter_outcome(versions.own, versions.own.ports[one.port_id], packet, one.is_inbound)
     failing = filter_outcome(versions.other, versions.other.ports[one.port_id], packet, one.is_inbound)
     if (passing.disposition, failing.disposition) != (Disposition.DELIVERED, Disposition.DROPPED):
-        return Found(CONTRADICTED)
+        return LocatedEdit(CONTRADICTED)
     unexplained = Edit(one.port_id, f"the filter of {names.port(versions.later, one.port_id)} has changed")
-    return find_edit(versions, [passing], [failing]) or Found(unexplained)
+    return find_edit(versions, [passing], [failing]) or LocatedEdit(unexplained)
 
 
 def _filters(cloud: SymbolicCloud) -> Iterator[_Filter]:

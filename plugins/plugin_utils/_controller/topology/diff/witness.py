@@ -11,10 +11,10 @@ from typing import NamedTuple
 
 from ...network.endpoint import Endpoint, address, outside
 from ..running_vms import RunningVm
-from ..traceroute import Decider, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
+from ..traceroute import DropExplainer, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
 from ..simulation import Assumptions
 from ..symbolic import OUTSIDE, Connections, Example, Space
-from .edits import Edit, Found, Stage, Versions, find_edit, presence_edits
+from .edits import Edit, LocatedEdit, PathSegment, Versions, find_edit, presence_edits
 from .edits.neutron import floating_ip_updates
 from ..matrix.symbolic_cloud import SymbolicCloud
 
@@ -75,14 +75,14 @@ def _assumptions(example: Example) -> Assumptions:
     return Assumptions(agent_metadata=False, snat_port=example.snat_port)
 
 
-class Examiner:
+class WitnessSimulator:
     """Walks connections that pass in one snapshot, and fail in the other on some path or on all."""
 
     def __init__(self, passing: SymbolicCloud, failing: SymbolicCloud, passing_is_later: bool) -> None:
         self.passing = passing
         self.failing = failing
         self.versions = Versions(passing.topology, failing.topology, passing_is_later)
-        self._decider = Decider(failing.topology)
+        self._explainer = DropExplainer(failing.topology)
 
     def cause(self, edit: Edit, running_vm: RunningVm | None, witness: Witness) -> Cause:
         """An edit with its example and trace command. A VIP is traced by address: a trace to one member fails if another is picked."""
@@ -97,40 +97,40 @@ class Examiner:
         fixed = {vip.address for vip in topology.vips.values()}
         return fixed | {floating.address for floating in topology.neutron.floating_ips.values() if floating.fixed_address in fixed}
 
-    def examine(self, sender: Sender, witness: Witness) -> Found | None:
+    def examine(self, sender: Sender, witness: Witness) -> LocatedEdit | None:
         """The edit that makes the difference; None if the simulator sees no difference."""
-        passed = [trip for trip in _walk(self.passing, sender.passing, witness) if _reaches(trip, witness.receiver)]
-        failed = [trip for trip in _walk(self.failing, sender.failing, witness) if not _reaches(trip, witness.receiver)]
+        passed = [trip for trip in _simulate(self.passing, sender.passing, witness) if _reaches(trip, witness.receiver)]
+        failed = [trip for trip in _simulate(self.failing, sender.failing, witness) if not _reaches(trip, witness.receiver)]
         if passed and sender.passing is None and not self.failing.topology.uplinks:  # there the simulator has nowhere to start
-            return next(map(Found, presence_edits(self.versions, str(passed[0].outcomes[0].steps[0].port))), None)
+            return next(map(LocatedEdit, presence_edits(self.versions, str(passed[0].outcomes[0].steps[0].port))), None)
         if not passed or not failed:
             return None
         # Port groups are on no path. But if both versions lack the same state, an edit on the path has made the reply depend on it.
-        groups_differ = self.passing.undecided.flow_state.uninformed != self._decider.flow_state.uninformed
+        groups_differ = self.passing.undecided.flow_state.uninformed != self._explainer.flow_state.uninformed
         on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
         found = self._receiver_edit(witness) or self._path_edit(passed, on_path)
-        return found or Found(self._blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
+        return found or LocatedEdit(self._blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
 
-    def _receiver_edit(self, witness: Witness) -> Found | None:
+    def _receiver_edit(self, witness: Witness) -> LocatedEdit | None:
         """The edit if the receiver itself came or went; it outranks edits on the path. If it went, prefer the edit of its floating IP."""
         port = self.passing.topology.ports.get(witness.receiver)
         if port is None:
             return None
-        stage = Stage(port.device_id, port.id, is_reply=False)
+        segment = PathSegment(port.device_id, port.id, is_reply=False)
         edit = next(presence_edits(self.versions, port.id), None)
         if edit and not self.versions.own_is_later:
             edit = next(floating_ip_updates(self.versions, witness.example.server), edit)
-        return Found(edit, stage) if edit else None
+        return LocatedEdit(edit, segment) if edit else None
 
-    def _path_edit(self, passed: Sequence[RoundTrip], failed: Sequence[RoundTrip]) -> Found | None:
+    def _path_edit(self, passed: Sequence[RoundTrip], failed: Sequence[RoundTrip]) -> LocatedEdit | None:
         """The first edit on the paths. Round trips with the same uplink, route and pool member differ least, so they come first."""
         pairs = sorted(product(passed, failed), key=lambda pair: len(set(pair[0].conditions) ^ set(pair[1].conditions)))
         return next(filter(None, (find_edit(self.versions, good.outcomes, bad.outcomes) for good, bad in pairs)), None)
 
     def _blocker(self, question: Question, assumptions: Assumptions) -> Edit:
         """The fallback if no object on the path differs: an Edit that only says what blocks the connection."""
-        decision = ask(self.failing.topology, question, assumptions, self._decider).round_trip.decision
-        text = decision.text if decision else "somebody else answers"
+        explanation = ask(self.failing.topology, question, assumptions, self._explainer).round_trip.explanation
+        text = explanation.text if explanation else "somebody else answers"
         return Edit("", f"until now, {text}" if self.versions.own_is_later else text)
 
 
@@ -148,7 +148,7 @@ def _destination(cloud: SymbolicCloud, witness: Witness) -> Endpoint:
     return address(target_address) if witness.receiver in cloud.topology.routers else vm(cloud.topology, witness.receiver, target_address)
 
 
-def _walk(cloud: SymbolicCloud, running_vm: RunningVm | None, witness: Witness) -> list[RoundTrip]:
+def _simulate(cloud: SymbolicCloud, running_vm: RunningVm | None, witness: Witness) -> list[RoundTrip]:
     """The round trips that could be simulated."""
     trips = round_trips(cloud.topology, _question(cloud, running_vm, witness), cloud.undecided, _assumptions(witness.example))
     return [trip for trip in trips if trip.verdict is not Reachability.UNKNOWN]

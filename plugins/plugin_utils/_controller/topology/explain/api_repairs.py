@@ -55,7 +55,7 @@ class Request(NamedTuple):
     is_for_neutron: bool = False
 
 
-class Offer(NamedTuple):
+class RepairOffer(NamedTuple):
     """A repair that a fix names by `command`."""
 
     name: Name
@@ -64,11 +64,11 @@ class Offer(NamedTuple):
     requests: list[Request]
 
 
-_OFFERS: ContextVar[list[Offer]] = ContextVar("offers")
+_OFFERS: ContextVar[list[RepairOffer]] = ContextVar("offers")
 
 
 @contextmanager
-def collecting_offers() -> Iterator[list[Offer]]:
+def collecting_offers() -> Iterator[list[RepairOffer]]:
     """Yields a list that gets the repair of each fix that is written meanwhile."""
     token = _OFFERS.set([])
     try:
@@ -81,7 +81,7 @@ def repair(name: Name, ids: Sequence[str], purpose: str, requests: Iterable[Requ
     """A fix: `purpose`, which is whole sentences, and the command that sends the requests. Any of the IDs selects them all."""
     requests = list(requests)
     command = Command.of(_PLAYBOOK, "-e", f"midonet_repair={name}", "-e", f"midonet_object={_as_option(ids[0])}")
-    _OFFERS.get([]).append(Offer(name, ids, command, requests))
+    _OFFERS.get([]).append(RepairOffer(name, ids, command, requests))
     if any(request.path.startswith("hosts/") for request in requests):
         purpose += " This binds the port, so its VM must not be starting, stopping or migrating."
     return purpose + remedy(" Run `{}`; add --check --diff to see the change first.", command)

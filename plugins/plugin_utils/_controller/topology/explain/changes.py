@@ -12,7 +12,7 @@ from ..model import Change, Rule, Topology
 from ..simulation.conditions import FRAGMENT_POLICIES, compile_rule
 from . import events, names
 from .events import Event
-from .names import Named
+from .names import NamedObject
 
 # NSDB's classes that are a part of the object with the same ID.
 _PARTS = {
@@ -109,7 +109,7 @@ def _may_be_connectivity_test(topology: Topology, change: Change) -> bool:
     return is_reference_by_api and change.id in topology.neutron.external_networks
 
 
-def _describe(topology: Topology, change: Change) -> tuple[Named, str]:
+def _describe(topology: Topology, change: Change) -> tuple[NamedObject, str]:
     """The owner of the object that was written, and a name for the object."""
     identity, kind = change.id, change.kind
     if kind in ("Chain", "RuleList"):

@@ -16,12 +16,12 @@ from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .api_repairs import resend
 from .changes import behind_missing_rule, listed_in
-from .names import Named
+from .names import NamedObject
 from .remedies import Command, delete_route, delete_rule, midonet_cli, remedy, route_addition
 
 
 @dataclass(frozen=True)
-class Decision:
+class DropExplanation:
     """What decides a packet's fate.
 
     text       a clause that names the subject
@@ -30,7 +30,7 @@ class Decision:
     nodes      UUIDs of the objects whose last change may have brought it about
     """
 
-    subject: Named
+    subject: NamedObject
     text: str
     fix: str = ""
     is_fault: bool = False
@@ -55,7 +55,7 @@ _PLAIN = {
 }
 
 
-def explain(topology: Topology, termination: Termination, steps: Sequence[Step]) -> Decision:
+def explain(topology: Topology, termination: Termination, steps: Sequence[Step]) -> DropExplanation:
     """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to drop_explainer.py.
 
     Raises NotSimulated or MalformedAddress.
@@ -75,28 +75,28 @@ def explain(topology: Topology, termination: Termination, steps: Sequence[Step])
     if reason is DropReason.DHCP_BESIDE_IPV6:
         return dhcp_beside_ipv6(topology, termination.device)
     if reason is DropReason.FOR_ROUTER and device.kind == "load balancer":
-        return Decision(device, f"{termination.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings")
+        return DropExplanation(device, f"{termination.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings")
     if reason in _PLAIN:
-        return Decision(device, _PLAIN[reason].format(device=device, detail=termination.detail, destination=termination.packet.destination))
+        return DropExplanation(device, _PLAIN[reason].format(device=device, detail=termination.detail, destination=termination.packet.destination))
     return _route(topology, termination, steps)
 
 
-def _unbound_port(topology: Topology, termination: Termination) -> Decision:
+def _unbound_port(topology: Topology, termination: Termination) -> DropExplanation:
     """Explain a drop at an unbound port. One that only reserves a shared address (VRRP) should stay unbound, and gets another fix."""
     port, address = names.port(topology, str(termination.port)), termination.packet.destination
     if holders := sharing_ports(topology, port.id, address):
         return unclaimed_address(topology, port.id, address, holders)
     text = f"packets for {address} go to {port}, which is not bound to any host"
-    return Decision(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
+    return DropExplanation(port, text, remedy("Check its VM and binding: `openstack port show {}`.", port.id))
 
 
-def unclaimed_address(topology: Topology, reserving: str, address: str, holders: Sequence[str]) -> Decision:
+def unclaimed_address(topology: Topology, reserving: str, address: str, holders: Sequence[str]) -> DropExplanation:
     """Why a failover address is dead. reserving, holders: UUIDs of ports."""
     port = names.port(topology, reserving)
     listed = names.listing(names.port(topology, holder).name for holder in holders)
     text = f"{address} is shared by {listed}, but the network's ARP table leads to {port}, which only reserves it"
     fix = f"Have the VM that holds {address} announce it with a gratuitous ARP reply: MidoNet ignores such requests. Do not bind {port}."
-    return Decision(port, text, fix)
+    return DropExplanation(port, text, fix)
 
 
 def leads_nowhere(topology: Topology, termination: Termination) -> bool:
@@ -107,7 +107,7 @@ def leads_nowhere(topology: Topology, termination: Termination) -> bool:
     return termination.reason is DropReason.PORT_UNPLUGGED or (termination.rule is not None and termination.rule.chain_id == port.out_filter)
 
 
-def _route(topology: Topology, termination: Termination, steps: Sequence[Step]) -> Decision:
+def _route(topology: Topology, termination: Termination, steps: Sequence[Step]) -> DropExplanation:
     """Explain a drop by routing: no route matches, or the one that matches does not forward, such as a blackhole."""
     router = names.device(topology, termination.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
@@ -115,10 +115,10 @@ def _route(topology: Topology, termination: Termination, steps: Sequence[Step]) 
         fix = _missing_route_fix(topology, termination.device)
         if has_static_uplinks(topology, termination.device):
             return _no_static_route(topology, termination)
-        return Decision(router, f"{router} has no route to {termination.packet.destination}", fix)
+        return DropExplanation(router, f"{router} has no route to {termination.packet.destination}", fix)
     subject = names.of_route(route)
     fix = delete_route(route)
-    return Decision(subject, f"{router} has a {route.type} route for {subject.name} (route {route.id})", fix, nodes=[subject.id])
+    return DropExplanation(subject, f"{router} has a {route.type} route for {subject.name} (route {route.id})", fix, nodes=[subject.id])
 
 
 def _missing_route_fix(topology: Topology, router: str) -> str:
@@ -130,12 +130,12 @@ def _missing_route_fix(topology: Topology, router: str) -> str:
     return remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
 
 
-def _no_static_route(topology: Topology, termination: Termination) -> Decision:
+def _no_static_route(topology: Topology, termination: Termination) -> DropExplanation:
     router = names.device(topology, termination.device)
     uplinks = [uplink.id for uplink in topology.uplinks[termination.device]]
     text = f"{router} has no route to {termination.packet.destination}, and no BGP peer to learn one from"
     fix = _add_default_route(topology, router.id, uplinks[0])
-    return Decision(router, text, fix, nodes=listed_in(topology, *uplinks))
+    return DropExplanation(router, text, fix, nodes=listed_in(topology, *uplinks))
 
 
 def _add_default_route(topology: Topology, router: str, uplink: str) -> str:
@@ -148,7 +148,7 @@ def _add_default_route(topology: Topology, router: str, uplink: str) -> str:
     return purpose + remedy(": `{}` on an API host.", midonet_cli(route_addition(router, "0.0.0.0/0", uplink, "ADDRESS")))
 
 
-def disabled_device(topology: Topology, device_id: str) -> Decision:
+def disabled_device(topology: Topology, device_id: str) -> DropExplanation:
     device = names.device(topology, device_id)
     noun: admin_state.Noun = "router" if device_id in topology.routers else "network"
     is_fault = admin_state.is_up_in(topology.neutron, noun, device_id) is True
@@ -156,28 +156,28 @@ def disabled_device(topology: Topology, device_id: str) -> Decision:
     if is_fault:
         text += " in MidoNet, but up in Neutron"
     fix = admin_state.enable(topology, noun, device_id)
-    return Decision(device, text, fix, is_fault, [device_id])
+    return DropExplanation(device, text, fix, is_fault, [device_id])
 
 
-def disabled_port(topology: Topology, port_id: str) -> Decision:
+def disabled_port(topology: Topology, port_id: str) -> DropExplanation:
     port = names.port(topology, port_id)
     device = names.device(topology, topology.ports[port_id].device_id)
     fix = admin_state.enable(topology, "port", port_id)
-    return Decision(port, f"{port} of {device} is administratively down", fix, nodes=[port_id])
+    return DropExplanation(port, f"{port} of {device} is administratively down", fix, nodes=[port_id])
 
 
-def dhcp_beside_ipv6(topology: Topology, bridge: str) -> Decision:
+def dhcp_beside_ipv6(topology: Topology, bridge: str) -> DropExplanation:
     """Why a network with an IPv6 subnet gets no DHCP answer. Raises NotSimulated or MalformedAddress."""
     network = names.device(topology, bridge)
     prefixes = names.listing(str(parse_network(subnet.network)) for subnet in topology.bridges.resolve(bridge).ipv6_subnets())
     text = f"agents answer no DHCP request on {network}, because it has an IPv6 subnet ({prefixes})"
     fix = "Configure its VMs' IPv4 addresses statically, or move the IPv6 subnet to a network of its own, which interrupts its traffic."
-    return Decision(network, text, fix, is_fault=True)
+    return DropExplanation(network, text, fix, is_fault=True)
 
 
-def empty_pool(pool: str, vip: str) -> Decision:
-    subject = Named("pool", pool, pool)
-    return Decision(
+def empty_pool(pool: str, vip: str) -> DropExplanation:
+    subject = NamedObject("pool", pool, pool)
+    return DropExplanation(
         subject, f"{subject} behind {vip} is disabled or has no member that is up", remedy("See `neutron lbaas-member-list {}`.", pool)
     )
 
@@ -191,14 +191,14 @@ def is_disabled_firewall(topology: Topology, chain: str) -> bool:
     return len(rules) > 1 and rules[0].type == "drop" and not set_fields(rules[0].condition)
 
 
-def disabled_firewall(topology: Topology, chain: str, router: str) -> Decision:
+def disabled_firewall(topology: Topology, chain: str, router: str) -> DropExplanation:
     firewall = names.chain(topology, chain)
     text = f"{firewall} of {names.device(topology, router)} is administratively down, and drops everything"
     command = Command.of("neutron", "firewall-update", "--admin-state-up", "True", firewall.id)
-    return Decision(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command), nodes=[chain])
+    return DropExplanation(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command), nodes=[chain])
 
 
-def _rule(topology: Topology, termination: Termination, rule: Rule) -> Decision:
+def _rule(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
     """Explain a drop by a rule. `role` comes from the chain's name (OS_ is OpenStack); a port's OUTBOUND chain is the VM's ingress."""
     role, owner = topology.chain_owner(rule.chain_id)
     neutron_port = topology.neutron.ports.get(owner)
@@ -216,20 +216,20 @@ def _rule(topology: Topology, termination: Termination, rule: Rule) -> Decision:
     place = names.port(topology, termination.port) if termination.port else names.device(topology, termination.device)
     text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
     fix = delete_rule(rule, "If it is not wanted, delete it")
-    return Decision(Named("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
+    return DropExplanation(NamedObject("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
 
 
-def _filtered_interface(topology: Topology, interface: NeutronPort) -> Decision:
+def _filtered_interface(topology: Topology, interface: NeutronPort) -> DropExplanation:
     """Explain a drop at a router interface that used to be a VM's port, and on which MidoNet has left the VM's filters."""
     port = names.port(topology, interface.id)
     router, network = names.device(topology, str(interface.device_id)), names.device(topology, str(interface.network_id))
     text = f"{port} of {router} on {network} has the filters of a VM's port, which drop routed traffic"
     command = midonet_cli(("port", port.id, "clear", "infilter"), ("port", port.id, "clear", "outfilter"))
     fix = remedy("Detach them: `{}` on an API host.", command)
-    return Decision(port, text, fix, is_fault=True, nodes=[port.id])
+    return DropExplanation(port, text, fix, is_fault=True, nodes=[port.id])
 
 
-def lost_tracking(topology: Topology, port: Port) -> Decision | None:
+def lost_tracking(topology: Topology, port: Port) -> DropExplanation | None:
     """The decision if only one of a port's two filters accepts replies; else None. Agents need both rules to track connections.
 
     Raises NotSimulated.
@@ -240,19 +240,19 @@ def lost_tracking(topology: Topology, port: Port) -> Decision | None:
     subject = names.port(topology, port.id)
     text = f"{names.chain(topology, lacking[0])} of {subject} has no rule that accepts replies"
     fix = "Add a rule that accepts return flow to that chain, behind its anti-spoofing and in front of its other drops."
-    return Decision(subject, text, fix, nodes=lacking)
+    return DropExplanation(subject, text, fix, nodes=lacking)
 
 
 def accepts_replies(rule: Rule) -> bool:
     return rule.type == "accept" and rule.condition.return_flow
 
 
-def _beside_snat(topology: Topology, termination: Termination, role: str) -> Decision:
+def _beside_snat(topology: Topology, termination: Termination, role: str) -> DropExplanation:
     router = names.device(topology, termination.device)
     text = f"{router} drops what its SNAT does not translate, which is all but unfragmented TCP, UDP and pings"
     if role == "OS_PRE_ROUTING":
         text = f"{termination.packet.destination} is the SNAT address of {router}, which accepts only replies and pings"
-    return Decision(router, text, "Give the VM a floating IP, and use that.")
+    return DropExplanation(router, text, "Give the VM a floating IP, and use that.")
 
 
 def guards_snat(topology: Topology, rule: Rule) -> bool:
@@ -269,7 +269,7 @@ def is_default_deny(topology: Topology, rule: Rule) -> bool:
     return role in ("OS_PORT_INBOUND", "OS_PORT_OUTBOUND") and list(set_fields(rule.condition)) == rule.condition.inverted == ["ether_type"]
 
 
-def _anti_spoofing(topology: Topology, termination: Termination, port_id: str) -> Decision:
+def _anti_spoofing(topology: Topology, termination: Termination, port_id: str) -> DropExplanation:
     port = names.port(topology, port_id)
     packet = termination.packet
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
@@ -279,11 +279,11 @@ def _anti_spoofing(topology: Topology, termination: Termination, port_id: str) -
     if is_own or (neutron_port and packet.ether_type == ARP and neutron_port.may_use(packet.source)):
         fix = resend("port", [port_id])
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
-        return Decision(port, f"{text}, although these are its own", fix, is_fault=True, nodes=[chain])
-    return Decision(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
+        return DropExplanation(port, f"{text}, although these are its own", fix, is_fault=True, nodes=[chain])
+    return DropExplanation(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
 
 
-def _no_group_rule(topology: Topology, termination: Termination, port_id: str, direction: str) -> Decision:
+def _no_group_rule(topology: Topology, termination: Termination, port_id: str, direction: str) -> DropExplanation:
     port = names.port(topology, port_id)
     packet = termination.packet
     groups = [names.group(topology, group) for group in security_groups.groups_of(topology, port_id)]
@@ -291,7 +291,7 @@ def _no_group_rule(topology: Topology, termination: Termination, port_id: str, d
     if direction == "egress":
         traffic = f"{names.service(packet)} out to {packet.destination}"
     if not groups:
-        return Decision(
+        return DropExplanation(
             port, f"no security group of {port} lets {traffic}", remedy("Run `openstack port set --security-group GROUP {}`.", port_id)
         )
     # The default group is shared by most of a tenant's VMs, so another is the better place for a new rule.
@@ -300,10 +300,10 @@ def _no_group_rule(topology: Topology, termination: Termination, port_id: str, d
     listed = names.listing(group.name for group in groups)
     text = f"no rule in the security groups of {port} ({listed}) lets {traffic}"
     chains = [topology.chain_for(f"OS_SG_{direction.upper()}", group.id) for group in groups]
-    return Decision(group, text, remedy("To allow it, run `{}`.", command), nodes=behind_missing_rule(topology, chains, packet))
+    return DropExplanation(group, text, remedy("To allow it, run `{}`.", command), nodes=behind_missing_rule(topology, chains, packet))
 
 
-def _firewall(topology: Topology, termination: Termination, rule: Rule) -> Decision:
+def _firewall(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
     chain = rule.chain_id
     if is_disabled_firewall(topology, chain):
         return disabled_firewall(topology, chain, termination.device)
@@ -311,5 +311,5 @@ def _firewall(topology: Topology, termination: Termination, rule: Rule) -> Decis
     where = f"{firewall} of {names.device(topology, termination.device)}"
     fix = remedy("To allow it, add a rule to the firewall's policy: see `neutron firewall-show {}`.", firewall.id)
     if rule == topology.rules_of(chain).all()[-1]:
-        return Decision(firewall, f"no rule of {where} allows {names.headers(termination.packet)}", fix, nodes=[chain])
-    return Decision(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule.id})", fix, nodes=[rule.id])
+        return DropExplanation(firewall, f"no rule of {where} allows {names.headers(termination.packet)}", fix, nodes=[chain])
+    return DropExplanation(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule.id})", fix, nodes=[rule.id])

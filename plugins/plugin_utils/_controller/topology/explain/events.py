@@ -18,7 +18,7 @@ from ..model.history import History, Transaction, Write
 from ..sources.nodes import PERSISTENT, uuid_of
 from ..sources.undo_log import ROWS
 from . import names
-from .names import Named
+from .names import NamedObject
 
 WRITERS = {
     "api": "through MidoNet's API",
@@ -47,7 +47,7 @@ _TOGETHER_MS = 30_000  # agents that are cut off at once expire within their ses
 class Event(NamedTuple):
     """A change. owner: the port, network, router, group or host that it is about. text: a clause, as is former, if there was a value."""
 
-    owner: Named
+    owner: NamedObject
     age_s: int
     writer: str | None
     text: str
@@ -59,10 +59,10 @@ def timeline(topology: Topology) -> list[Event]:
     """All that the log shows, newest first. Agents' sessions that ended together are one event."""
     if topology.history is None:
         return []
-    narrator = Narrator(topology, topology.history)
+    describer = TransactionDescriber(topology, topology.history)
     by_ending = group_by(filter(is_notable, topology.history.transactions), _agents_ending)
-    found = list(map(narrator.event, by_ending.pop("", ())))
-    found += (narrator.sessions(wave) for endings in by_ending.values() for wave in _waves(endings))
+    found = list(map(describer.event, by_ending.pop("", ())))
+    found += (describer.sessions(burst) for endings in by_ending.values() for burst in _bursts(endings))
     return sorted(found, key=lambda event: event.time_ms or 0)[::-1]
 
 
@@ -74,19 +74,19 @@ def likeliest(topology: Topology, uuids: Sequence[str | None], problem: str = ""
     history = topology.history
     if history is None or any(topology.versions.get(uuid or "", 0) * 1000 > history.until_ms for uuid in uuids):
         return None
-    narrator = Narrator(topology, history)
+    describer = TransactionDescriber(topology, history)
     marks = set(_MARK.findall(problem))
 
     def rank(transaction: Transaction) -> tuple[int, int]:
         written = " ".join(uuid_of(write.node) for write in transaction.writes if write.new is None)
-        event = narrator.event(transaction)
+        event = describer.event(transaction)
         former = event.former.removeprefix(f"{event.owner} ")  # a port's name has its address, whatever was changed
         shared = marks.intersection(_MARK.findall(f"{former} {written}"))
         return len(shared), transaction.zxid
 
     touching = (transaction for uuid in uuids for transaction in history.by_object.get(uuid, ()))
     edits = [transaction for transaction in touching if may_matter(transaction) and not _is_agents(transaction)]
-    return narrator.event(max(edits, key=rank)) if edits else None
+    return describer.event(max(edits, key=rank)) if edits else None
 
 
 def may_matter(transaction: Transaction) -> bool:
@@ -113,13 +113,13 @@ def _agents_ending(transaction: Transaction) -> str:
     return transaction.ending if any(write.kind == "HostAlive" for write in transaction.writes) else ""
 
 
-def _waves(endings: Sequence[Transaction]) -> list[list[Transaction]]:
-    waves: list[list[Transaction]] = []
+def _bursts(endings: Sequence[Transaction]) -> list[list[Transaction]]:
+    bursts: list[list[Transaction]] = []
     for ending in endings:
-        if not waves or ending.time_ms - waves[-1][0].time_ms > _TOGETHER_MS:
-            waves.append([])
-        waves[-1].append(ending)
-    return waves
+        if not bursts or ending.time_ms - bursts[-1][0].time_ms > _TOGETHER_MS:
+            bursts.append([])
+        bursts[-1].append(ending)
+    return bursts
 
 
 def _changed_fields(write: Write) -> list[str]:
@@ -133,7 +133,7 @@ def _rank(write: Write) -> tuple[bool, int, str, str]:
     return is_only_reference, position, write.kind, str(write.node["at"])
 
 
-class Narrator(NamedTuple):
+class TransactionDescriber(NamedTuple):
     """Describes transactions with the names that objects have in this topology."""
 
     topology: Topology
@@ -167,7 +167,7 @@ class Narrator(NamedTuple):
         times = " to ".join(dict.fromkeys(self.history.clock(ending.time_ms) for ending in (endings[0], endings[-1])))
         return self._event(endings[0], hosts[0], f"the {subject} on {names.listing(host.name for host in hosts)} {verb} at {times}")
 
-    def _event(self, transaction: Transaction, owner: Named, text: str, former: str = "") -> Event:
+    def _event(self, transaction: Transaction, owner: NamedObject, text: str, former: str = "") -> Event:
         age_s = max(0, self.history.until_ms - transaction.time_ms) // 1000
         # A backtick in a tenant's name must not start a command.
         return Event(owner, age_s, transaction.writer, text.replace("`", "'"), transaction.time_ms, former.replace("`", "'"))
@@ -177,7 +177,7 @@ class Narrator(NamedTuple):
             return f" {WRITERS[str(transaction.writer)]}"
         return ", not through Neutron" if self.topology.neutron.ports and not _is_agents(transaction) else ""
 
-    def _subject(self, write: Write, transaction: Transaction) -> tuple[Named, str]:
+    def _subject(self, write: Write, transaction: Transaction) -> tuple[NamedObject, str]:
         """The owner of a node, and a name for the node."""
         node, noun = write.node, names.noun_of(write.kind)
         label = _label(node)
@@ -185,17 +185,17 @@ class Narrator(NamedTuple):
         if not is_part and (itself := self._first_known(node["at"])):
             return self._owner(itself), f"DHCP of {itself}" if write.kind == "Dhcp" else self._name(itself)
         holder = self._holder(write, transaction)
-        named = Named(noun, uuid_of(node), label or uuid_of(node)[:8])
+        named = NamedObject(noun, uuid_of(node), label or uuid_of(node)[:8])
         if holder is None or write.kind in ("FloatingIp", "NeutronPort"):
             return named, str(named)
         return self._owner(holder), f"{named if label or not is_part else f'one {noun}'} of {self._name(holder)}"
 
-    def _owner_of_state(self, write: Write) -> Named:
+    def _owner_of_state(self, write: Write) -> NamedObject:
         """In 5.x, the path names the writing host first."""
         uuid = write.node["at"][0 if self.topology.origin.is_legacy_nsdb else -1]
         return names.of_kind(self.topology, str(uuid), "Host" if write.kind == "HostAlive" else "Port")
 
-    def _holder(self, write: Write, transaction: Transaction) -> Named | None:
+    def _holder(self, write: Write, transaction: Transaction) -> NamedObject | None:
         """The object that a node lies below, refers to, or is listed by. A port's routes are its router's."""
         node = write.node
         listing = (uuid_of(other.node) for other in transaction.writes if _lists(other, uuid_of(node)))
@@ -204,13 +204,13 @@ class Narrator(NamedTuple):
             return names.device(self.topology, self.topology.ports[holder.id].device_id)
         return holder
 
-    def _owner(self, named: Named) -> Named:
+    def _owner(self, named: NamedObject) -> NamedObject:
         return names.describe_chain(self.topology, named.id)[0] if named.kind == "chain" else named
 
-    def _name(self, named: Named) -> str:
+    def _name(self, named: NamedObject) -> str:
         return names.describe_chain(self.topology, named.id)[1] if named.kind == "chain" else str(named)
 
-    def _first_known(self, uuids: Iterable[object]) -> Named | None:
+    def _first_known(self, uuids: Iterable[object]) -> NamedObject | None:
         """The first of these that is the UUID of a named object."""
         topology = self.topology
         catalogs: dict[str, Container[str]] = {

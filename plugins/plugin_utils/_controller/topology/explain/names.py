@@ -46,7 +46,7 @@ _MAX_NAME_LENGTH = 64
 _ESCAPES = {'"': '\\"', "\\": "\\\\", "`": "\\x60"}
 
 
-class Named(NamedTuple):
+class NamedObject(NamedTuple):
     """An object. kind: network, router, load balancer, port, security group, firewall, floating IP, subnet, chain, …"""
 
     kind: str
@@ -57,28 +57,28 @@ class Named(NamedTuple):
         return f"{self.kind} {self.name}"
 
 
-def device(topology: Topology, device_id: str) -> Named:
+def device(topology: Topology, device_id: str) -> NamedObject:
     """A bridge or router. A load balancer is a router of its own, without a name."""
     router = topology.routers.get(device_id)
     if router is None:
         return from_list("network", device_id, topology.bridges)
     if router.balancer_id and not router.name:
-        return Named("load balancer", router.balancer_id, router.balancer_id)
-    return Named("router", device_id, router.name or device_id)
+        return NamedObject("load balancer", router.balancer_id, router.balancer_id)
+    return NamedObject("router", device_id, router.name or device_id)
 
 
-def port(topology: Topology, port_id: str) -> Named:
+def port(topology: Topology, port_id: str) -> NamedObject:
     """A port, by its server's name, by its own, or else by its address or interface."""
     neutron_port = topology.neutron.ports.get(port_id)
     if neutron_port:
         kind = "DHCP port" if neutron_port.kind == "network:dhcp" else "port"
-        return Named(kind, port_id, _port_name(neutron_port, topology.owner(port_id)))
+        return NamedObject(kind, port_id, _port_name(neutron_port, topology.owner(port_id)))
     virtual_port = topology.ports.get(port_id)
     if virtual_port is None:
-        return Named("port", port_id, port_id)
+        return NamedObject("port", port_id, port_id)
     if virtual_port.kind == "router" and virtual_port.host_id and not virtual_port.container_id:
-        return Named("uplink", port_id, f"{virtual_port.interface} on {host(topology, virtual_port.host_id)}")
-    return Named("port", port_id, virtual_port.address or virtual_port.interface or port_id)
+        return NamedObject("uplink", port_id, f"{virtual_port.interface} on {host(topology, virtual_port.host_id)}")
+    return NamedObject("port", port_id, virtual_port.address or virtual_port.interface or port_id)
 
 
 def _port_name(neutron_port: NeutronPort, whose: Owner) -> str:
@@ -92,7 +92,7 @@ def _port_name(neutron_port: NeutronPort, whose: Owner) -> str:
     return neutron_port.name or addresses
 
 
-def lasting(topology: Topology, named: Named) -> Named:
+def lasting(topology: Topology, named: NamedObject) -> NamedObject:
     """A name that is stable across runs, for waivers and comparisons. It omits a port's server, which is unknown if its host is down."""
     neutron_port = topology.neutron.ports.get(named.id) if named.kind == "port" else None
     return named._replace(name=_port_name(neutron_port, Owner())) if neutron_port else named
@@ -126,27 +126,27 @@ def host(topology: Topology, host_id: str | None) -> str:
     return from_list("host", str(host_id), topology.hosts).name
 
 
-def group(topology: Topology, group_id: str) -> Named:
+def group(topology: Topology, group_id: str) -> NamedObject:
     return from_list("security group", group_id, topology.neutron.security_groups)
 
 
-def from_list(noun: str, identity: str, objects: Mapping[str, Any]) -> Named:
+def from_list(noun: str, identity: str, objects: Mapping[str, Any]) -> NamedObject:
     """By its name in a catalog, or else by its UUID."""
     name = objects[identity].name if identity in objects else None
-    return Named(noun, identity, name or identity)
+    return NamedObject(noun, identity, name or identity)
 
 
-def chain(topology: Topology, chain_id: str | None) -> Named:
+def chain(topology: Topology, chain_id: str | None) -> NamedObject:
     """The security group or firewall that a chain stands for, or else the chain itself."""
     role, owner = topology.chain_owner(chain_id)
     if role.startswith("OS_SG_"):
         return group(topology, owner)
     if role.startswith("OS_FW_"):
-        return Named("firewall", owner, owner[:_SHORT_ID])
+        return NamedObject("firewall", owner, owner[:_SHORT_ID])
     return from_list("chain", str(chain_id), topology.chains)
 
 
-def describe_chain(topology: Topology, chain_id: str) -> tuple[Named, str]:
+def describe_chain(topology: Topology, chain_id: str) -> tuple[NamedObject, str]:
     """The object that a chain was made for, and a name for the chain."""
     role, owner_id = topology.chain_owner(chain_id)
     if role not in _CHAINS:
@@ -156,14 +156,14 @@ def describe_chain(topology: Topology, chain_id: str) -> tuple[Named, str]:
     return holder, f"{_CHAINS[role]} of {holder}"
 
 
-def of_kind(topology: Topology, identity: str, kind: str) -> Named:
+def of_kind(topology: Topology, identity: str, kind: str) -> NamedObject:
     """Any object, by its UUID and its class in NSDB."""
     if identity in topology.ports or identity in topology.neutron.ports:
         return port(topology, identity)
     if identity in topology.routers or identity in topology.bridges:
         return device(topology, identity)
     if kind in ("Host", "Binding"):
-        return Named("host", identity, host(topology, identity))
+        return NamedObject("host", identity, host(topology, identity))
     if kind == "IPAddrGroup":
         listed = group(topology, identity)
         return listed if topology.chain_for("OS_SG_INGRESS", identity) else listed._replace(kind="address group")
@@ -171,7 +171,7 @@ def of_kind(topology: Topology, identity: str, kind: str) -> Named:
         return from_list("tunnel zone", identity, topology.zones)
     if kind == "Dhcp":
         return from_list("subnet", identity, topology.neutron.subnets)
-    return Named(noun_of(kind), identity, identity)
+    return NamedObject(noun_of(kind), identity, identity)
 
 
 def noun_of(kind: str) -> str:
@@ -214,9 +214,9 @@ def route(listed: Route) -> str:
     return f"{_without_host_bits(listed.destination)}{source}{via}"
 
 
-def of_route(listed: Route) -> Named:
+def of_route(listed: Route) -> NamedObject:
     """A route as a named object. A learned route has no UUID, so its router's is used."""
-    return Named("route", listed.id or listed.router_id, route(listed))
+    return NamedObject("route", listed.id or listed.router_id, route(listed))
 
 
 def _without_host_bits(prefix: str) -> str:

@@ -10,13 +10,13 @@ from uuid import UUID
 
 from ..model import Port, PortGroup, Topology
 from . import names
-from .drops import Decision
+from .drops import DropExplanation
 from .remedies import Command, midonet_cli, remedy
 
 _NEUTRON_MASK = 0x3FB30E769F5001F1250C3C4FB09A6A18  # the bits in which the UUIDs of a Neutron router and its stateful group differ
 
 
-def unshared_state(topology: Topology, edge: str) -> Decision:
+def unshared_state(topology: Topology, edge: str) -> DropExplanation:
     """Name the uplinks outside the stateful group. The result is the same for every lost reply, so that they have one cause."""
     router = names.device(topology, edge)
     uplinks = sorted(topology.uplinks[edge], key=lambda port: (not port.is_active, names.port(topology, port.id).name))
@@ -26,12 +26,12 @@ def unshared_state(topology: Topology, edge: str) -> Decision:
     if group:
         text = f"the stateful port group of {router} lacks {names.listing(named)}"
         fix = remedy("Complete the group: `{}` on an API host.", _additions(group.id, outsiders))
-        return Decision(named[0], text, fix, is_fault=True, nodes=[group.id])
+        return DropExplanation(named[0], text, fix, is_fault=True, nodes=[group.id])
     # A new group also replaces one that is not stateful: 2015.06 cannot change the flag. That release demands a tenant.
     create = ("port-group", "create", "name", "uplinks", "stateful", "true", "tenant", uplinks[0].device.project or "admin")
     script = str(_additions(Command("$0"), outsiders))
     fix = remedy("Create one: `{} | xargs -r sh -c {}` on an API host.", midonet_cli(create), script)
-    return Decision(named[0], f"{router} has no stateful port group for {names.listing(named)}", fix, is_fault=True)
+    return DropExplanation(named[0], f"{router} has no stateful port group for {names.listing(named)}", fix, is_fault=True)
 
 
 def _stateful_group(topology: Topology, edge: str) -> PortGroup | None:

@@ -14,13 +14,13 @@ from ..relations import device_of, nat_rules, neighbours, shared_filters, transl
 from ..model import Rule, Topology
 from ..simulation import Outcome, Step, StepKind, nat
 from . import names
-from .drops import Decision, guards_snat
+from .drops import DropExplanation, guards_snat
 from .remedies import midonet_cli, remedy, rules_query
 
 _INVERSE_TYPES = {"snat": ("dnat", "rev_snat"), "dnat": ("snat", "rev_dnat")}
 
 
-class _Passage(NamedTuple):
+class _RouterTraversal(NamedTuple):
     """A packet's steps through one router, from the port by which it enters."""
 
     steps: list[Step]
@@ -43,45 +43,45 @@ class _Passage(NamedTuple):
         return next((step.rule for step in reversed(self.steps) if step.rule and step.rule.type in types), None)
 
 
-def find(topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+def find(topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
     """Why NAT makes a round trip fail; None if it does not.
 
     `outcomes` has the request's, then the reply's if one was sent. `goal` is where the last of them was meant to arrive.
     Raises NotSimulated or MalformedAddress.
     """
     has_reply = len(outcomes) > 1
-    replies = _passages(topology, outcomes[1]) if has_reply else {}
-    for router_id, request in _passages(topology, outcomes[0]).items():
+    replies = _traversals(topology, outcomes[1]) if has_reply else {}
+    for router_id, request in _traversals(topology, outcomes[0]).items():
         router = _Router(topology, router_id, request)
         faults = router.faults_of_round_trip(replies.get(router_id)) if has_reply else router.faults_of_request(goal)
-        if decision := next(faults, None):
-            return decision
+        if explanation := next(faults, None):
+            return explanation
     return None
 
 
-def _passages(topology: Topology, outcome: Outcome) -> dict[str, _Passage]:
+def _traversals(topology: Topology, outcome: Outcome) -> dict[str, _RouterTraversal]:
     """By router UUID, the packet's first passage through that router, in the order of the path."""
-    passages: dict[str, _Passage] = {}
+    traversals: dict[str, _RouterTraversal] = {}
     steps: list[Step] = []
     for step in outcome.steps:
         if step.kind is StepKind.INTO_PORT:
             steps = []
         steps.append(step)
         if step.device in topology.routers and step.packet.ether_type != ARP:
-            passages.setdefault(step.device, _Passage(steps))  # the list keeps growing until the next device
-    return passages
+            traversals.setdefault(step.device, _RouterTraversal(steps))  # the list keeps growing until the next device
+    return traversals
 
 
 class _Router:
     """What one router did to a request. Its NAT rules work only together, so it is the subject of each decision."""
 
-    def __init__(self, topology: Topology, router_id: str, request: _Passage) -> None:
+    def __init__(self, topology: Topology, router_id: str, request: _RouterTraversal) -> None:
         self._topology = topology
         self._id = router_id
         self._request = request
         self._rules = nat_rules(topology, router_id)
 
-    def faults_of_request(self, goal: Endpoint) -> Iterator[Decision]:
+    def faults_of_request(self, goal: Endpoint) -> Iterator[DropExplanation]:
         """The NAT faults when no reply was sent: unwanted SNAT, DNAT to the wrong address, or a skipped rule."""
         request = self._request
         snat, dnat = request.applied("snat"), request.applied("dnat")
@@ -95,7 +95,7 @@ class _Router:
             yield from self._skipped("dnat", request, request.before.destination)
         yield from self._skipped_on_egress()
 
-    def faults_of_round_trip(self, reply: _Passage | None) -> Iterator[Decision]:
+    def faults_of_round_trip(self, reply: _RouterTraversal | None) -> Iterator[DropExplanation]:
         """The NAT faults when a reply was sent: a translation is skipped, not undone, or unwanted. reply: None if it never gets here."""
         request = self._request
         snat, dnat = request.applied("snat"), request.applied("dnat")
@@ -116,7 +116,7 @@ class _Router:
         elif unwanted := reply.applied("snat"):
             yield self._unwanted(unwanted, reply)
 
-    def _reply_misses_router(self, snat: Rule | None, dnat: Rule | None) -> Iterator[Decision]:
+    def _reply_misses_router(self, snat: Rule | None, dnat: Rule | None) -> Iterator[DropExplanation]:
         request = self._request
         if snat and not self._has_inverse_for(request.after.source):
             yield self._not_undone(snat, request.before.source, request.after.source, None)
@@ -154,7 +154,7 @@ class _Router:
 
     # The decisions
 
-    def _skipped_on_egress(self) -> Iterator[Decision]:
+    def _skipped_on_egress(self) -> Iterator[DropExplanation]:
         request = self._request
         wanted = self._topology.neutron.routers.get(self._id)
         port = self._topology.ports.get(request.out_port or "")
@@ -162,35 +162,35 @@ class _Router:
         if leaves_by_gateway and not request.applied("snat"):
             yield from self._skipped("snat", request, request.before.source)
 
-    def _skipped(self, rule_type: str, passage: _Passage, address: str) -> Iterator[Decision]:
+    def _skipped(self, rule_type: str, traversal: _RouterTraversal, address: str) -> Iterator[DropExplanation]:
         """A fault for each NAT rule that should have translated the address, unless one did or a filter dropped the packet."""
-        dropping = passage.applied("drop", "reject")
+        dropping = traversal.applied("drop", "reject")
         is_filtered = dropping is not None and not guards_snat(self._topology, dropping)
-        if is_filtered or passage.applied(rule_type):
+        if is_filtered or traversal.applied(rule_type):
             return
         candidates = [rule for rule in self._rules if rule.type == rule_type and self._is_for(rule, address)]
         candidates.sort(key=nat.is_static, reverse=True)
         for rule in candidates:
-            if _is_meant_for(rule, passage):
+            if _is_meant_for(rule, traversal):
                 yield self._fault(
-                    f"does not translate {address} to {names.listing(rule.targets)}: {self._why_skipped(rule, passage)}", rule
+                    f"does not translate {address} to {names.listing(rule.targets)}: {self._why_skipped(rule, traversal)}", rule
                 )
 
-    def _why_skipped(self, rule: Rule, passage: _Passage) -> str:
-        if passage.before.fragment and rule.condition.fragments != "any":
+    def _why_skipped(self, rule: Rule, traversal: _RouterTraversal) -> str:
+        if traversal.before.fragment and rule.condition.fragments != "any":
             return "its NAT rule matches no fragments"
-        last = passage.applied("accept", "return")
+        last = traversal.applied("accept", "return")
         if last and last.type == "accept" and rule.type == "snat":
             return f"{self._describe(last)} accepts the packet before its NAT rule"
         return f"the packet misses its NAT rule, which matches {names.conditions(self._topology, rule)}"
 
-    def _unwanted(self, rule: Rule, passage: _Passage) -> Decision:
-        translation = f"{passage.before.source} to {passage.after.source}"
+    def _unwanted(self, rule: Rule, traversal: _RouterTraversal) -> DropExplanation:
+        translation = f"{traversal.before.source} to {traversal.after.source}"
         exemption = self._topology.chain_for("OS_SKIP_SNAT", self._id)
         why = f", because {names.chain(self._topology, exemption)} does not exempt it first" if exemption else ""
         return self._fault(f"translates {translation} in traffic that must keep its addresses{why}", rule)
 
-    def _not_undone(self, rule: Rule, original: str, translated: str, reply: _Passage | None) -> Decision:
+    def _not_undone(self, rule: Rule, original: str, translated: str, reply: _RouterTraversal | None) -> DropExplanation:
         forward = f"translates {original} to {translated}"
         inverse_types = _INVERSE_TYPES[rule.type]
         inverse = reply.applied(*inverse_types) if reply else None
@@ -202,7 +202,7 @@ class _Router:
     def _describe(self, rule: Rule) -> str:
         return f"rule {rule.position} of {names.chain(self._topology, rule.chain_id)}"
 
-    def _fault(self, what: str, *rules: Rule) -> Decision:
+    def _fault(self, what: str, *rules: Rule) -> DropExplanation:
         router = names.device(self._topology, self._id)
         text = f"{router} {what} ({names.listing(map(self._describe, rules))})"
         listing = midonet_cli(*map(rules_query, shared_filters(self._topology, self._id)))
@@ -212,10 +212,10 @@ class _Router:
             listing,
         )
         nodes = [node for rule in rules for node in (rule.id, rule.chain_id)]
-        return Decision(router, text, fix, nodes=nodes)
+        return DropExplanation(router, text, fix, nodes=nodes)
 
 
-def _is_meant_for(rule: Rule, passage: _Passage) -> bool:
+def _is_meant_for(rule: Rule, traversal: _RouterTraversal) -> bool:
     """Whether a NAT rule should apply to this packet. Port forwarding does not count, as it is for one service only.
 
     Static NAT always applies. Dynamic SNAT applies to unfragmented TCP, UDP and pings that leave by the rule's port.
@@ -224,6 +224,6 @@ def _is_meant_for(rule: Rule, passage: _Passage) -> bool:
         return False
     if nat.is_static(rule):
         return True
-    packet = passage.before
+    packet = traversal.before
     is_carried = packet.protocol in (TCP, UDP) or packet.is_echo_request
-    return is_carried and not packet.fragment and passage.out_port in rule.condition.out_ports
+    return is_carried and not packet.fragment and traversal.out_port in rule.condition.out_ports

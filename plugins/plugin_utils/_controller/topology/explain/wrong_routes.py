@@ -15,7 +15,7 @@ from ..model import Port, Route, Topology
 from ..simulation import DropReason, Outcome, Step, StepKind
 from . import names
 from .changes import listed_in
-from .drops import Decision
+from .drops import DropExplanation
 from .remedies import add_route, midonet_cli, remedy, route_addition
 
 _KEPT_DISTANCES = 16
@@ -29,7 +29,7 @@ class WrongRoutes:
         self._topology = topology
         self._distances_from = lru_cache(_KEPT_DISTANCES)(partial(distances_from, topology))
 
-    def find(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+    def find(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
         """Why routing loses the last packet of a round trip; None if no route is at fault. Raises NotSimulated or MalformedAddress."""
         distances = self._distances_from(self._target_devices(outcomes, goal))
         return _Leg(self._topology, outcomes, goal, distances).wrong_route()
@@ -65,7 +65,7 @@ class _Leg:
         self._termination = outcomes[-1].terminations[0]
         self._destination = self._termination.packet.destination
 
-    def wrong_route(self) -> Decision | None:
+    def wrong_route(self) -> DropExplanation | None:
         routed = [(step.route, self._steps[index:]) for index, step in enumerate(self._steps) if step.route]
         for route, rest in routed:
             if self._strays(route, rest):
@@ -127,7 +127,7 @@ class _Leg:
 
     # The decisions
 
-    def _stray_route(self, route: Route, rest: Sequence[Step]) -> Decision | None:
+    def _stray_route(self, route: Route, rest: Sequence[Step]) -> DropExplanation | None:
         """Explain a route that leads away from the goal; None if the router is not to blame. rest: the steps from this route on."""
         if is_default_route(route) and self._goal.kind != "outside":
             return self._missing_route(route.router_id)
@@ -141,7 +141,7 @@ class _Leg:
             return self._dead_next_hop(route)
         return self._wrong(route, f"which leads away from {self._goal.label}")
 
-    def _dead_next_hop(self, route: Route) -> Decision | None:
+    def _dead_next_hop(self, route: Route) -> DropExplanation | None:
         port = self._topology.port(route.port_id)
         if route.gateway:
             return self._wrong(route, f"but nobody has that next hop behind {names.port(self._topology, port.id)}")
@@ -149,11 +149,11 @@ class _Leg:
             return None
         return self._wrong(route, "but that route has no next hop")
 
-    def _wrong(self, route: Route, why: str) -> Decision:
+    def _wrong(self, route: Route, why: str) -> DropExplanation:
         router = names.device(self._topology, route.router_id)
         subject = names.of_route(route)
         text = f"{router} routes {subject.name}, {why}"
-        return Decision(subject, text, self._correction(route), nodes=[route.id])
+        return DropExplanation(subject, text, self._correction(route), nodes=[route.id])
 
     def _correction(self, route: Route) -> str:
         if route.learned:
@@ -165,7 +165,7 @@ class _Leg:
             return "Find out the right port and next hop. " + replace_route(route, self._topology.port(route.port_id), "ADDRESS")
         return replace_route(route, port, self._next_hop_behind(port))
 
-    def _missing_route(self, router_id: str) -> Decision | None:
+    def _missing_route(self, router_id: str) -> DropExplanation | None:
         port = self._port_towards_goal(router_id)
         if port is None or not self._should_know_the_way(router_id) or self._is_left_to_neutron(router_id):
             return None
@@ -173,7 +173,7 @@ class _Leg:
         prefix = self._missing_prefix(port)
         fix = add_route(router_id, prefix, port.id, self._next_hop_behind(port))
         nodes = listed_in(self._topology, port.id)
-        return Decision(router, f"{router} has no route to {prefix}", fix, nodes=nodes)
+        return DropExplanation(router, f"{router} has no route to {prefix}", fix, nodes=nodes)
 
     def _is_left_to_neutron(self, router_id: str) -> bool:
         """Whether a tenant's Neutron router lacks a way out. The fix for that is a gateway in Neutron, not a route added by hand."""

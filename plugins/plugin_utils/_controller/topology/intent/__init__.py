@@ -21,12 +21,12 @@ from ..audit import Problem
 from ..audit.cloud import Cloud
 from ..running_vms import RunningVms
 from ..model import Topology
-from ..traceroute import Decider
+from ..traceroute import DropExplainer
 from ..symbolic import Engine, NotComputed, header_space
 from . import dead_ends
 from .deleted_ports import DeletedPorts
 from .filters import Filters
-from .allowed_traffic import Grants
+from .allowed_traffic import SecurityGroupPolicy
 from .paths import Paths
 from .violations import Violation, join, not_computed
 
@@ -35,14 +35,14 @@ __all__ = ["differences", "problems"]
 
 def problems(topology: Topology) -> list[Problem]:
     """All problems, in a stable order. Never raises: without sets, there are the audit's, and one of the kind NOT_COMPUTED."""
-    vms, decider, deleted = RunningVms(topology), Decider(topology), DeletedPorts(topology)
+    vms, explainer, deleted = RunningVms(topology), DropExplainer(topology), DeletedPorts(topology)
     try:
-        violations, verified = _verify(topology, vms, decider, deleted)
+        violations, verified = _verify(topology, vms, explainer, deleted)
     except NotComputed as error:
         violations, verified = [not_computed(str(error))], set()
-    violations += map(Violation, dead_ends.problems(Cloud(topology), vms, decider))
+    violations += map(Violation, dead_ends.problems(Cloud(topology), vms, explainer))
     violations += map(Violation, deleted.warnings())
-    return join(violations, decider.problems, verified)
+    return join(violations, explainer.problems, verified)
 
 
 def differences(topology: Topology) -> list[Problem]:
@@ -50,20 +50,20 @@ def differences(topology: Topology) -> list[Problem]:
     vms, audited = RunningVms(topology), audit.problems(topology)
     try:
         with header_space(topology) as space:
-            violations, _verified = Filters(Engine(topology, space), Grants(topology, space, vms), vms).verify()
+            violations, _verified = Filters(Engine(topology, space), SecurityGroupPolicy(topology, space, vms), vms).verify()
     except NotComputed:
         return audited
     return join(violations, audited, vms.by_port.keys())
 
 
-def _verify(topology: Topology, vms: RunningVms, decider: Decider, deleted: DeletedPorts) -> tuple[list[Violation], set[str]]:
+def _verify(topology: Topology, vms: RunningVms, explainer: DropExplainer, deleted: DeletedPorts) -> tuple[list[Violation], set[str]]:
     """The violations, and the UUIDs of the ports whose filters were verified. Raises NotComputed."""
     if not vms.running:
         return [], set()
     topology.rules.load()  # frees the nodes of the reading, so that the engine can have their memory
     with header_space(topology) as space:
         engine = Engine(topology, space, routed_upstream=True)  # dead_ends.py checks the announcements
-        grants = Grants(topology, space, vms)
-        of_filters, verified = Filters(engine, grants, vms).verify()
+        policy = SecurityGroupPolicy(topology, space, vms)
+        of_filters, verified = Filters(engine, policy, vms).verify()
         of_filters += map(Violation, deleted.faults(engine, vms))
-        return [*of_filters, *Paths(engine, grants, vms, decider).verify()], verified
+        return [*of_filters, *Paths(engine, policy, vms, explainer).verify()], verified

@@ -19,14 +19,14 @@ from ..symbolic.sets import AddressVariable
 Direction = Literal["ingress", "egress"]
 
 
-class Grant(NamedTuple):
+class AllowedTraffic(NamedTuple):
     """required: what must pass. permitted: what may, such as stopped or deleted members of groups, and rules that are not understood."""
 
     required: Connections
     permitted: Connections
 
 
-class Grants:
+class SecurityGroupPolicy:
     """The far end of a grant is Space.client for ingress, and Space.server for egress. No method raises."""
 
     def __init__(self, topology: Topology, space: Space, vms: RunningVms) -> None:
@@ -34,8 +34,8 @@ class Grants:
         self._neutron = topology.neutron
         self._leftovers = topology.leftover_addresses
         self._vms = vms
-        self._everything = Grant(space.everything, space.everything)
-        self._not_understood = Grant(space.nothing, space.everything)
+        self._everything = AllowedTraffic(space.everything, space.everything)
+        self._not_understood = AllowedTraffic(space.nothing, space.everything)
         self._of_groups = cache(self._unite_groups)
         self._members = cache(self._unite_members)
 
@@ -49,18 +49,18 @@ class Grants:
     def is_filtered(self, port_id: str) -> bool:
         return self.is_known(port_id) and self._neutron.ports[port_id].port_security is not False
 
-    def of_port(self, port_id: str, direction: Direction) -> Grant:
+    def of_port(self, port_id: str, direction: Direction) -> AllowedTraffic:
         """The union of a port's rules; everything if its groups are unknown or Neutron does not filter it."""
         return self._of_groups(self._groups_of(port_id), direction) if self.is_filtered(port_id) else self._everything
 
     def rules(self, port_id: str, direction: Direction) -> list[GroupRule]:
         return self._rules_of(self._groups_of(port_id), direction) if self.is_filtered(port_id) else []
 
-    def of_rule(self, rule: GroupRule) -> Grant:
+    def of_rule(self, rule: GroupRule) -> AllowedTraffic:
         services, remotes = self._services(rule), self.remotes(rule)
-        return Grant(services.required & remotes.required, services.permitted & remotes.permitted)
+        return AllowedTraffic(services.required & remotes.required, services.permitted & remotes.permitted)
 
-    def remotes(self, rule: GroupRule) -> Grant:
+    def remotes(self, rule: GroupRule) -> AllowedTraffic:
         """The far ends of a rule, whatever the service."""
         far_end = self.space.client if rule.direction == "ingress" else self.space.server
         if rule.remote_group:
@@ -75,22 +75,22 @@ class Grants:
         rules = (rule for group in groups for rule in self._neutron.rules_by_group.get(group, ()))
         return [rule for rule in rules if rule.direction == direction and rule.ether_type != "ipv6"]
 
-    def _unite_groups(self, groups: tuple[str, ...], direction: Direction) -> Grant:
+    def _unite_groups(self, groups: tuple[str, ...], direction: Direction) -> AllowedTraffic:
         if len(groups) == 1:
             parts = list(map(self.of_rule, self._rules_of(groups, direction)))
         else:
             parts = [self._of_groups((group,), direction) for group in groups]
-        return Grant(self.space.union(part.required for part in parts), self.space.union(part.permitted for part in parts))
+        return AllowedTraffic(self.space.union(part.required for part in parts), self.space.union(part.permitted for part in parts))
 
-    def _unite_members(self, group: str, far_end: AddressVariable) -> Grant:
+    def _unite_members(self, group: str, far_end: AddressVariable) -> AllowedTraffic:
         ports = self._neutron.ports_by_group.get(group, ())
         running = far_end.within(frozenset(vm.address for port in ports for vm in self._vms.by_port.get(port.id, ())))
         if not self._neutron.ports.is_intact:
-            return Grant(running, self.space.everything)
+            return AllowedTraffic(running, self.space.everything)
         addresses = self._neutron.addresses_by_group.get(group, set()) | self._leftovers.get(group, set())
-        return Grant(running, far_end.within(frozenset(address for address in addresses if is_ipv4(address))))
+        return AllowedTraffic(running, far_end.within(frozenset(address for address in addresses if is_ipv4(address))))
 
-    def _services(self, rule: GroupRule) -> Grant:
+    def _services(self, rule: GroupRule) -> AllowedTraffic:
         """The protocols and ports of a rule. Later fragments have no ports, so they pass with their protocol."""
         space = self.space
         if rule.protocol in (None, "0"):
@@ -107,5 +107,5 @@ class Grants:
         return _exactly(space.protocol.equal_to(protocol) & (headers | space.later_fragments))
 
 
-def _exactly(connections: Connections) -> Grant:
-    return Grant(connections, connections)
+def _exactly(connections: Connections) -> AllowedTraffic:
+    return AllowedTraffic(connections, connections)

@@ -21,7 +21,7 @@ from ..explain.remedies import remedy
 from ..running_vms import RunningVms
 from ..relations import floating_ips, nearest_uplinks, sharing_ports
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
-from ..traceroute import Decider
+from ..traceroute import DropExplainer
 from ..simulation import Disposition, DropReason, Termination, Outcome, StepKind, balancer, simulate
 
 # By service type: what it is for, and what happens without it.
@@ -32,12 +32,12 @@ _CONTAINERS = {
 }
 
 
-def problems(cloud: Cloud, vms: RunningVms, decider: Decider) -> list[Problem]:
+def problems(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> list[Problem]:
     """All dead ends. Never raises: an inspection stops at what cannot be simulated."""
     topology = cloud.topology
     inspections = [_dead_members(cloud, router) for router in topology.routers.values() if router.balancer_id]
     inspections += [_dead_failover(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id]
-    inspections += [_unannounced(cloud, vms, decider), _stopped_containers(cloud)]
+    inspections += [_unannounced(cloud, vms, explainer), _stopped_containers(cloud)]
     found: list[Problem] = []
     for inspection in inspections:
         with suppress(NotSimulated, MalformedAddress):
@@ -113,7 +113,7 @@ def _dead_member(cloud: Cloud, router: Router, vip: Vip, address: str, why: str)
     member = next(part for part in balancer.members_up(cloud.topology, pool) if part.address == address)
     text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {why}"
     fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
-    subject = names.Named("pool member", member.id, address)
+    subject = names.NamedObject("pool member", member.id, address)
     return Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(router.id), nodes=[member.id])
 
 
@@ -130,14 +130,14 @@ def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
         said = f" ({container.message.splitlines()[0]})" if container.message and container.message.strip() else ""
         text = f"the container for {purpose} of {device} {state}{said}, so {effect}"
         fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
-        subject = names.Named("container", container.id, container.id)
+        subject = names.NamedObject("container", container.id, container.id)
         with suppress(NotSimulated):
             yield Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(port.device_id))
 
 
-def _unannounced(cloud: Cloud, vms: RunningVms, decider: Decider) -> Iterator[Problem]:
+def _unannounced(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> Iterator[Problem]:
     """The public networks that VMs use and their edge does not announce. Raises NotSimulated or MalformedAddress."""
-    topology, announcements = cloud.topology, decider.announcements
+    topology, announcements = cloud.topology, explainer.announcements
     for edge, announced in announcements.networks.items():
         missing: dict[str | None, list[str]] = defaultdict(list)
         for address, vm in _public_addresses(cloud, vms):
@@ -147,7 +147,7 @@ def _unannounced(cloud: Cloud, vms: RunningVms, decider: Decider) -> Iterator[Pr
         if not announced and not missing:
             missing[None] = cloud.affected_by(edge)
         for network, affected in missing.items():
-            yield replace(Problem.of(decider.explain_unannounced(edge, network), affected), kind=Kind.BROKEN, function="outside")
+            yield replace(Problem.of(explainer.explain_unannounced(edge, network), affected), kind=Kind.BROKEN, function="outside")
 
 
 def _edge_of(topology: Topology, vm: str) -> str:

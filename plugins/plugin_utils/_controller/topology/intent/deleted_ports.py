@@ -19,11 +19,11 @@ from ..relations import floating_ips
 from ..model import Group, Topology, group_by, is_neutrons_own
 from ..symbolic import Disposition, Engine
 
-_SUBJECT = names.Named("address lists", "address-lists", "of security groups")
+_SUBJECT = names.NamedObject("address lists", "address-lists", "of security groups")
 _PUBLIC = "public"
 
 
-class _Heir(NamedTuple):
+class _AddressReuse(NamedTuple):
     """A port that now has a leftover address of a group, as a fixed or floating one or by its router's SNAT."""
 
     group: str
@@ -47,45 +47,45 @@ class DeletedPorts:
             return
         kept = (f"{address} in {names.group(topology, group).name}" for group, left in self._unwanted.items() for address in sorted(left))
         text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(kept)})"
-        heirs = names.listing(dict.fromkeys(f"{names.port(topology, heir.port)} now has {heir.address}" for heir in self._heirs))
-        effect = f"{heirs}, without being a member" if heirs else "a port that gets one will count as a member"
+        reuses = names.listing(dict.fromkeys(f"{names.port(topology, reuse.port)} now has {reuse.address}" for reuse in self._address_reuses))
+        effect = f"{reuses}, without being a member" if reuses else "a port that gets one will count as a member"
         yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [])
 
     def faults(self, engine: Engine, vms: RunningVms) -> Iterator[Problem]:
         """A fault for each suspicious holder of a leftover address that reaches more than it would after the clean-up."""
         topology, space = self._topology, engine.space
-        suspects = [(heir, why) for heir in self._heirs if (why := self._reason_to_suspect(heir))]
+        suspects = [(reuse, why) for reuse in self._address_reuses if (why := self._reason_to_suspect(reuse))]
         if not suspects:
             return
         cleaned = Engine(self._cleaned(), space, routed_upstream=True)
-        for heir, why in suspects:
-            for vm in vms.by_port.get(heir.port, ()):
+        for reuse, why in suspects:
+            for vm in vms.by_port.get(reuse.port, ()):
                 gained = engine.reach(vm).labelled(Disposition.ANSWERED) - cleaned.reach(vm).labelled(Disposition.ANSWERED)
-                exposed = sorted(port_id for port_id in self._admitting[heir.group] if gained & space.receiver.equal_to(port_id) & space.valid)
+                exposed = sorted(port_id for port_id in self._admitting[reuse.group] if gained & space.receiver.equal_to(port_id) & space.valid)
                 if exposed:
-                    subject, port = names.group(topology, heir.group), names.port(topology, heir.port)
-                    text = f"MidoNet's address list of {subject} has {heir.address}, which admits {port} although it is no member: {why}"
-                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, exposed, nodes=[heir.group])
+                    subject, port = names.group(topology, reuse.group), names.port(topology, reuse.port)
+                    text = f"MidoNet's address list of {subject} has {reuse.address}, which admits {port} although it is no member: {why}"
+                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, exposed, nodes=[reuse.group])
 
-    def _reason_to_suspect(self, heir: _Heir) -> str:
+    def _reason_to_suspect(self, reuse: _AddressReuse) -> str:
         """Why it would be a fault if this port got in by its leftover address, as a clause; empty if it would not."""
-        projects = {self._neutron.ports[port].project for port in self._admitting[heir.group]}
-        if projects - {self._neutron.ports[heir.port].project}:
+        projects = {self._neutron.ports[port].project for port in self._admitting[reuse.group]}
+        if projects - {self._neutron.ports[reuse.port].project}:
             return "it belongs to another project"
-        change = self._topology.last_changes.get(heir.group)
+        change = self._topology.last_changes.get(reuse.group)
         return "the list was edited outside Neutron" if change and change.writer == "api" else ""
 
     @cached_property
-    def _heirs(self) -> list[_Heir]:
+    def _address_reuses(self) -> list[_AddressReuse]:
         """The non-members that have a leftover address. Tenants reuse private addresses, so these count only within one address realm."""
         ports = self._neutron.ports
-        heirs = []
+        reuses = []
         for group, addresses in self._unwanted.items():
             realms = {_PUBLIC, *(self._realms.get(ports[vm].network_id, "") for vm in self._admitting[group])}
             members = {port.id for port in self._neutron.ports_by_group.get(group, ())}
             for realm, address in product(realms, addresses):
-                heirs += [_Heir(group, address, port) for port in self._holders[realm, address] - members]
-        return sorted(heirs)
+                reuses += [_AddressReuse(group, address, port) for port in self._holders[realm, address] - members]
+        return sorted(reuses)
 
     @cached_property
     def _holders(self) -> dict[tuple[str, str], set[str]]:

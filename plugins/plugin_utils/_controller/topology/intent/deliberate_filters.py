@@ -14,8 +14,8 @@ from ..audit import Kind
 from ..running_vms import RunningVms
 from ..relations import shared_filters
 from ..model import Rule, Topology
-from ..symbolic import Connections, Disposition, Reach, Space
-from .allowed_traffic import Direction, Grants
+from ..symbolic import Connections, Disposition, SenderReachability, Space
+from .allowed_traffic import Direction, SecurityGroupPolicy
 from .neutron_intents import Intent
 
 _EPHEMERAL_PORTS = range(32768, 65536)
@@ -26,28 +26,28 @@ def _ordinary(space: Space) -> Connections:
     return space.valid & space.unfragmented & (space.client_port.within(_EPHEMERAL_PORTS) | ~space.with_ports)
 
 
-def essentials(grants: Grants, port_id: str, direction: Direction) -> list[Connections]:
+def allowed_per_rule(policy: SecurityGroupPolicy, port_id: str, direction: Direction) -> list[Connections]:
     """A port's essential sets: the connections that each security group rule allows. For all protocols, TCP and UDP are one set each."""
-    space = grants.space
+    space = policy.space
     ordinary = _ordinary(space)
     transports = [space.protocol.equal_to(TCP) & ordinary, space.protocol.equal_to(UDP) & ordinary]
-    if not grants.is_filtered(port_id):
+    if not policy.is_filtered(port_id):
         return transports
-    rules = grants.rules(port_id, direction)
-    return [grants.of_rule(rule).required & part for rule in rules for part in (transports if rule.protocol in (None, "0") else [ordinary])]
+    rules = policy.rules(port_id, direction)
+    return [policy.of_rule(rule).required & part for rule in rules for part in (transports if rule.protocol in (None, "0") else [ordinary])]
 
 
 class DeliberateFilters:
     """Grades the rules on the paths of one topology."""
 
-    def __init__(self, topology: Topology, grants: Grants, vms: RunningVms) -> None:
+    def __init__(self, topology: Topology, policy: SecurityGroupPolicy, vms: RunningVms) -> None:
         self._topology = topology
-        self._space = grants.space
-        self._grants = grants
+        self._space = policy.space
+        self._policy = policy
         self._vms = vms
-        self._ordinary = _ordinary(grants.space)
+        self._ordinary = _ordinary(policy.space)
 
-    def grade(self, intent: Intent, reach: Reach, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
+    def grade(self, intent: Intent, reach: SenderReachability, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
         """Yield (dropping rule, kind, dropped connections), except for tenants' rules. kind: CHOICE if deliberate, else the promise's."""
         for rule_id, dropped in reach.by_location(Disposition.FILTERED, filtered & self._ordinary).items():
             rule = self._topology.rules_by_id[rule_id]
@@ -61,7 +61,7 @@ class DeliberateFilters:
                 arriving = self._space.possibly(reach.connections(Disposition.ARRIVED, intent.connections))
                 yield rule, *self._grade(replace(intent, connections=arriving), reach, rule, replies)
 
-    def _grade(self, intent: Intent, reach: Reach, rule: Rule, dropped: Connections) -> tuple[Kind, Connections]:
+    def _grade(self, intent: Intent, reach: SenderReachability, rule: Rule, dropped: Connections) -> tuple[Kind, Connections]:
         """A rule is at fault if an essential set fails entirely, and this rule drops more than half of it. Otherwise it is a CHOICE."""
         space = self._space
         is_at_border = intent.is_with_outside and rule.chain_id in self._chains_of_edges
@@ -74,7 +74,7 @@ class DeliberateFilters:
                 return intent.kind, (dropped & essential) or dropped
         return Kind.CHOICE, dropped
 
-    def _not_passing(self, reach: Reach, connections: Connections) -> Connections:
+    def _not_passing(self, reach: SenderReachability, connections: Connections) -> Connections:
         return self._space.possibly(connections - reach.connections(Disposition.ANSWERED, connections))
 
     def _all_of_tcp(self, intent: Intent) -> list[Connections]:
@@ -87,9 +87,9 @@ class DeliberateFilters:
         """The essential sets between the endpoints of one dropped connection, by their security groups."""
         space, source = self._space, intent.source
         if source and not intent.destinations:
-            return [one & intent.connections for one in essentials(self._grants, source.port_id, "egress")]
+            return [one & intent.connections for one in allowed_per_rule(self._policy, source.port_id, "egress")]
         server = space.example(dropped).server
-        asked = essentials(self._grants, str(intent.destinations[server].port), "ingress")
+        asked = allowed_per_rule(self._policy, str(intent.destinations[server].port), "ingress")
         if source:
             asked = list(map(space.client.forget, asked))
         return [one & space.server.equal_to(server) & intent.connections for one in asked]

@@ -7,24 +7,24 @@ from __future__ import annotations
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
 from ..explain import drops, wrong_nat
-from ..explain.drops import Decision
+from ..explain.drops import DropExplanation
 from ..relations import device_of, has_static_uplinks, is_default_route, subnet_of
 from ..model import Port, Route, Topology
 from ..traceroute import Question, RoundTrip
 from ..traceroute.next_hop import next_hop
 from ..simulation import DropReason, StepKind
 from .dead_ends import is_at_member
-from .allowed_traffic import Grants
+from .allowed_traffic import SecurityGroupPolicy
 from .neutron_intents import Intent
 
 _ROUTE_DROPS = (DropReason.NO_ROUTE, DropReason.BLACKHOLE_ROUTE, DropReason.REJECT_ROUTE)
 
 
-class Loss:
+class BlockedRoundTrip:
     """A blocked round trip in which a packet was sent. Its methods raise NotSimulated or MalformedAddress."""
 
-    def __init__(self, topology: Topology, question: Question, round_trip: RoundTrip, decision: Decision) -> None:
-        self.decision = decision
+    def __init__(self, topology: Topology, question: Question, round_trip: RoundTrip, explanation: DropExplanation) -> None:
+        self.explanation = explanation
         self._topology = topology
         self.question = question
         self.round_trip = round_trip
@@ -50,13 +50,13 @@ class Loss:
         specific = (route for route in self._routes if not is_default_route(route))
         return next(specific, None) if self._goal.kind == "outside" else None
 
-    def is_exempt(self, intent: Intent, grants: Grants) -> bool:
+    def is_exempt(self, intent: Intent, policy: SecurityGroupPolicy) -> bool:
         return not self.round_trip.lacks_state and (
             self._is_disabled_on_a_host()
             or self._edge_has_no_egress()
             or self._misses_member()
             or self._takes_tenants_route()
-            or self._is_denied_by_unknown_groups(grants)
+            or self._is_denied_by_unknown_groups(policy)
             or (intent.is_implied and self._has_routes_to_a_part_only())
             or (intent.is_implied and not intent.destinations and self._is_kept_private())
         )
@@ -127,11 +127,11 @@ class Loss:
         far_end = self._last.steps[0].packet.destination if self.round_trip.reply else str(self._goal.target_address or self._goal.address)
         return next_hop(self._topology, sender, far_end) not in (far_end, subnet.gateway)
 
-    def _is_denied_by_unknown_groups(self, grants: Grants) -> bool:
+    def _is_denied_by_unknown_groups(self, policy: SecurityGroupPolicy) -> bool:
         rule = self.termination.rule
         if rule is None or not drops.is_default_deny(self._topology, rule):
             return False
-        return self._topology.port(self.termination.port).is_bound and not grants.is_known(str(self.termination.port))
+        return self._topology.port(self.termination.port).is_bound and not policy.is_known(str(self.termination.port))
 
     def _is_kept_private(self) -> bool:
         """Whether the VM has no public address, or its first router no route out. Both are the tenant's choice."""

@@ -17,7 +17,7 @@ from ..audit import Kind, Problem
 from ..audit.groups import correct_rule
 from ..explain import drops, names, security_groups
 from ..explain.api_repairs import delete_address, repair, resend
-from ..explain.drops import Decision
+from ..explain.drops import DropExplanation
 from ..explain.remedies import delete_rule
 from ..running_vms import RunningVm, RunningVms
 from ..model import GroupRule, NotSimulated, Port, Rule
@@ -25,11 +25,11 @@ from ..progress import tracked
 from ..traceroute import Question, trace_command
 from ..simulation import Disposition, Termination, deciding_rule, dhcp
 from ..symbolic import Connections, Engine
-from ..symbolic.set_formatter import Wording
-from .deliberate_filters import essentials
-from .allowed_traffic import Direction, Grants
+from ..symbolic.set_formatter import SetFormatter
+from .deliberate_filters import allowed_per_rule
+from .allowed_traffic import Direction, SecurityGroupPolicy
 from .neutron_intents import within_any
-from .violations import Disagreement, Violation, not_simulated
+from .violations import SimulatorMismatch, Violation, not_simulated
 
 _MAX_SERVICES = 4
 
@@ -63,13 +63,13 @@ class _Witness(NamedTuple):
 class Filters:
     """Compares the filters of VMs with their security groups, for whole packets. The promises of paths cover fragments."""
 
-    def __init__(self, engine: Engine, grants: Grants, vms: RunningVms) -> None:
+    def __init__(self, engine: Engine, policy: SecurityGroupPolicy, vms: RunningVms) -> None:
         space = self._space = engine.space
         self._topology = engine.topology
         self._engine = engine
-        self._grants = grants
+        self._policy = policy
         self._vms = vms
-        self._wording = Wording(space)
+        self._formatter = SetFormatter(space)
         self._compared = space.valid & space.unfragmented
         # Anti-spoofing exempts DHCP's ports in every protocol, and ICMP's type and code count as ports.
         self._spoofable = self._compared & (space.pings | ~(space.icmp | (space.with_ports & space.server_port.equal_to(dhcp.SERVER_PORT))))
@@ -78,7 +78,7 @@ class Filters:
         """The violations, and the UUIDs of the ports that were compared in full. Never raises for a broken topology."""
         violations: list[Violation] = []
         verified = set()
-        known = [vm for vm in self._vms.running if self._grants.is_known(vm.port_id) and self._topology.chains.is_whole]
+        known = [vm for vm in self._vms.running if self._policy.is_known(vm.port_id) and self._topology.chains.is_whole]
         for vm in tracked(known, "checking the filters of VMs"):
             self._space.collect_garbage()
             port = self._topology.ports[vm.port_id]
@@ -88,22 +88,22 @@ class Filters:
                 violations += self._check_own_addresses(vm, port)
                 violations += self._check_spoofing(vm, port)
                 verified.add(port.id)
-            except Disagreement as error:
+            except SimulatorMismatch as error:
                 violations.append(error.violation)
             except (NotSimulated, MalformedAddress) as error:
                 violations.append(not_simulated(error, [port.id]))
         return violations, verified
 
     def _check(self, vm: RunningVm, port: Port, direction: Direction) -> Iterator[Violation]:
-        grant = self._grants.of_port(port.id, direction)
+        allowance = self._policy.of_port(port.id, direction)
         made = self._engine.port_filter(port, direction == "egress", vm.address, vm.mac)
         passed = self._space.union(flow.connections for flow in made.passed)
-        differs = ((passed - grant.permitted) | (grant.required - passed)) & self._compared
+        differs = ((passed - allowance.permitted) | (allowance.required - passed)) & self._compared
         for rule, connections in made.by_deciding_rule().items() if differs else ():
             if rule is None or rule.type == "accept":
-                wrong, explain = connections - grant.permitted, self._too_open
+                wrong, explain = connections - allowance.permitted, self._too_open
             else:
-                wrong, explain = connections & grant.required, self._too_closed
+                wrong, explain = connections & allowance.required, self._too_closed
             if wrong & self._compared:
                 yield from explain(_Part(vm, port, direction, rule, wrong & self._compared))
         if made.unknown:
@@ -122,8 +122,8 @@ class Filters:
             packet = first_packet(REMOTE_MAC, vm.mac, client, vm.address, service)
             question = Question(self._sender(part.port, client), replace(vm.endpoint(), target_address=None), service)
         if deciding_rule(self._topology, part.port, packet, is_inbound=part.direction == "egress") is not part.rule:
-            raise Disagreement(question)
-        services = self._wording.services(space.server.given(space.client.given(part.connections, client), server))
+            raise SimulatorMismatch(question)
+        services = self._formatter.services(space.server.given(space.client.given(part.connections, client), server))
         return _Witness(packet, remote, f"{names.listing(services, _MAX_SERVICES)} {way} {remote}", trace_command(question))
 
     def _sender(self, receiver: Port, client: str) -> Endpoint:
@@ -141,33 +141,33 @@ class Filters:
         if part.rule and not drops.is_default_deny(topology, part.rule):
             yield self._dropped(part)
             return
-        if not self._grants.is_filtered(port_id):
+        if not self._policy.is_filtered(port_id):
             subject = names.port(topology, port_id)
             text = f"{subject} has no port security in Neutron, but MidoNet filters its traffic"
-            decision = Decision(subject, text, resend("port", [port_id]), nodes=[part.chain])
-            yield _violation(decision, Kind.NOT_MADE, part, self._witness(part))
-        for rule in self._grants.rules(port_id, part.direction):
-            lost = part.only(self._grants.of_rule(rule).required)
+            explanation = DropExplanation(subject, text, resend("port", [port_id]), nodes=[part.chain])
+            yield _violation(explanation, Kind.NOT_MADE, part, self._witness(part))
+        for rule in self._policy.rules(port_id, part.direction):
+            lost = part.only(self._policy.of_rule(rule).required)
             if lost.connections:
                 witness = self._witness(lost)
-                decision = self._differs(rule, f"narrower in MidoNet than in Neutron: it does not let {witness.traffic}")
-                yield _violation(decision, Kind.NOT_MADE, part, witness, [rule.remote_group, port_id])
+                explanation = self._differs(rule, f"narrower in MidoNet than in Neutron: it does not let {witness.traffic}")
+                yield _violation(explanation, Kind.NOT_MADE, part, witness, [rule.remote_group, port_id])
 
-    def _differs(self, rule: GroupRule, how: str) -> Decision:
+    def _differs(self, rule: GroupRule, how: str) -> DropExplanation:
         topology = self._topology
         text = f"rule {rule.id} of {names.group(topology, str(rule.group))} ({security_groups.describe(topology, rule)}) is {how}"
-        return Decision(names.Named("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), nodes=[rule.id])
+        return DropExplanation(names.NamedObject("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), nodes=[rule.id])
 
     def _dropped(self, part: _Part) -> Violation:
         """Report an explicit drop. It is a fault if it blocks all that one group rule allows; operators close single ports on purpose."""
         witness = self._witness(part)
         termination = Termination(Disposition.DROPPED, witness.packet, part.port.device_id, part.port.id, rule=part.rule)
-        decision = drops.explain(self._topology, termination, ())
-        wanted = self._topology.neutron.security_group_rules.get(decision.subject.id)
+        explanation = drops.explain(self._topology, termination, ())
+        wanted = self._topology.neutron.security_group_rules.get(explanation.subject.id)
         if wanted:
             return _violation(self._differs(wanted, "a drop in MidoNet"), Kind.NOT_MADE, part, witness)
-        takes_all = any(asked and not asked - part.connections for asked in essentials(self._grants, part.port.id, part.direction))
-        return _violation(decision, Kind.BROKEN if takes_all else Kind.CHOICE, part, witness)
+        takes_all = any(asked and not asked - part.connections for asked in allowed_per_rule(self._policy, part.port.id, part.direction))
+        return _violation(explanation, Kind.BROKEN if takes_all else Kind.CHOICE, part, witness)
 
     # Too open
 
@@ -179,36 +179,36 @@ class Filters:
         if rule is None:
             vm = names.port(self._topology, part.port.id)
             text = f"the {part.direction} filter of {vm} lets {witness.traffic}, which no security group allows"
-            decision = Decision(vm, text, resend("port", [vm.id]), nodes=[part.chain])
+            explanation = DropExplanation(vm, text, resend("port", [vm.id]), nodes=[part.chain])
         else:
             why = self._why_accepted(part, rule, witness.remote)
-            decision = replace(why, text=f"{why.text}, which lets {witness.traffic}")
-        yield _violation(decision, Kind.TOO_OPEN, part, witness)
+            explanation = replace(why, text=f"{why.text}, which lets {witness.traffic}")
+        yield _violation(explanation, Kind.TOO_OPEN, part, witness)
 
-    def _why_accepted(self, part: _Part, accepting: Rule, remote: str) -> Decision:
+    def _why_accepted(self, part: _Part, accepting: Rule, remote: str) -> DropExplanation:
         topology = self._topology
         vm = names.port(topology, part.port.id)
         role, owner = topology.chain_owner(accepting.chain_id)
         if role.startswith("OS_SG_") and owner not in security_groups.groups_of(topology, vm.id):
             text = f"{vm} is not in {names.group(topology, owner)}, but MidoNet still applies that group to it"
-            return Decision(vm, text, resend("port", [vm.id]), nodes=[part.chain])
-        wanted = next((rule for rule in self._grants.rules(vm.id, part.direction) if rule.id == accepting.id), None)
+            return DropExplanation(vm, text, resend("port", [vm.id]), nodes=[part.chain])
+        wanted = next((rule for rule in self._policy.rules(vm.id, part.direction) if rule.id == accepting.id), None)
         if wanted is None:
             text = f"{vm} has a rule that Neutron does not know, in {names.chain(topology, accepting.chain_id)} (rule {accepting.id})"
             fix = delete_rule(accepting, "Unless it was added on purpose, delete it")
-            return Decision(names.Named("rule", accepting.id, accepting.id), text, fix, nodes=[accepting.id])
+            return DropExplanation(names.NamedObject("rule", accepting.id, accepting.id), text, fix, nodes=[accepting.id])
         listed = accepting.condition.source_group if part.direction == "ingress" else accepting.condition.destination_group
         if listed and listed == wanted.remote_group and not security_groups.admits_remote(topology, wanted, remote):
             return self._former_members(listed)
         return self._differs(wanted, "wider in MidoNet than in Neutron")
 
-    def _former_members(self, group: str) -> Decision:
+    def _former_members(self, group: str) -> DropExplanation:
         topology = self._topology
         extra = sorted(topology.extra_addresses(group) - topology.leftover_addresses.get(group, set()))
         subject = names.group(topology, group)
         text = f"MidoNet's list of {subject} has addresses that none of its ports has ({names.listing(extra)})"
         deletions = [delete_address(group, address) for address in extra]
-        return Decision(subject, text, repair("delete", [group], "Delete what is left over in the list.", deletions), nodes=[group])
+        return DropExplanation(subject, text, repair("delete", [group], "Delete what is left over in the list.", deletions), nodes=[group])
 
     def _is_operators_own(self, rule: Rule) -> bool:
         """Whether the operator's build of MidoNet adds this accepting rule to the filters of ports, whatever their security groups.
@@ -247,7 +247,7 @@ class Filters:
         """Report a filter that lets a VM send from an address that is neither its own nor in its allowed pairs."""
         topology, space = self._topology, self._space
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port.id)
-        if chain is None or not self._grants.is_filtered(port.id):
+        if chain is None or not self._policy.is_filtered(port.id):
             return
         wanted = topology.neutron.ports[port.id]
         own = within_any(space, space.client, [*(wanted.addresses or ()), *(wanted.address_pairs or ())])
@@ -266,5 +266,5 @@ class Filters:
                 yield Violation(Problem(Kind.TOO_OPEN, subject, text, fix, [port.id], nodes=[chain]))
 
 
-def _violation(decision: Decision, kind: Kind, part: _Part, witness: _Witness, suspects: Sequence[str | None] = ()) -> Violation:
-    return Violation(replace(Problem.of(decision, [part.port.id], kind), example=witness.command), suspects)
+def _violation(explanation: DropExplanation, kind: Kind, part: _Part, witness: _Witness, suspects: Sequence[str | None] = ()) -> Violation:
+    return Violation(replace(Problem.of(explanation, [part.port.id], kind), example=witness.command), suspects)

@@ -20,7 +20,7 @@ from ..traceroute.next_hop import next_hop
 from ..simulation import balancer, dhcp, nat
 from ..simulation.conditions import port_range, set_fields
 from ..symbolic import Connections
-from .allowed_traffic import Grants
+from .allowed_traffic import SecurityGroupPolicy
 from .neutron_intents import NeutronIntents, Intent
 
 _FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_ports", "protocol", "destination_ports"}
@@ -29,10 +29,10 @@ _FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_p
 class ImpliedIntents:
     """The promises of routes, NAT rules and load balancers, without those that Neutron's objects already make."""
 
-    def __init__(self, topology: Topology, grants: Grants, vms: RunningVms, neutron: NeutronIntents) -> None:
+    def __init__(self, topology: Topology, policy: SecurityGroupPolicy, vms: RunningVms, neutron: NeutronIntents) -> None:
         self._topology = topology
-        self._space = grants.space
-        self._grants = grants
+        self._space = policy.space
+        self._policy = policy
         self._neutron = neutron
         self._vms = {(topology.ports[vm.port_id].device_id, vm.address): vm for vm in vms.running}
         self._floating = {floating.address for floating in topology.neutron.floating_ips.values()}
@@ -51,7 +51,7 @@ class ImpliedIntents:
     def of_vm(self, vm: RunningVm) -> Iterator[Intent]:
         topology = self._topology
         bridge = topology.ports[vm.port_id].device_id
-        sendable = self._grants.of_port(vm.port_id, "egress").required & self._space.two_way
+        sendable = self._policy.of_port(vm.port_id, "egress").required & self._space.two_way
         if not self._neutron.decides_egress(vm) and self._has_egress(vm, bridge):
             yield Intent(vm, sendable & self._neutron.to_internet, is_implied=True)
         if (bridge, next_hop(topology, vm.endpoint(), METADATA_ADDRESS)) in self._proxies:
@@ -86,7 +86,7 @@ class ImpliedIntents:
     def _admitted_by(self, router: Router) -> Connections:
         """The connections that the security groups of a balancer's port admit; all if it has no filter. Only some releases apply them."""
         filtered = (port.peer.id for port in router.ports.all() if port.peer and port.peer.out_filter)
-        return self._grants.of_port(next(filtered, ""), "ingress").required
+        return self._policy.of_port(next(filtered, ""), "ingress").required
 
     def _to_balancer(self, vm: RunningVm, router: Router, sendable: Connections) -> Iterator[Intent]:
         admitted = self._space.client.given(self._admitted_by(router), vm.address)
@@ -133,7 +133,7 @@ class ImpliedIntents:
     def _forwarded(self, rule: Rule, vm: RunningVm) -> Connections:
         """What the rule matches, as far as the VM's groups grant it at the port that it is forwarded to."""
         space, condition, target = self._space, rule.condition, rule.nat_targets[0]
-        forwarded = self._grants.of_port(vm.port_id, "ingress").required
+        forwarded = self._policy.of_port(vm.port_id, "ingress").required
         if target.first_port:
             forwarded = space.server_port.given(forwarded, target.first_port) & space.with_ports
         if condition.protocol is not None:

@@ -19,9 +19,9 @@ from ..relations import is_default_route
 from ..model import FloatingAddress, NeutronObjects, NeutronPort, NeutronRoute, NeutronRouter, NeutronSubnet
 from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Space
-from ..symbolic.reach import ClientUnion, Part
+from ..symbolic.reach import ClientUnion, LazyIntersection
 from ..symbolic.sets import AddressVariable
-from .allowed_traffic import Grants
+from .allowed_traffic import SecurityGroupPolicy
 
 
 @dataclass(frozen=True)
@@ -59,12 +59,12 @@ def within_any(space: Space, address: AddressVariable, prefixes: Iterable[str | 
 class _Destinations:
     """Addresses that many VMs may send to. Their grants are united once, so that no pair of VMs is visited."""
 
-    def __init__(self, grants: Grants, vms: Iterable[tuple[str, RunningVm]]) -> None:
-        space = grants.space
+    def __init__(self, policy: SecurityGroupPolicy, vms: Iterable[tuple[str, RunningVm]]) -> None:
+        space = policy.space
         self.endpoints = {address: vm.endpoint(address) for address, vm in sorted(vms)}
         self.addresses = space.server.within(frozenset(self.endpoints))
-        ingress = {address: grants.of_port(str(endpoint.port), "ingress") for address, endpoint in self.endpoints.items()}
-        self._granted = ClientUnion(space, [Part(space.server.equal_to(address), grant.required) for address, grant in ingress.items()])
+        ingress = {address: policy.of_port(str(endpoint.port), "ingress") for address, endpoint in self.endpoints.items()}
+        self._granted = ClientUnion(space, [LazyIntersection(space.server.equal_to(address), allowance.required) for address, allowance in ingress.items()])
 
     def granted_to(self, *clients: str) -> Connections:
         """What a sender may open, whichever of these addresses it arrives with."""
@@ -77,11 +77,11 @@ class NeutronIntents:
     of_guest() and of_outside() may raise NotSimulated or MalformedAddress, as may those of ImpliedIntents.
     """
 
-    def __init__(self, neutron: NeutronObjects, grants: Grants, vms: RunningVms) -> None:
+    def __init__(self, neutron: NeutronObjects, policy: SecurityGroupPolicy, vms: RunningVms) -> None:
         """grants: what the security groups allow each port."""
-        space = self._space = grants.space
+        space = self._space = policy.space
         self._neutron = neutron
-        self._grants = grants
+        self._policy = policy
         inside = [*PRIVATE_NETWORKS, *(subnet.prefix for subnet in neutron.subnets.values())]
         self.to_internet = ~within_any(space, space.server, inside)
         self.from_internet = ~within_any(space, space.client, inside)
@@ -94,8 +94,8 @@ class NeutronIntents:
         self._public: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
         for vm, subnet in self._subnets.items():
             self._register(vm, subnet)
-        self._fixed_destinations = cache(lambda uuid: _Destinations(grants, self._fixed[uuid]))
-        self._public_destinations = cache(lambda uuid: _Destinations(grants, self._public[uuid]))
+        self._fixed_destinations = cache(lambda uuid: _Destinations(policy, self._fixed[uuid]))
+        self._public_destinations = cache(lambda uuid: _Destinations(policy, self._public[uuid]))
 
     def _register(self, vm: RunningVm, subnet: NeutronSubnet) -> None:
         router = self.router_of(vm)
@@ -186,7 +186,7 @@ class NeutronIntents:
             if self._is_routed(vm):
                 public = {vm.address: subnet}
             for address, external in public.items():
-                granted = self._grants.of_port(vm.port_id, "ingress").required & self._carried
+                granted = self._policy.of_port(vm.port_id, "ingress").required & self._carried
                 from_internet = (granted & self.from_internet) - self._diverted(subnet.routes, self._space.client)
                 connections = from_internet & self._space.server.equal_to(address)
                 yield Intent(None, connections, {address: vm.endpoint(address)}, external.network_id)
@@ -195,7 +195,7 @@ class NeutronIntents:
         subnet, router = self._subnets.get(vm), self.router_of(vm)
         if subnet is None:
             return
-        sendable = self._grants.of_port(vm.port_id, "egress").required & self._carried
+        sendable = self._policy.of_port(vm.port_id, "egress").required & self._carried
         sendable -= self._diverted(subnet.routes, self._space.server)
         if self._is_routed(vm):
             yield Intent(vm, sendable & self.to_internet)

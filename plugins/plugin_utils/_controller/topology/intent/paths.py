@@ -19,18 +19,18 @@ from ..relations import nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..progress import tracked
-from ..traceroute import Decider, Question, Reachability, round_trips, trace_command, worst
+from ..traceroute import DropExplainer, Question, Reachability, round_trips, trace_command, worst
 from ..simulation import Assumptions
 from ..simulation.value_sets import Prefix
-from ..symbolic import Connections, Disposition, Engine, Reach
+from ..symbolic import Connections, Disposition, Engine, SenderReachability
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER
 from .deliberate_filters import DeliberateFilters
-from .exemptions import Loss
+from .exemptions import BlockedRoundTrip
 from .what_if import Experiments
-from .allowed_traffic import Grants
+from .allowed_traffic import SecurityGroupPolicy
 from .implied_intents import ImpliedIntents
 from .neutron_intents import NeutronIntents, Intent, within_any
-from .violations import Disagreement, Violation, not_computed, not_simulated
+from .violations import SimulatorMismatch, Violation, not_computed, not_simulated
 
 # With Neutron, these reasons are about hosts that MidoNet does not manage, as on a physical network. No reading settles them.
 _UNMANAGED = (UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER)
@@ -41,16 +41,16 @@ _WITNESSES = 2  # senders that must fail at a destination before it is taken to 
 class Paths:
     """Verifies the promises of one topology, once."""
 
-    def __init__(self, engine: Engine, grants: Grants, vms: RunningVms, decider: Decider) -> None:
+    def __init__(self, engine: Engine, policy: SecurityGroupPolicy, vms: RunningVms, explainer: DropExplainer) -> None:
         space = self._space = engine.space
         self._topology = engine.topology
         self._engine = engine
-        self._grants = grants
+        self._policy = policy
         self._vms = vms
-        self._decider = decider
-        self._neutron = NeutronIntents(self._topology.neutron, grants, vms)
-        self._implied = ImpliedIntents(self._topology, grants, vms, self._neutron)
-        self._filters = DeliberateFilters(self._topology, grants, vms)
+        self._explainer = explainer
+        self._neutron = NeutronIntents(self._topology.neutron, policy, vms)
+        self._implied = ImpliedIntents(self._topology, policy, vms, self._neutron)
+        self._filters = DeliberateFilters(self._topology, policy, vms)
         self._experiments = Experiments(self._topology)
         elsewhere = list(_not_beyond_uplinks(self._topology))
         self._to_outside = engine.outside(space.server) - within_any(space, space.server, elsewhere)
@@ -83,7 +83,7 @@ class Paths:
         for intent in intents:
             yield from self._guarded(self._verify_from_outside(intent, reach_from), [])
 
-    def _verify_from_outside(self, intent: Intent, reach_from: Callable[[str], Reach]) -> Iterator[Violation]:
+    def _verify_from_outside(self, intent: Intent, reach_from: Callable[[str], SenderReachability]) -> Iterator[Violation]:
         """Verify a promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
         self._space.collect_garbage()
         is_unlinked = intent.device in self._topology.bridges and intent.device not in self._implied.to_edge
@@ -107,7 +107,7 @@ class Paths:
             yield from violations
         except (NotSimulated, MalformedAddress) as error:
             yield not_simulated(error, vms)
-        except Disagreement as error:
+        except SimulatorMismatch as error:
             yield error.violation
 
     # The sets
@@ -118,7 +118,7 @@ class Paths:
             return intent
         return replace(intent, connections=intent.connections & (self._to_outside if intent.source else self._from_outside))
 
-    def _verify(self, intent: Intent, reach: Reach) -> Iterator[Violation]:
+    def _verify(self, intent: Intent, reach: SenderReachability) -> Iterator[Violation]:
         missing = self._missing(intent, reach)
         if not missing:
             return
@@ -134,14 +134,14 @@ class Paths:
         filtered_with_state = self._space.return_path.given(filtered, 0)
         yield from self._explain_lost(intent, by_every_snat_port - unknown - filtered - filtered_with_state)
 
-    def _missing(self, intent: Intent, reach: Reach) -> Connections:
+    def _missing(self, intent: Intent, reach: SenderReachability) -> Connections:
         """Return the connections that fail, with the chances by which they do. If one VM is the destination, no other may answer."""
         receiver = intent.only_destination.port if intent.only_destination else None
         two_way, one_way = self._space.valid & self._space.two_way, self._space.valid - self._space.two_way
         unanswered = reach.lacking(Disposition.ANSWERED, intent.connections & two_way, receiver)
         return unanswered | reach.lacking(Disposition.ARRIVED, intent.connections & one_way, receiver)
 
-    def _report_unknown(self, intent: Intent, reach: Reach, unknown: Connections) -> Iterator[Violation]:
+    def _report_unknown(self, intent: Intent, reach: SenderReachability, unknown: Connections) -> Iterator[Violation]:
         """A note for unknown connections. The run is also incomplete if they leave nothing of an essential promise to check."""
         reasons = reach.by_location(Disposition.UNKNOWN, unknown)
         yield not_simulated(min(reasons), self._vms_of(intent))
@@ -159,13 +159,13 @@ class Paths:
 
     # The examples
 
-    def _explain_filtered(self, intent: Intent, reach: Reach, filtered: Connections) -> Iterator[Violation]:
+    def _explain_filtered(self, intent: Intent, reach: SenderReachability, filtered: Connections) -> Iterator[Violation]:
         """A violation for each rule that drops promised connections. One example serves for all the VMs behind a rule."""
         for rule, kind, dropped in self._filters.grade(intent, reach, filtered):
             question, assumptions = self._example(intent, dropped)
             if (rule.id, kind) not in self._of_rule:
                 losses = sorted(self._losses(question, assumptions), key=lambda loss: loss.termination.rule is not rule)  # this rule's drops first
-                if not losses or losses[0].is_exempt(intent, self._grants):
+                if not losses or losses[0].is_exempt(intent, self._policy):
                     continue
                 self._of_rule[rule.id, kind] = self._violation(intent, losses[0], assumptions, kind)
             problem, suspects = self._of_rule[rule.id, kind]
@@ -182,10 +182,10 @@ class Paths:
             losses = self._losses(question, assumptions)
             if not losses:
                 return
-            breaches = [loss for loss in losses if not loss.is_exempt(intent, self._grants)]
+            breaches = [loss for loss in losses if not loss.is_exempt(intent, self._policy)]
             loss = (breaches or losses)[0]
             if breaches:
-                loss.decision = self._experiments.culprit_of(loss, assumptions)
+                loss.explanation = self._experiments.culprit_of(loss, assumptions)
             violation = self._violation(intent, loss, assumptions, _kind_of(intent, loss))
             if breaches:
                 yield violation
@@ -199,7 +199,7 @@ class Paths:
             if is_shared and self._witnesses[question.destination, culprit] >= _WITNESSES:
                 self._explained[id(intent.destinations)] |= same_way
 
-    def _same_way(self, intent: Intent, loss: Loss) -> Connections:
+    def _same_way(self, intent: Intent, loss: BlockedRoundTrip) -> Connections:
         """The connections that one lost example explains: all to its destination. With the outside, those of its detour, or else all."""
         if not intent.is_with_outside:
             endpoint = loss.question.destination
@@ -214,19 +214,19 @@ class Paths:
         assumptions = Assumptions(agent_metadata=False, snat_port=example.snat_port, routed_upstream=True)
         return Question(source, destination, example.service), assumptions
 
-    def _losses(self, question: Question, assumptions: Assumptions) -> list[Loss]:
+    def _losses(self, question: Question, assumptions: Assumptions) -> list[BlockedRoundTrip]:
         """The blocked round trips; none if nothing is sent, for lack of a gateway or uplink. Raises NotSimulated or Disagreement."""
-        possible = round_trips(self._topology, question, self._decider, assumptions)
+        possible = round_trips(self._topology, question, self._explainer, assumptions)
         shown = worst(possible)
-        if shown.decision is None:
-            raise Disagreement(question)
+        if shown.explanation is None:
+            raise SimulatorMismatch(question)
         if shown.verdict is Reachability.UNKNOWN:
-            raise NotSimulated(shown.decision.text)
+            raise NotSimulated(shown.explanation.text)
         blocked = (one for one in possible if one.verdict is Reachability.BLOCKED and one.request)
-        return [Loss(self._topology, question, one, one.decision) for one in blocked if one.decision]
+        return [BlockedRoundTrip(self._topology, question, one, one.explanation) for one in blocked if one.explanation]
 
-    def _violation(self, intent: Intent, loss: Loss, assumptions: Assumptions, kind: Kind) -> Violation:
-        problem = Problem.of(loss.decision, self._vms_of(intent, loss.question.destination))
+    def _violation(self, intent: Intent, loss: BlockedRoundTrip, assumptions: Assumptions, kind: Kind) -> Violation:
+        problem = Problem.of(loss.explanation, self._vms_of(intent, loss.question.destination))
         text = f"{problem.text}, so {loss.effect}"
         function: Function = "outside" if intent.is_with_outside else "connections"
         # The audit names one end of a disabled link.
@@ -250,7 +250,7 @@ def _outside(address: str) -> Endpoint:
     return outside() if address == outside().address else outside(address)
 
 
-def _kind_of(intent: Intent, loss: Loss) -> Kind:
+def _kind_of(intent: Intent, loss: BlockedRoundTrip) -> Kind:
     """Lost fragments, and a lost part of the internet, are only a warning."""
     return Kind.DEAD_END if loss.question.service.fragment or loss.detour else intent.kind
 

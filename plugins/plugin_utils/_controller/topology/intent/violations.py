@@ -11,11 +11,11 @@ from typing import NamedTuple
 
 from ...network.ip import MalformedAddress
 from ..audit import Kind, Problem
-from ..explain.names import Named
+from ..explain.names import NamedObject
 from ..model import NotSimulated, group_by
 from ..traceroute import Question, trace_command
 
-_SIMULATION = Named("simulation", "simulation", "of the topology")
+_SIMULATION = NamedObject("simulation", "simulation", "of the topology")
 # Somebody may have meant to disable an object, so the promises that this breaks do not make it worse.
 _SEVERITY = {Kind.NOT_SIMULATED: 0, Kind.CHOICE: 1, Kind.DRIFT: 2, Kind.DEAD_END: 2}
 _FAULT = 3
@@ -39,7 +39,7 @@ def not_simulated(why: str | NotSimulated | MalformedAddress, vms: Sequence[str]
     return Violation(Problem(Kind.NOT_SIMULATED, _SIMULATION, f"some paths were not simulated, for example because {reason}", "", vms))
 
 
-class Disagreement(Exception):
+class SimulatorMismatch(Exception):
     """The simulator does not confirm the example of a set. That is an error of this program, never a finding."""
 
     def __init__(self, question: Question) -> None:

@@ -15,14 +15,14 @@ from typing import NamedTuple
 
 from ...network.ip import contains
 from ..explain import drops, names
-from ..explain.drops import Decision
+from ..explain.drops import DropExplanation
 from ..explain.remedies import delete_rule, midonet_cli, remedy, rules_query
 from ..relations import nat_rules, translated_prefixes
 from ..model import Condition, Route, Rule, Topology
-from ..traceroute import Reachability, Undecided, round_trips, verdict_of
+from ..traceroute import Reachability, NullExplainer, round_trips, verdict_of
 from ..simulation import Step, Assumptions
 from ..simulation.conditions import set_fields
-from .exemptions import Loss
+from .exemptions import BlockedRoundTrip
 
 # These conditions are never removed: that would change a rule's purpose instead of widening it.
 _DEFINING_FIELDS = ("forward_flow", "return_flow", "destination_rewritten", "out_ports")
@@ -33,7 +33,7 @@ class _Experiment(NamedTuple):
     """world: with the change. decision: what it shows if the connection then works."""
 
     assumptions: Assumptions
-    decision: Decision
+    explanation: DropExplanation
 
 
 class Experiments:
@@ -43,29 +43,29 @@ class Experiments:
         self._topology = topology
         self._nat_rules = cache(partial(nat_rules, topology))
         self._fruitless: set[tuple[str, str]] = set()
-        self._wrong_routes: dict[str | None, Decision] = {}
+        self._wrong_routes: dict[str | None, DropExplanation] = {}
 
-    def culprit_of(self, loss: Loss, assumptions: Assumptions) -> Decision:
+    def culprit_of(self, loss: BlockedRoundTrip, assumptions: Assumptions) -> DropExplanation:
         """The loss's own decision, unless an experiment names a more exact one. Raises NotSimulated or MalformedAddress."""
         taken = (step.route.id for outcome in loss.round_trip.outcomes for step in outcome.steps if step.route)
         # Packets that one wrong route has sent astray end in many places.
-        decision = next(filter(None, map(self._wrong_routes.get, taken)), None) or self._search(loss, assumptions)
-        if decision.subject.kind == "route":
-            self._wrong_routes[decision.subject.id] = decision
-        return decision
+        explanation = next(filter(None, map(self._wrong_routes.get, taken)), None) or self._search(loss, assumptions)
+        if explanation.subject.kind == "route":
+            self._wrong_routes[explanation.subject.id] = explanation
+        return explanation
 
-    def _search(self, loss: Loss, assumptions: Assumptions) -> Decision:
-        known = loss.decision
+    def _search(self, loss: BlockedRoundTrip, assumptions: Assumptions) -> DropExplanation:
+        known = loss.explanation
         symptom = known.subject.id, known.text
         if known.is_fault or known.subject.kind in ("route", "rule") or symptom in self._fruitless:
             return known
-        for changed, decision in self._experiments(loss, assumptions):
-            if verdict_of(round_trips(self._topology, loss.question, Undecided(self._topology), changed)) is Reachability.REACHES:
-                return decision
+        for changed, explanation in self._experiments(loss, assumptions):
+            if verdict_of(round_trips(self._topology, loss.question, NullExplainer(self._topology), changed)) is Reachability.REACHES:
+                return explanation
         self._fruitless.add(symptom)
         return known
 
-    def _experiments(self, loss: Loss, assumptions: Assumptions) -> Iterator[_Experiment]:
+    def _experiments(self, loss: BlockedRoundTrip, assumptions: Assumptions) -> Iterator[_Experiment]:
         """The changes to try: remove a route or rule, then relax a NAT rule. No route is added, since a detour can bypass any fault."""
         steps = [step for outcome in loss.round_trip.outcomes for step in outcome.steps if step.device in self._topology.routers]
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
@@ -107,23 +107,23 @@ class Experiments:
 
     # The decisions
 
-    def _stray_route(self, route: Route) -> Decision:
+    def _stray_route(self, route: Route) -> DropExplanation:
         command = midonet_cli(("router", route.router_id, "delete", "route", route.id))
         fix = remedy("In the simulation it works without this route. If it is not wanted, delete it: `{}` on an API host.", command)
         subject = names.of_route(route)
         text = f"{names.device(self._topology, route.router_id)} routes {subject.name}, which sends packets the wrong way"
-        return Decision(subject, text, fix, nodes=[route.id])
+        return DropExplanation(subject, text, fix, nodes=[route.id])
 
-    def _stray_translation(self, router: str, rule: Rule) -> Decision:
+    def _stray_translation(self, router: str, rule: Rule) -> DropExplanation:
         what = f"diverts packets ({names.conditions(self._topology, rule)}) to {names.listing(rule.targets)}"
         fix = delete_rule(rule, "In the simulation it works without this rule. If it is not wanted, delete it")
         return self._of_rule(router, rule, what, fix)
 
-    def _early_drop(self, router: str, rule: Rule) -> Decision:
+    def _early_drop(self, router: str, rule: Rule) -> DropExplanation:
         what = f"drops packets ({names.conditions(self._topology, rule)}) before NAT has translated them"
         return self._of_rule(router, rule, what, delete_rule(rule, "Add the same rule behind the NAT rules, and then delete this one"))
 
-    def _narrow_rule(self, router: str, rule: Rule, unmet: Condition) -> Decision:
+    def _narrow_rule(self, router: str, rule: Rule, unmet: Condition) -> DropExplanation:
         condition = names.conditions(self._topology, replace(rule, condition=unmet))
         what = f"would translate the packet ({rule.type}), but matches only: {condition}"
         fix = remedy(
@@ -133,7 +133,7 @@ class Experiments:
         )
         return self._of_rule(router, rule, what, fix)
 
-    def _of_rule(self, router: str, rule: Rule, what: str, fix: str) -> Decision:
+    def _of_rule(self, router: str, rule: Rule, what: str, fix: str) -> DropExplanation:
         place = f"{names.chain(self._topology, rule.chain_id)} on {names.device(self._topology, router)}"
         text = f"rule {rule.position} of {place} {what} (rule {rule.id})"
-        return Decision(names.Named("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
+        return DropExplanation(names.NamedObject("rule", rule.id, rule.id), text, fix, nodes=[rule.id])

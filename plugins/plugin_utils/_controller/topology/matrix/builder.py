@@ -18,10 +18,10 @@ from ..running_vms import RunningVm
 from ..model import Topology
 from ..model.gaps import gaps
 from ..progress import tracked
-from ..symbolic import OUTSIDE, Connections, Disposition, Reach, header_space
+from ..symbolic import OUTSIDE, Connections, Disposition, SenderReachability, header_space
 from ..symbolic.reach import Branch, FanOut
-from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, Wording
-from .schema import CrowdedFanOut, Destination, FromVms, Home, Matrix, Result, ToFanOut, Traffic, Unknown, Vm
+from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, SetFormatter
+from .schema import LargeFanOut, Destination, FromVms, PortOwner, Matrix, Result, ToFanOut, Traffic, Unknown, Vm
 from .outages import as_if_up, outages
 from .receivers import THE_OUTSIDE, each_address, receiver_kind, receiver_name
 from .symbolic_cloud import SymbolicCloud
@@ -60,7 +60,7 @@ class _MatrixBuilder:
         self._cloud = cloud
         self._topology = cloud.topology
         self._space = cloud.space
-        self._wording = Wording(self._space)
+        self._formatter = SetFormatter(self._space)
         self._vms = _by_unique_name(cloud.vms.running)
         self._destinations: dict[tuple[str, Addresses], Destination] = {}
         self._unknown: dict[tuple[str, Connections], list[str]] = defaultdict(list)
@@ -85,7 +85,7 @@ class _MatrixBuilder:
             assumed_up=assumed_up,
         )
 
-    def _reach_noting_unknown(self, name: str, sender: RunningVm | None) -> Reach:
+    def _reach_noting_unknown(self, name: str, sender: RunningVm | None) -> SenderReachability:
         reach = self._cloud.reach(sender)
         for unknown in self._cloud.unknown(reach).items():
             self._unknown[unknown].append(name)
@@ -139,7 +139,7 @@ class _MatrixBuilder:
         """Add to each destination the VMs that reach it, except through a crowded fan-out. VMs with equal sets share an entry."""
         senders: dict[tuple[str, Result, Connections, Connections | None], list[str]] = defaultdict(list)
         for vm_name, own_branches in tracked(branches.items(), "listing the connections of VMs"):
-            reach = Reach(self._space, (self._only_to_outside(branch) if branch.fan_out in crowded else branch for branch in own_branches))
+            reach = SenderReachability(self._space, (self._only_to_outside(branch) if branch.fan_out in crowded else branch for branch in own_branches))
             outside = self._cloud.outside_for(self._vms[vm_name].port_id, self._space.server)
             for disposition in (Disposition.ANSWERED, Disposition.ARRIVED):
                 for receiver, result, connections in self._results_by_receiver(disposition, reach.by_location(disposition)):
@@ -151,9 +151,9 @@ class _MatrixBuilder:
 
     def _only_to_outside(self, branch: Branch) -> Branch:
         """The part of a branch that leaves the cloud. The outside is a single receiver, so its pairs are always listed."""
-        return Branch(Reach(self._space, [branch]).at(branch.disposition, OUTSIDE), branch.disposition, OUTSIDE)
+        return Branch(SenderReachability(self._space, [branch]).at(branch.disposition, OUTSIDE), branch.disposition, OUTSIDE)
 
-    def _list_fan_out(self, fan_out_id: str, fan_out: FanOut, incoming: Sequence[_VmBranch]) -> CrowdedFanOut:
+    def _list_fan_out(self, fan_out_id: str, fan_out: FanOut, incoming: Sequence[_VmBranch]) -> LargeFanOut:
         """Add to each destination what it accepts from a crowded fan-out. Returns the other half: what each VM gets to the fan-out."""
         disposition = incoming[0].branch.disposition  # all branches into one fan-out have the same
         sender_addresses = self._space.client.within(frozenset(branch.seen_as for _vm, branch in incoming))
@@ -162,7 +162,7 @@ class _MatrixBuilder:
             for destination, traffic in self._by_client(receiver, result, connections, sender_addresses):
                 destination["from_transits"].append({"transit": fan_out_id, **traffic})
         destination_addresses = self._space.union(self._servers_of(connections) for _receiver, _result, connections in accepted)
-        return CrowdedFanOut(id=fan_out_id, senders=list(self._sender_entries(disposition, incoming, destination_addresses)))
+        return LargeFanOut(id=fan_out_id, senders=list(self._sender_entries(disposition, incoming, destination_addresses)))
 
     def _sender_entries(self, disposition: Disposition, incoming: Sequence[_VmBranch], served: Connections) -> Iterator[ToFanOut]:
         """Group the VMs that get the same connections to a fan-out. served: its destinations' addresses, and only these matter."""
@@ -173,7 +173,7 @@ class _MatrixBuilder:
             vms = [vm_name for vm_name, _branch in members]
             seen_as = [str(branch.seen_as) for _vm, branch in members]
             for result, part in self._results(disposition, connections, connections):
-                for block in self._wording.blocks(self._without_gaps(part, served), all_servers=served):
+                for block in self._formatter.blocks(self._without_gaps(part, served), all_servers=served):
                     yield {"vms": vms, "seen_as": seen_as, **_traffic(block.servers, result, block.services)}
 
     def _without_gaps(self, connections: Connections, served: Connections) -> Connections:
@@ -200,7 +200,7 @@ class _MatrixBuilder:
         classes = {open_to_all: EVERY_ADDRESS}
         for part, ranges in client.partition(connections - open_to_all).items():
             if any(among & client.within(values) for values in ranges):
-                classes[part] = self._wording.addresses(client, ranges, among)
+                classes[part] = self._formatter.addresses(client, ranges, among)
         for part, clients in classes.items():
             for destination, services in self._by_destination(receiver, part):
                 yield destination, _traffic(clients, result, services)
@@ -209,12 +209,12 @@ class _MatrixBuilder:
         """Each address of a receiver with its services."""
         server = self._space.server
         for services, ranges in server.partition(connections).items():
-            for addresses in each_address(self._wording, server, ranges):
-                yield self._destination(receiver, addresses), list(self._wording.services(services))
+            for addresses in each_address(self._formatter, server, ranges):
+                yield self._destination(receiver, addresses), list(self._formatter.services(services))
 
     def _by_network(self, connections: Connections, outside: Connections) -> Iterator[tuple[Destination, list[str]]]:
         """Each group of outside networks with its services."""
-        for block in self._wording.blocks(connections & outside, all_servers=outside):
+        for block in self._formatter.blocks(connections & outside, all_servers=outside):
             yield self._destination(OUTSIDE, block.servers), list(block.services)
 
     def _destination(self, receiver: str, addresses: Addresses) -> Destination:
@@ -236,10 +236,10 @@ class _MatrixBuilder:
         network = names.device(self._topology, self._topology.ports[vm.port_id].device_id)
         return Vm(name=name, port=vm.port_id, address=vm.address, network=network.name, **self._home(vm.port_id))
 
-    def _home(self, receiver: str) -> Home:
+    def _home(self, receiver: str) -> PortOwner:
         router = self._topology.routers.get(receiver)
         owner = self._topology.directory.owner(None, router.project) if router else self._topology.owner(receiver)
-        return Home(
+        return PortOwner(
             server=owner.server,
             server_name=owner.server_name,
             project=owner.project,
@@ -248,7 +248,7 @@ class _MatrixBuilder:
         )
 
     def _not_simulated(self, reason: str, connections: Connections, sources: list[str]) -> Unknown:
-        blocks = self._wording.blocks(connections, all_clients=self._cloud.engine.outside_addresses)
+        blocks = self._formatter.blocks(connections, all_clients=self._cloud.engine.outside_addresses)
         return Unknown(sources=sources, connections=list(map(str, blocks)), reason=reason)
 
 

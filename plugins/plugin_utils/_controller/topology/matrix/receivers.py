@@ -11,7 +11,7 @@ from ..explain import names
 from ..model import Topology, is_neutrons_own
 from ..symbolic import OUTSIDE
 from ..symbolic.sets import AddressVariable
-from ..symbolic.set_formatter import Addresses, Wording
+from ..symbolic.set_formatter import Addresses, SetFormatter
 
 ReceiverKind = Literal["vm", "router", "service", "outside"]
 THE_OUTSIDE = "the outside"
@@ -39,7 +39,7 @@ def receiver_name(topology: Topology, receiver: str) -> str:
     return port.name if kind == "vm" else str(port)
 
 
-def each_address(wording: Wording, variable: AddressVariable, ranges: Sequence[range]) -> Iterator[Addresses]:
+def each_address(formatter: SetFormatter, variable: AddressVariable, ranges: Sequence[range]) -> Iterator[Addresses]:
     """The addresses of one receiver one by one, and then the networks that it routes."""
     networks = []
     for values in ranges:
@@ -48,4 +48,4 @@ def each_address(wording: Wording, variable: AddressVariable, ranges: Sequence[r
         else:
             yield from (Addresses((variable.text(number),)) for number in values)
     if networks:
-        yield wording.addresses(variable, networks)
+        yield formatter.addresses(variable, networks)

@@ -11,7 +11,7 @@ from .receivers import ReceiverKind
 Result = Literal["answered", "on_some_paths", "without_reply", "one_way"]
 
 
-class Home(TypedDict):
+class PortOwner(TypedDict):
     server: str | None
     server_name: str | None
     project: str | None
@@ -19,7 +19,7 @@ class Home(TypedDict):
     routers: list[str]
 
 
-class Vm(Home):
+class Vm(PortOwner):
     name: str
     port: str
     address: str
@@ -46,7 +46,7 @@ class FromFanOut(Traffic):
     transit: str
 
 
-class Destination(Networks, Home):
+class Destination(Networks, PortOwner):
     name: str
     kind: ReceiverKind
     id: str
@@ -60,7 +60,7 @@ class ToFanOut(Traffic):
     seen_as: list[str]
 
 
-class CrowdedFanOut(TypedDict):
+class LargeFanOut(TypedDict):
     id: str
     senders: list[ToFanOut]
 
@@ -74,7 +74,7 @@ class Unknown(TypedDict):
 class Matrix(TypedDict):
     vms: list[Vm]
     destinations: list[Destination]
-    transits: list[CrowdedFanOut]
+    transits: list[LargeFanOut]
     not_outside: list[str]
     private_networks: dict[str, list[str]]
     not_simulated: list[Unknown]

@@ -9,8 +9,8 @@ from functools import cache, cached_property
 from ...network.ip import is_ipv4, is_within
 from ..running_vms import RunningVm, RunningVms
 from ..model import Topology
-from ..traceroute import Undecided
-from ..symbolic import Connections, Disposition, Engine, Reach, Space
+from ..traceroute import NullExplainer
+from ..symbolic import Connections, Disposition, Engine, SenderReachability, Space
 from ..symbolic.sets import AddressVariable
 
 # What tenants number their networks from (RFC 1918 and RFC 6598).
@@ -25,17 +25,17 @@ class SymbolicCloud:
         self.space = space
         self.vms = RunningVms(topology)
         self.engine = Engine(topology, space)
-        self.undecided = Undecided(topology)
+        self.undecided = NullExplainer(topology)
         self.linked_to = cache(self._linked_to)
         self.outside = cache(self.engine.outside)
 
-    def reach(self, sender: RunningVm | None) -> Reach:
+    def reach(self, sender: RunningVm | None) -> SenderReachability:
         """The reach of a VM, or for None that of the outside, which enters by any edge router."""
         if sender:
             return self.engine.reach(sender)
-        return Reach(self.space, (branch for edge in self.topology.uplinks for branch in self.engine.reach_from_outside(edge).branches))
+        return SenderReachability(self.space, (branch for edge in self.topology.uplinks for branch in self.engine.reach_from_outside(edge).branches))
 
-    def unknown(self, reach: Reach) -> dict[str, Connections]:
+    def unknown(self, reach: SenderReachability) -> dict[str, Connections]:
         """The connections that could not be computed on some path, by reason."""
         by_reason = reach.by_location(Disposition.UNKNOWN, self.space.valid)
         return {reason: self.space.possibly(unknown) for reason, unknown in by_reason.items()}

@@ -15,7 +15,7 @@ from __future__ import annotations
 from .chains import Chain, Condition, Group, NatTarget, PortGroup, Rule
 from .devices import ArpEntry, BgpNetwork, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .hosts import Binding, Host, Interface, Vtep, Zone, ZoneMember
-from .partial_collections import Catalog, Listing, NotRead, NotSimulated, group_by
+from .partial_collections import PartialCatalog, PartialListing, NotRead, NotSimulated, group_by
 from .neutron import (
     FloatingAddress,
     GroupRule,
@@ -31,7 +31,7 @@ from .neutron import (
     is_neutrons_own,
 )
 from .origin import BrokenObject, Change, Origin, SnapshotInfo
-from .owners import Directory, Owner
+from .owners import NameDirectory, Owner
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
 from .topology import Topology
 
@@ -42,20 +42,20 @@ __all__ = [
     "Binding",
     "Bridge",
     "BrokenObject",
-    "Catalog",
+    "PartialCatalog",
     "Chain",
     "Change",
     "Condition",
     "Container",
     "Device",
-    "Directory",
+    "NameDirectory",
     "FloatingAddress",
     "Group",
     "GroupRule",
     "Host",
     "Interface",
     "Lease",
-    "Listing",
+    "PartialListing",
     "LoadBalancer",
     "MacEntry",
     "NatTarget",

@@ -11,7 +11,7 @@ from typing import Annotated, Any
 
 from ...network.ip import is_ipv4
 from .fields import PROJECT, InvertedBy, Keys, ip_address, ip_prefix, lower, named, positive
-from .partial_collections import Listing, unread
+from .partial_collections import PartialListing, unread
 
 MAC_MASKS = {"source_mac": Keys("dl_src_mask", "ethSrcMask", "dlSrcMask"), "destination_mac": Keys("dl_dst_mask", "dlDstMask", "dlDstMask")}
 INVERTS_ALL = InvertedBy("conjunction_inv", "conjunctionInv", "condInvert")
@@ -217,10 +217,10 @@ class Chain:
     id: Annotated[str, "UUID.", named("id")]
     name: Annotated[str | None, "Name.", named("name")] = None
     project: Annotated[str | None, "Its project, if MidoNet stores one.", PROJECT] = None
-    rules: Annotated[Listing[Rule], "Its rules, in the order in which they run."] = field(init=False, repr=False)
+    rules: Annotated[PartialListing[Rule], "Its rules, in the order in which they run."] = field(init=False, repr=False)
 
     def __post_init__(self) -> None:
-        self.rules = Listing(f"chain {self.name or self.id}")
+        self.rules = PartialListing(f"chain {self.name or self.id}")
 
 
 @dataclass(eq=False)
@@ -228,7 +228,7 @@ class Group:
     """An address group or a port group."""
 
     id: Annotated[str, "UUID.", named("id")]
-    members: Annotated[Listing[str], "IP addresses, or UUIDs of ports."] = unread("an address group")
+    members: Annotated[PartialListing[str], "IP addresses, or UUIDs of ports."] = unread("an address group")
     claimed: frozenset[str] = frozenset()  # the addresses for which NSDB names a port
 
     @cached_property
@@ -245,7 +245,7 @@ class Group:
 class PortGroup(Group):
     """A port group."""
 
-    members: Annotated[Listing[str], "UUIDs of ports."] = unread("a port group")
+    members: Annotated[PartialListing[str], "UUIDs of ports."] = unread("a port group")
     name: Annotated[str | None, "Its name.", named("name")] = None
     stateful: Annotated[bool | None, "The hosts of its ports share their flow state; null if not read.", named("stateful")] = None
 

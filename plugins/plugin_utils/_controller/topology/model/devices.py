@@ -12,7 +12,7 @@ from typing import Annotated
 from .....module_utils._host.bgp import vtysh_neighbors
 from ...network.ip import parse_network
 from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
-from .partial_collections import Listing, group_by, unread
+from .partial_collections import PartialListing, group_by, unread
 
 _IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
 _OUT_FILTER = Keys("outbound_filter_id", "outboundFilter", "outboundFilterId")
@@ -87,7 +87,7 @@ class BgpPeer:
     connect_retry_s: Annotated[int | None, "Seconds between attempts; null: the default.", Keys("connect_retry", "", "connectRetry")] = None
     password: Annotated[bool, "The session has a password.", named("password", bool)] = False
     status: Annotated[str | None, "The status reported by the daemon (2015.06).", Keys("", "bgpStatus", "status")] = None
-    bgp_networks: Annotated[Listing[BgpNetwork], "What is announced to it (2015.06)."] = unread("the networks of a BGP peer")
+    bgp_networks: Annotated[PartialListing[BgpNetwork], "What is announced to it (2015.06)."] = unread("the networks of a BGP peer")
 
 
 @dataclass(eq=False, slots=True)
@@ -159,7 +159,7 @@ class Device:
     in_filter: Annotated[str | None, "UUID of the inbound chain.", _IN_FILTER] = None
     out_filter: Annotated[str | None, "UUID of the outbound chain.", _OUT_FILTER] = None
     is_mirrored: Annotated[bool, "A mirror may copy its packets.", _MIRRORS] = False
-    ports: Listing[Port] = unread("the list of ports")
+    ports: PartialListing[Port] = unread("the list of ports")
 
     @property
     def filters(self) -> list[str]:
@@ -198,9 +198,9 @@ class Router(Device):
         None
     )
     balancer_id: Annotated[str | None, "UUID of its load balancer.", Keys("load_balancer_id", "loadBalancer", "loadBalancerId")] = None
-    routes: Annotated[Listing[Route], "Its routes, with those of its ports and those from BGP."] = unread("a router's routes")
-    bgp_peers: Annotated[Listing[BgpPeer], "Its BGP peers (5.x)."] = unread("a router's BGP peers")
-    bgp_networks: Annotated[Listing[BgpNetwork], "What it announces (5.x)."] = unread("a router's BGP networks")
+    routes: Annotated[PartialListing[Route], "Its routes, with those of its ports and those from BGP."] = unread("a router's routes")
+    bgp_peers: Annotated[PartialListing[BgpPeer], "Its BGP peers (5.x)."] = unread("a router's BGP peers")
+    bgp_networks: Annotated[PartialListing[BgpNetwork], "What it announces (5.x)."] = unread("a router's BGP networks")
 
     @property
     def in_filters(self) -> list[str]:
@@ -260,7 +260,7 @@ class Subnet:
     mtu: Annotated[int | None, "MTU, in bytes; null: the agent's.", Keys("interface_mtu", "interfaceMTU", "interfaceMTU", positive)] = None
     enabled: Annotated[bool, "It is enabled.", named("enabled")] = True
     routes: Annotated[list[HostRoute], "Option 121.", Keys("opt121_routes", "opt121Routes", "opt121Routes")] = field(default_factory=list)
-    leases: Annotated[Listing[Lease], "Its entries."] = unread("a subnet's DHCP entries")
+    leases: Annotated[PartialListing[Lease], "Its entries."] = unread("a subnet's DHCP entries")
 
     @cached_property
     def leases_by_mac(self) -> dict[str, Lease]:
@@ -291,10 +291,10 @@ class ArpEntry:
 class Bridge(Device):
     """A virtual switch: a Neutron network."""
 
-    subnets: Annotated[Listing[Subnet], "Its DHCP subnets."] = unread("a network's DHCP settings")
-    mac_table: Annotated[Listing[MacEntry], "Its MAC table."] = unread("a network's MAC table")
-    arp_table: Annotated[Listing[ArpEntry], "Its ARP table."] = unread("a network's ARP table")
-    router_ports: Listing[Port] = unread("the list of ports")  # those at the far ends of its links
+    subnets: Annotated[PartialListing[Subnet], "Its DHCP subnets."] = unread("a network's DHCP settings")
+    mac_table: Annotated[PartialListing[MacEntry], "Its MAC table."] = unread("a network's MAC table")
+    arp_table: Annotated[PartialListing[ArpEntry], "Its ARP table."] = unread("a network's ARP table")
+    router_ports: PartialListing[Port] = unread("the list of ports")  # those at the far ends of its links
 
     def ipv6_subnets(self) -> list[Subnet]:
         """Its IPv6 subnets, which 5.x keeps among the DHCP subnets. Raises NotRead."""

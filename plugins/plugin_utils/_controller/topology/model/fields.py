@@ -19,7 +19,7 @@ from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, TypedDict, Union, get_args, get_origin, get_type_hints
 
 from ...network.ip import parse_address, parse_network
-from .partial_collections import Catalog, Listing, OwnerCatalog
+from .partial_collections import PartialCatalog, PartialListing, OwnerCatalog
 
 Dialect = Literal["v5", "legacy", "api"]
 
@@ -104,9 +104,9 @@ def declared_fields(model_class: Any) -> dict[str, tuple[Any, ...]]:
 
 def as_data(value: Any) -> Any:
     """Any part of the model as dicts and lists. A list that was not read in full becomes None, lest it look shorter than it is."""
-    if isinstance(value, Listing):
+    if isinstance(value, PartialListing):
         return as_data(value.known) if value.is_whole else None
-    if isinstance(value, Catalog):
+    if isinstance(value, PartialCatalog):
         return as_data(list(value.values())) if value.is_whole else None
     if isinstance(value, frozenset):
         return sorted(value)
@@ -121,7 +121,7 @@ def data_type(hint: Any) -> Any:
     """The type of what as_data() makes of a value of this type, in the form that schema_of() takes."""
     origin = get_origin(hint)
     list_of: Any = list
-    if origin in (Listing, Catalog, OwnerCatalog):
+    if origin in (PartialListing, PartialCatalog, OwnerCatalog):
         return list_of[data_type(inner_type(hint))] | None
     if origin in (list, Sequence, Collection):
         return list_of[data_type(inner_type(hint))]

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Annotated, Any
 
 from .fields import Keys, ip_address, lower, named
-from .partial_collections import Listing, unread
+from .partial_collections import PartialListing, unread
 
 _STATUS_UP = 0x1
 _STATUS_CARRIER = 0x2
@@ -68,8 +68,8 @@ class Host:
     name: Annotated[str | None, "Host name.", named("name")] = None
     alive: Annotated[bool | None, "Its agent has a session with NSDB.", Keys(api="alive")] = None
     addresses: Annotated[list[str], "Its addresses.", named("addresses", _without_slashes)] = field(default_factory=list)
-    interfaces: Annotated[Listing[Interface], "Its interfaces."] = unread("a host's interfaces")
-    bindings: Annotated[Listing[Binding], "Its own list of bindings: 2015.06 stores each one twice."] = unread("a host's bindings")
+    interfaces: Annotated[PartialListing[Interface], "Its interfaces."] = unread("a host's interfaces")
+    bindings: Annotated[PartialListing[Binding], "Its own list of bindings: 2015.06 stores each one twice."] = unread("a host's bindings")
 
 
 @dataclass(slots=True)
@@ -88,7 +88,7 @@ class Zone:
     id: Annotated[str, "UUID.", named("id")]
     name: Annotated[str | None, "Name.", named("name")] = None
     type: Annotated[str | None, "gre, vxlan or vtep.", Keys("type", "@type", "type", lower)] = None
-    members: Annotated[Listing[ZoneMember], "Its hosts."] = unread("a tunnel zone's members")
+    members: Annotated[PartialListing[ZoneMember], "Its hosts."] = unread("a tunnel zone's members")
 
 
 @dataclass(slots=True)

@@ -10,7 +10,7 @@ from typing import Annotated, Any
 
 from ...network.ip import contains, is_in_network
 from .fields import Keys, lower, named, shortest_address
-from .partial_collections import Catalog, catalog, group_by
+from .partial_collections import PartialCatalog, catalog, group_by
 
 _ADMIN_STATE = named("admin_state_up")
 _STATUS = named("status", lower)
@@ -167,16 +167,16 @@ class NeutronAgent:
 class NeutronObjects:
     """Neutron's objects, as Neutron lists them or as MidoNet has copied them."""
 
-    networks: Annotated[Catalog[NeutronNetwork], "Networks."] = catalog("Neutron's networks")
-    subnets: Annotated[Catalog[NeutronSubnet], "Subnets."] = catalog("Neutron's subnets")
-    routers: Annotated[Catalog[NeutronRouter], "Routers."] = catalog("Neutron's routers")
-    ports: Annotated[Catalog[NeutronPort], "Ports."] = catalog("Neutron's ports")
-    floating_ips: Annotated[Catalog[FloatingAddress], "Floating IPs."] = catalog("Neutron's floating IPs")
-    security_groups: Annotated[Catalog[SecurityGroup], "Security groups."] = catalog("Neutron's security groups")
-    security_group_rules: Annotated[Catalog[GroupRule], "Their rules."] = catalog("the rules of Neutron's security groups")
+    networks: Annotated[PartialCatalog[NeutronNetwork], "Networks."] = catalog("Neutron's networks")
+    subnets: Annotated[PartialCatalog[NeutronSubnet], "Subnets."] = catalog("Neutron's subnets")
+    routers: Annotated[PartialCatalog[NeutronRouter], "Routers."] = catalog("Neutron's routers")
+    ports: Annotated[PartialCatalog[NeutronPort], "Ports."] = catalog("Neutron's ports")
+    floating_ips: Annotated[PartialCatalog[FloatingAddress], "Floating IPs."] = catalog("Neutron's floating IPs")
+    security_groups: Annotated[PartialCatalog[SecurityGroup], "Security groups."] = catalog("Neutron's security groups")
+    security_group_rules: Annotated[PartialCatalog[GroupRule], "Their rules."] = catalog("the rules of Neutron's security groups")
 
     @property
-    def catalogs(self) -> dict[str, Catalog[Any]]:
+    def catalogs(self) -> dict[str, PartialCatalog[Any]]:
         """The fields above, by name."""
         return {name: getattr(self, name) for name in self.__dataclass_fields__}
 
@@ -245,4 +245,4 @@ class NeutronResponse:
     changing: list[str] = field(default_factory=list)  # in older records, the objects that changed while both sides were read
     error: Annotated[str | None, "Why lists are missing: no openstacksdk, no credentials, or an error."] = None
     is_outage: Annotated[bool, "The error is that Neutron did not answer, or answered with a server error."] = False
-    agents: Annotated[Catalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")
+    agents: Annotated[PartialCatalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")

@@ -31,7 +31,7 @@ class Owner(NamedTuple):
 
 
 @dataclass
-class Directory:
+class NameDirectory:
     """The servers and projects whose names are known.
 
     servers   by UUID

@@ -21,7 +21,7 @@ class NotRead(NotSimulated):
     """The answer depends on a list that was not read in full."""
 
 
-class Listing(Generic[T]):
+class PartialListing(Generic[T]):
     """A list that belongs to one object, such as a router's routes. It cannot be iterated: the caller chooses all() or `known`.
 
     label     what messages call it
@@ -86,10 +86,10 @@ class Listing(Generic[T]):
 def unread(label: str) -> Any:
     """The default of a dataclass field that is a Listing."""
     # pylint: disable-next=invalid-field-call
-    return field(default_factory=lambda: Listing(label), repr=False)
+    return field(default_factory=lambda: PartialListing(label), repr=False)
 
 
-class Catalog(dict[str, T]):
+class PartialCatalog(dict[str, T]):
     """All objects of one kind that were read, by UUID. To conclude that one does not exist, ask lacks().
 
     was_read   the source gave the list, in full or in part
@@ -129,7 +129,7 @@ class Catalog(dict[str, T]):
         return self.is_whole or uuid in self.absent
 
 
-class OwnerCatalog(Catalog[T]):
+class OwnerCatalog(PartialCatalog[T]):
     """A catalog of objects that have lists of their own. A reference to one that is not listed leads to a stub, which has only its UUID."""
 
     def __init__(self, label: str, make_stub: Callable[[str], T]) -> None:
@@ -148,16 +148,16 @@ class OwnerCatalog(Catalog[T]):
     def with_stubs(self) -> list[T]:
         return [*self.values(), *self.stubs.values()]
 
-    def concatenate(self, label: str, list_of: Callable[[T], Listing[Any]]) -> Listing[Any]:
+    def concatenate(self, label: str, list_of: Callable[[T], PartialListing[Any]]) -> PartialListing[Any]:
         """One list of each object, such as the routes of each router, as a single list. It counts as read if any of them was."""
         lists = [list_of(owner) for owner in self.with_stubs()]
         is_whole = self.is_intact and all(list_of(owner).is_whole for owner in self.values())
         return concatenate(label, lists, is_whole)
 
 
-def concatenate(label: str, lists: Collection[Listing[T]], is_whole: bool) -> Listing[T]:
+def concatenate(label: str, lists: Collection[PartialListing[T]], is_whole: bool) -> PartialListing[T]:
     """Several lists as one, which counts as read if any of them was."""
-    joined: Listing[T] = Listing(label)
+    joined: PartialListing[T] = PartialListing(label)
     if any(part.was_read for part in lists):
         joined.fill((entry for part in lists for entry in part.known), is_whole)
     return joined
@@ -166,7 +166,7 @@ def concatenate(label: str, lists: Collection[Listing[T]], is_whole: bool) -> Li
 def catalog(label: str, make_stub: Callable[[str], Any] | None = None) -> Any:
     """The default of a dataclass field that is a Catalog, or with make_stub an OwnerCatalog."""
     # pylint: disable-next=invalid-field-call
-    return field(default_factory=lambda: OwnerCatalog(label, make_stub) if make_stub else Catalog(label), repr=False)
+    return field(default_factory=lambda: OwnerCatalog(label, make_stub) if make_stub else PartialCatalog(label), repr=False)
 
 
 def group_by(objects: Iterable[T], key: Callable[[T], Key | None]) -> dict[Key, list[T]]:

@@ -15,10 +15,10 @@ from .chains import Chain, Group, PortGroup, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .history import History
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
-from .partial_collections import Catalog, Listing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
+from .partial_collections import PartialCatalog, PartialListing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
 from .neutron import NeutronResponse, NeutronObjects, is_neutrons_own
 from .origin import BrokenObject, Change, Origin
-from .owners import Directory, Owner
+from .owners import NameDirectory, Owner
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
@@ -33,20 +33,20 @@ class Topology:
     origin: Annotated[Origin, "Where it comes from."] = field(default_factory=Origin)
     hosts: Annotated[OwnerCatalog[Host], "The hosts of agents."] = catalog("the list of hosts", Host)
     zones: Annotated[OwnerCatalog[Zone], "Tunnel zones."] = catalog("the list of tunnel zones", Zone)
-    ports: Annotated[Catalog[Port], "The ports of all bridges and routers."] = catalog("the list of ports")
+    ports: Annotated[PartialCatalog[Port], "The ports of all bridges and routers."] = catalog("the list of ports")
     bridges: Annotated[OwnerCatalog[Bridge], "Virtual bridges: Neutron's networks."] = catalog("the list of networks", Bridge)
     routers: Annotated[OwnerCatalog[Router], "Virtual routers."] = catalog("the list of routers", Router)
     chains: Annotated[OwnerCatalog[Chain], "Chains of rules."] = catalog("the list of chains", Chain)
     address_groups: Annotated[OwnerCatalog[Group], "Address groups."] = catalog("the list of address groups", Group)
     port_groups: Annotated[OwnerCatalog[PortGroup], "Port groups."] = catalog("the list of port groups", PortGroup)
-    port_bgp_peers: Annotated[Listing[BgpPeer], "The BGP peers of router ports (2015.06)."] = unread("the BGP peers of ports")
-    balancers: Annotated[Catalog[LoadBalancer], "Load balancers."] = catalog(_BALANCING)
-    pools: Annotated[Catalog[Pool], "Their pools."] = catalog(_BALANCING)
-    vips: Annotated[Catalog[Vip], "Their virtual addresses."] = catalog(_BALANCING)
-    pool_members: Annotated[Catalog[PoolMember], "The members of the pools."] = catalog(_BALANCING)
-    containers: Annotated[Catalog[Container], "Service containers (5.x)."] = catalog("the list of service containers")
-    traces: Annotated[Catalog[TraceRequest], "Trace requests."] = catalog("the list of trace requests")
-    vteps: Annotated[Listing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
+    port_bgp_peers: Annotated[PartialListing[BgpPeer], "The BGP peers of router ports (2015.06)."] = unread("the BGP peers of ports")
+    balancers: Annotated[PartialCatalog[LoadBalancer], "Load balancers."] = catalog(_BALANCING)
+    pools: Annotated[PartialCatalog[Pool], "Their pools."] = catalog(_BALANCING)
+    vips: Annotated[PartialCatalog[Vip], "Their virtual addresses."] = catalog(_BALANCING)
+    pool_members: Annotated[PartialCatalog[PoolMember], "The members of the pools."] = catalog(_BALANCING)
+    containers: Annotated[PartialCatalog[Container], "Service containers (5.x)."] = catalog("the list of service containers")
+    traces: Annotated[PartialCatalog[TraceRequest], "Trace requests."] = catalog("the list of trace requests")
+    vteps: Annotated[PartialListing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
     neutron: Annotated[NeutronObjects, "MidoNet's copy of what Neutron sent."] = field(default_factory=NeutronObjects)
     neutron_copy_failed: Annotated[bool, "A request to the API for that copy failed or was cut off."] = False
     neutron_answers: Annotated[list[NeutronResponse], "What Neutron itself lists; empty if it was not asked."] = field(default_factory=list)
@@ -65,7 +65,7 @@ class Topology:
     searched_names: Collection[str] = ()  # the ends of that question, in lower case
     history: History[Topology] | None = None  # if it was read from ZooKeeper's files
     last_known: Topology | None = None  # if nothing could be read: the unconfirmed state of one server's files. No check may use it
-    directory: Directory = field(default_factory=Directory)
+    directory: NameDirectory = field(default_factory=NameDirectory)
 
     _missing_chains: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
     _missing_groups: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
@@ -205,53 +205,53 @@ class Topology:
         return group_by((port for port in self.router_ports if port.is_uplink), lambda port: port.device_id)
 
     @cached_property
-    def bindings(self) -> Listing[Binding]:
+    def bindings(self) -> PartialListing[Binding]:
         """According to the ports; if those were not read, according to the hosts."""
         if not self.ports.was_read:
             return self.host_bindings
-        bindings: Listing[Binding] = Listing("the list of bindings")
+        bindings: PartialListing[Binding] = PartialListing("the list of bindings")
         bindings.fill(
             (Binding(port.host_id, port.id, port.interface) for port in self.ports.values() if port.host_id), self.ports.is_intact
         )
         return bindings
 
     @cached_property
-    def host_bindings(self) -> Listing[Binding]:
+    def host_bindings(self) -> PartialListing[Binding]:
         return self.hosts.concatenate("the hosts' bindings", lambda host: host.bindings)
 
     @cached_property
-    def zone_members(self) -> Listing[ZoneMember]:
+    def zone_members(self) -> PartialListing[ZoneMember]:
         return self.zones.concatenate("the members of tunnel zones", lambda zone: zone.members)
 
     @cached_property
-    def routes(self) -> Listing[Route]:
+    def routes(self) -> PartialListing[Route]:
         return self.routers.concatenate("the routes", lambda router: router.routes)
 
     @cached_property
-    def bgp_peers(self) -> Listing[BgpPeer]:
+    def bgp_peers(self) -> PartialListing[BgpPeer]:
         """Of routers (5.x) and of ports (2015.06)."""
         of_routers = self.routers.concatenate("the BGP peers", lambda router: router.bgp_peers)
         return concatenate(of_routers.label, [of_routers, self.port_bgp_peers], of_routers.is_whole or self.port_bgp_peers.is_whole)
 
     @cached_property
-    def subnets(self) -> Listing[Subnet]:
+    def subnets(self) -> PartialListing[Subnet]:
         return self.bridges.concatenate("the DHCP settings", lambda bridge: bridge.subnets)
 
     @cached_property
-    def leases(self) -> Listing[Lease]:
+    def leases(self) -> PartialListing[Lease]:
         lists = [subnet.leases for subnet in self.subnets.known]
         return concatenate("the DHCP entries", lists, self.subnets.is_whole and all(leases.is_whole for leases in lists))
 
     @cached_property
-    def mac_entries(self) -> Listing[MacEntry]:
+    def mac_entries(self) -> PartialListing[MacEntry]:
         return self.bridges.concatenate("the MAC tables", lambda bridge: bridge.mac_table)
 
     @cached_property
-    def arp_entries(self) -> Listing[ArpEntry]:
+    def arp_entries(self) -> PartialListing[ArpEntry]:
         return self.bridges.concatenate("the ARP tables", lambda bridge: bridge.arp_table)
 
     @cached_property
-    def rules(self) -> Listing[Rule]:
+    def rules(self) -> PartialListing[Rule]:
         """This decodes every rule, which takes seconds in a large cloud."""
         return self.chains.concatenate("the rules", lambda chain: chain.rules)
 
@@ -303,7 +303,7 @@ class Topology:
     def _chains_by_owner(self) -> dict[tuple[str, str], str]:
         return {self.chain_owner(chain): chain for chain in self.chains}
 
-    def rules_of(self, chain: str) -> Listing[Rule]:
+    def rules_of(self, chain: str) -> PartialListing[Rule]:
         """The rules of the chain with this UUID. The chain may be gone: its rules then count as not read."""
         return self.chains.resolve(chain).rules
 

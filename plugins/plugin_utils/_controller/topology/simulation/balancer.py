@@ -11,33 +11,33 @@ from ...network.packet import TCP
 from ..model import PoolMember, Topology, Vip
 from . import nat
 from .outcome import DropReason, StepKind
-from .packet_context import Walk
+from .packet_context import PacketContext
 
 
-def balance(walk: Walk, balancer: str | None) -> bool:
+def balance(context: PacketContext, balancer: str | None) -> bool:
     """Send a packet for a VIP to a member. False if it is for no VIP. Raises Stop or NotSimulated."""
-    packet = walk.packet
+    packet = context.packet
     if balancer is None or packet.protocol != TCP:
         return False
     target = (packet.destination, packet.destination_port)
-    vips = [vip for vip in enabled_vips(walk.topology, balancer) if (vip.address, vip.port) == target]
+    vips = [vip for vip in enabled_vips(context.topology, balancer) if (vip.address, vip.port) == target]
     if not vips:
         return False
     pool = str(vips[0].pool_id)
-    members = members_up(walk.topology, pool)
+    members = members_up(context.topology, pool)
     if not members:
-        walk.drop(DropReason.NO_POOL_MEMBER, detail=pool)
-    member = walk.choose(members, lambda member: f"the load balancer picks {member.address}")
-    nat.apply_dynamic_dnat(walk, balancer, str(member.address), member.port)
-    walk.note(StepKind.BALANCE)
+        context.drop(DropReason.NO_POOL_MEMBER, detail=pool)
+    member = context.choose(members, lambda member: f"the load balancer picks {member.address}")
+    nat.apply_dynamic_dnat(context, balancer, str(member.address), member.port)
+    context.note(StepKind.BALANCE)
     return True
 
 
-def restore_vip(walk: Walk, balancer: str | None) -> bool:
+def restore_vip(context: PacketContext, balancer: str | None) -> bool:
     """Give a member's reply the VIP as its source. False if it is no such reply."""
-    if balancer is None or not nat.reverse_dnat(walk, balancer):
+    if balancer is None or not nat.reverse_dnat(context, balancer):
         return False
-    walk.note(StepKind.BALANCE)
+    context.note(StepKind.BALANCE)
     return True
 
 

@@ -9,26 +9,26 @@ from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, Packet, is_multic
 from ..model import Bridge, Device, NotSimulated, Port, Topology
 from .chains import run_filters
 from .outcome import DropReason, StepKind
-from .packet_context import Walk
+from .packet_context import PacketContext
 
 
-def forward(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:
+def forward(context: PacketContext, bridge: Bridge, in_port: Port) -> list[Port]:
     """The ports by which the packet leaves. Raises Stop, NotSimulated or MalformedAddress."""
-    if is_multicast_mac(walk.packet.source_mac):
-        walk.drop(DropReason.MULTICAST_SOURCE)
+    if is_multicast_mac(context.packet.source_mac):
+        context.drop(DropReason.MULTICAST_SOURCE)
     if bridge.admin_up is False:
-        walk.drop(DropReason.BRIDGE_DOWN)
+        context.drop(DropReason.BRIDGE_DOWN)
     # The source is learned even if the inbound chain drops the frame (Bridge.dropIn).
-    walk.remember(macs={**walk.state.macs, (bridge.id, walk.packet.source_mac): in_port.id})
-    _filter(walk, bridge.in_filter)
-    walk.out_port = _port_for_destination(walk, bridge, in_port)
-    if walk.out_port == in_port:
-        walk.drop(DropReason.SAME_PORT)
-    _filter(walk, bridge.out_filter)
-    return [walk.out_port] if walk.out_port else _flood(walk, bridge, in_port)
+    context.remember(macs={**context.state.macs, (bridge.id, context.packet.source_mac): in_port.id})
+    _filter(context, bridge.in_filter)
+    context.out_port = _port_for_destination(context, bridge, in_port)
+    if context.out_port == in_port:
+        context.drop(DropReason.SAME_PORT)
+    _filter(context, bridge.out_filter)
+    return [context.out_port] if context.out_port else _flood(context, bridge, in_port)
 
 
-def known_mac(walk: Walk, bridge: Bridge, address: str) -> str | None:
+def known_mac(context: PacketContext, bridge: Bridge, address: str) -> str | None:
     """The MAC address that a bridge knows for an IP address: that of a linked router's port, or else from its ARP table.
 
     Raises NotSimulated.
@@ -36,7 +36,7 @@ def known_mac(walk: Walk, bridge: Bridge, address: str) -> str | None:
     router_port = bridge.router_port_with(address)
     if router_port:
         return router_port.mac
-    return walk.state.addresses.get((bridge.id, address)) or bridge.mac_of_address(address)
+    return context.state.addresses.get((bridge.id, address)) or bridge.mac_of_address(address)
 
 
 def arp_listeners(bridge: Device) -> list[Port]:
@@ -83,68 +83,68 @@ def accepted_destinations(topology: Topology, port: Port, mac: str) -> list[str]
     return None if was_learned_here else pairs
 
 
-def _filter(walk: Walk, chain: str | None) -> None:
+def _filter(context: PacketContext, chain: str | None) -> None:
     """Run a bridge's chain, unless the frame is tagged (Bridge.areChainsApplicable). "reject" only drops: a bridge has no address."""
-    rule = run_filters(walk, [chain]) if walk.packet.vlan is None else None
+    rule = run_filters(context, [chain]) if context.packet.vlan is None else None
     if rule is not None:
-        walk.drop(DropReason.RULE, rule)
+        context.drop(DropReason.RULE, rule)
 
 
-def _port_for_destination(walk: Walk, bridge: Bridge, in_port: Port) -> Port | None:
+def _port_for_destination(context: PacketContext, bridge: Bridge, in_port: Port) -> Port | None:
     """The port to which the bridge forwards the frame; None if it floods it."""
-    packet = walk.packet
+    packet = context.packet
     if packet.ether_type == ARP and packet.destination_mac == BROADCAST_MAC and packet.vlan is None:
-        return _handle_arp(walk, bridge, in_port)
+        return _handle_arp(context, bridge, in_port)
     if is_multicast_mac(packet.destination_mac):
         return None
     router_port = bridge.router_port_with(packet.destination_mac)
     if router_port:
         return router_port.peer
-    learned = walk.state.macs.get((walk.device, packet.destination_mac))
-    port_id = learned or _listed_port(walk, bridge, packet.destination_mac)
-    return walk.topology.port(port_id) if port_id else None
+    learned = context.state.macs.get((context.device, packet.destination_mac))
+    port_id = learned or _listed_port(context, bridge, packet.destination_mac)
+    return context.topology.port(port_id) if port_id else None
 
 
-def _listed_port(walk: Walk, bridge: Bridge, mac: str) -> str | None:
+def _listed_port(context: PacketContext, bridge: Bridge, mac: str) -> str | None:
     """The UUID of the port that the MAC table lists for `mac`. If the table was not read, assume that it agrees with Neutron."""
-    topology = walk.topology
+    topology = context.topology
     try:
         return bridge.port_of_mac(mac)
     except NotSimulated:
         for port in bridge.ports.all():
             if port.id in topology.neutron.ports and topology.neutron.ports[port.id].mac == mac:
-                walk.assume(f"the network's MAC table has {mac} on its own port")
+                context.assume(f"the network's MAC table has {mac} on its own port")
                 return port.id
         raise
 
 
-def _handle_arp(walk: Walk, bridge: Bridge, in_port: Port) -> Port | None:
+def _handle_arp(context: PacketContext, bridge: Bridge, in_port: Port) -> Port | None:
     """The port for a broadcast ARP packet; None: flood.
 
     The bridge answers for every address that it knows, even for a disabled router (case router-down/2). So a gratuitous request for a
     known address changes nothing, whereas a gratuitous reply replaces the entry (Bridge.handleArpRequest, handleArpGeneric).
     """
-    packet = walk.packet
+    packet = context.packet
     if packet.protocol == ARP_REQUEST:
-        mac = known_mac(walk, bridge, packet.destination)
+        mac = known_mac(context, bridge, packet.destination)
         if mac:
-            walk.answer_with(packet.arp_reply(mac), in_port.id)
+            context.answer_with(packet.arp_reply(mac), in_port.id)
     router_port = bridge.router_port_with(packet.destination)
     if router_port:
         return router_port.peer
     is_gratuitous = packet.source == packet.destination
     if is_gratuitous:
-        walk.remember(addresses={**walk.state.addresses, (walk.device, packet.source): packet.source_mac})
+        context.remember(addresses={**context.state.addresses, (context.device, packet.source): packet.source_mac})
     return None
 
 
-def _flood(walk: Walk, bridge: Bridge, in_port: Port) -> list[Port]:
+def _flood(context: PacketContext, bridge: Bridge, in_port: Port) -> list[Port]:
     """To all other bound ports, and never to routers (Bridge.floodAction; case healthy/39)."""
     ports = bridge.ports.all()
     if any(port.peer and port.peer.kind == "bridge" for port in ports):
         raise NotSimulated("flooding between linked bridges (VLANs) is not modelled")
     others = [port for port in ports if port.is_bound and port != in_port]
     if not others:
-        walk.drop(DropReason.NO_OTHER_PORT)
-    walk.note(StepKind.FLOOD)
+        context.drop(DropReason.NO_OTHER_PORT)
+    context.note(StepKind.FLOOD)
     return others

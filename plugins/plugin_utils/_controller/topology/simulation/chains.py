@@ -10,14 +10,14 @@ from ..model import NotSimulated, Rule, Topology
 from . import nat
 from .conditions import matches
 from .outcome import StepKind
-from .packet_context import Walk
+from .packet_context import PacketContext
 
 _VERDICTS = ("accept", "drop", "reject")
 PLAIN_TYPES = (*_VERDICTS, "return", "jump", "continue")
 _DEEPEST_JUMP = 100  # far beyond any real topology, and well within Python's stack
 
 
-def run_filters(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
+def run_filters(context: PacketContext, chains: Iterable[str | None]) -> Rule | None:
     """Run the filters of one place. Returns the rule that drops or rejects the packet; None if each filter accepts it.
 
     "accept" ends only its own filter (InAndOutFilters.applyAllFilters). So does "return" at the top (case chains-by-hand/3).
@@ -25,49 +25,49 @@ def run_filters(walk: Walk, chains: Iterable[str | None]) -> Rule | None:
     Raises NotSimulated or MalformedAddress.
     """
     for chain in filter(None, chains):
-        deciding = _run(walk, chain, entered=set(), depth=0)
+        deciding = _run(context, chain, entered=set(), depth=0)
         if deciding is not None and deciding.type in ("drop", "reject"):
             return deciding
     return None
 
 
-def _run(walk: Walk, chain: str, entered: set[str], depth: int) -> Rule | None:
+def _run(context: PacketContext, chain: str, entered: set[str], depth: int) -> Rule | None:
     """The rule that ends the filter; None if the chain returns or runs out."""
-    rules = rules_to_run(walk.topology, chain)
+    rules = rules_to_run(context.topology, chain)
     entered.add(chain)
-    walk.chains.add(chain)
+    context.chains.add(chain)
     for rule in rules:
-        action = _apply(walk, rule)
+        action = _apply(context, rule)
         if action in _VERDICTS:
             return rule
         if action == "return":
             return None
         if action == "jump":
-            deciding = _jump(walk, rule, entered, depth)
+            deciding = _jump(context, rule, entered, depth)
             if deciding is not None:
                 return deciding
     return None
 
 
-def _jump(walk: Walk, rule: Rule, entered: set[str], depth: int) -> Rule | None:
+def _jump(context: PacketContext, rule: Rule, entered: set[str], depth: int) -> Rule | None:
     """Run a jump's target chain, unless this filter has already entered it. So a loop of jumps ends by itself (Chain.jump)."""
     target = jump_target(rule, depth)
     if target in entered:
         return None
-    return _run(walk, target, entered, depth + 1)
+    return _run(context, target, entered, depth + 1)
 
 
-def _apply(walk: Walk, rule: Rule) -> str:
+def _apply(context: PacketContext, rule: Rule) -> str:
     """What follows a rule: its action, or "continue" if it does not match or its NAT cannot be applied (Rule.process; case healthy/44)."""
-    if rule.type == "trace" or rule is walk.assumptions.ignored or not matches(rule, walk):
+    if rule.type == "trace" or rule is context.assumptions.ignored or not matches(rule, context):
         return "continue"
     if rule.type in PLAIN_TYPES:
-        walk.note(StepKind.RULE, rule)
+        context.note(StepKind.RULE, rule)
         return rule.type
     action = nat_action(rule)
-    if not nat.apply(walk, rule):
+    if not nat.apply(context, rule):
         return "continue"
-    walk.note(StepKind.RULE, rule)
+    context.note(StepKind.RULE, rule)
     return action
 
 

@@ -17,7 +17,7 @@ from msgspec.structs import replace
 
 from ..model import Condition, NotSimulated, Rule, Topology
 from .value_sets import MaskedMac, PathsThrough, Prefix, Values
-from .packet_context import Walk
+from .packet_context import PacketContext
 
 _HIGHEST_PORT = 65535
 # By fragment policy, the values of Packet.fragment that it admits.
@@ -137,52 +137,52 @@ def compile_rule(rule: Rule, condition: Condition) -> Match:
 # One packet
 
 
-def matches(rule: Rule, walk: Walk) -> bool:
+def matches(rule: Rule, context: PacketContext) -> bool:
     """Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress."""
-    match = compile_rule(rule, walk.assumptions.conditions.get(rule, rule.condition))
-    if walk.packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:
+    match = compile_rule(rule, context.assumptions.conditions.get(rule, rule.condition))
+    if context.packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:
         return False
     for test in match.tests:
-        if _has_value(walk, test) == test.is_inverted:
+        if _has_value(context, test) == test.is_inverted:
             return match.is_inverted
     if match.unmodelled:
         raise NotSimulated(match.unmodelled)
     return not match.is_inverted
 
 
-def _has_value(walk: Walk, test: Test) -> bool:
-    values = test.values(walk.topology)
-    if test.attribute == "source_port" and walk.any_ports and isinstance(values, range):
-        return _snat_picks(walk, walk.any_ports, values)
+def _has_value(context: PacketContext, test: Test) -> bool:
+    values = test.values(context.topology)
+    if test.attribute == "source_port" and context.any_ports and isinstance(values, range):
+        return _snat_picks(context, context.any_ports, values)
     of_path = _PATH_ATTRIBUTES.get(test.attribute)
-    value = of_path(walk) if of_path else getattr(walk.packet, test.attribute)
+    value = of_path(context) if of_path else getattr(context.packet, test.attribute)
     return value in values
 
 
-def _snat_picks(walk: Walk, possible: range, wanted: range) -> bool:
+def _snat_picks(context: PacketContext, possible: range, wanted: range) -> bool:
     """Whether the source port that SNAT picks from `possible` is in `wanted`. If that depends on chance, each answer gets a walk."""
     if possible[0] in wanted and possible[-1] in wanted:
         return True
     if possible[-1] < wanted.start or possible[0] >= wanted.stop:
         return False
     ports = f"{wanted.start} to {wanted.stop - 1}"
-    return walk.either(f"SNAT picks a source port from {ports}", f"SNAT picks a source port outside {ports}")
+    return context.either(f"SNAT picks a source port from {ports}", f"SNAT picks a source port outside {ports}")
 
 
-def _is_return(walk: Walk) -> bool:
+def _is_return(context: PacketContext) -> bool:
     """Whether the packet is a reply. This test turns on connection tracking, even if its rule fails (ConnTrackState.isForwardFlow)."""
-    walk.direction_was_asked = True
-    return walk.is_return
+    context.direction_was_asked = True
+    return context.is_return
 
 
 # All other attributes are fields of Packet.
-_PATH_ATTRIBUTES: dict[str, Callable[[Walk], object]] = {
+_PATH_ATTRIBUTES: dict[str, Callable[[PacketContext], object]] = {
     "is_return": _is_return,
-    "first_port": lambda walk: walk.first_port and walk.first_port.id,
-    "in_port": lambda walk: walk.in_port and walk.in_port.id,
-    "out_port": lambda walk: walk.out_port and walk.out_port.id,
-    "passed": lambda walk: walk.passed,
-    "quoted_source": lambda walk: walk.packet.quoted and walk.packet.quoted.source,
-    "quoted_destination": lambda walk: walk.packet.quoted and walk.packet.quoted.destination,
-    "destination_rewritten": lambda walk: walk.destination_rewritten,
+    "first_port": lambda context: context.first_port and context.first_port.id,
+    "in_port": lambda context: context.in_port and context.in_port.id,
+    "out_port": lambda context: context.out_port and context.out_port.id,
+    "passed": lambda context: context.passed,
+    "quoted_source": lambda context: context.packet.quoted and context.packet.quoted.source,
+    "quoted_destination": lambda context: context.packet.quoted and context.packet.quoted.destination,
+    "destination_rewritten": lambda context: context.destination_rewritten,
 }

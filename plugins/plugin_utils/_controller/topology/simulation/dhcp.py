@@ -10,7 +10,7 @@ from ...network.ip import parse_network
 from ...network.packet import ARP, BROADCAST_ADDRESS, IPV4, METADATA_ADDRESS, TCP, UDP, DhcpAnswer, Packet
 from ..model import Lease, Port, Subnet
 from .outcome import Disposition, DropReason
-from .packet_context import Stop, Walk
+from .packet_context import Stop, PacketContext
 
 CLIENT_PORT = 68
 SERVER_PORT = 67
@@ -19,40 +19,40 @@ METADATA_SETTINGS = ("the agent serves metadata itself", "the agent does not ser
 _SERVER_MAC = "02:a8:9c:de:39:27"  # the same in every cloud (DhcpImpl; case healthy/40)
 
 
-def answer_metadata(walk: Walk, port: Port) -> None:
+def answer_metadata(context: PacketContext, port: Port) -> None:
     """Raises Stop if the agent takes the packet for its own metadata proxy."""
-    packet = walk.packet
+    packet = context.packet
     is_http = packet.ether_type == IPV4 and (packet.protocol, packet.destination_port) == (TCP, METADATA_PORT)
     if port.kind != "bridge" or packet.destination != METADATA_ADDRESS or not (is_http or packet.ether_type == ARP):
         return
-    serves_metadata = walk.assumptions.agent_metadata
+    serves_metadata = context.assumptions.agent_metadata
     if serves_metadata is None:
-        serves_metadata = walk.either(*METADATA_SETTINGS)
+        serves_metadata = context.either(*METADATA_SETTINGS)
     if serves_metadata:
-        raise Stop(walk.termination(Disposition.ANSWERED, detail="metadata"))
+        raise Stop(context.termination(Disposition.ANSWERED, detail="metadata"))
 
 
-def answer_dhcp(walk: Walk, port: Port) -> None:
+def answer_dhcp(context: PacketContext, port: Port) -> None:
     """End the walk if the agent answers a DHCP request or fails on it. Otherwise it is an ordinary broadcast (case dhcp-disabled/1).
 
     Raises Stop, NotSimulated or MalformedAddress.
     """
-    request = walk.packet
+    request = context.packet
     is_udp = request.ether_type == IPV4 and request.protocol == UDP
     is_request = is_udp and (request.source_port, request.destination_port) == (CLIENT_PORT, SERVER_PORT)
     if not is_request or port.kind != "bridge" or not port.is_bound:
         return
-    walk.load(walk.device)
+    context.load(context.device)
     # The agent reads all subnets of the bridge as IPv4, and fails (tests/recorded/neutron-real).
-    if walk.topology.bridges.resolve(walk.device).ipv6_subnets():
-        walk.drop(DropReason.DHCP_BESIDE_IPV6)
-    for subnet in walk.topology.bridges.resolve(walk.device).subnets.all():
+    if context.topology.bridges.resolve(context.device).ipv6_subnets():
+        context.drop(DropReason.DHCP_BESIDE_IPV6)
+    for subnet in context.topology.bridges.resolve(context.device).subnets.all():
         lease = subnet.leases_by_mac.get(request.source_mac)
         if lease is None or not lease.address:
             continue
         if subnet.enabled is False:  # the first subnet with an entry decides (DhcpImpl.getHostAndAssignedSubnet)
             return
-        walk.answer_with(_reply(request, settings_for(subnet, lease)), port.id)
+        context.answer_with(_reply(request, settings_for(subnet, lease)), port.id)
 
 
 def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:

@@ -13,7 +13,7 @@ from ...network.ip import contains
 from ...network.packet import ECHO_REPLY, ECHO_REQUEST, Packet
 from ..model import NatTarget, NotSimulated, Rule
 from .outcome import Binding, NatKey
-from .packet_context import Walk
+from .packet_context import PacketContext
 
 TYPES = ("dnat", "snat", "rev_dnat", "rev_snat")
 
@@ -22,27 +22,27 @@ def is_static(rule: Rule) -> bool:
     return rule.type in ("dnat", "snat") and not any(target.first_port or target.last_port for target in rule.nat_targets)
 
 
-def apply(walk: Walk, rule: Rule) -> bool:
+def apply(context: PacketContext, rule: Rule) -> bool:
     """Rewrite the packet as a matching NAT rule says. False if the rule cannot be applied to it.
 
     Raises NotSimulated or MalformedAddress.
     """
     if rule.type == "rev_snat":
-        return reverse_snat(walk)
+        return reverse_snat(context)
     if rule.type == "rev_dnat":
-        return reverse_dnat(walk, walk.device)
+        return reverse_dnat(context, context.device)
     require_targets(rule)
     if is_static(rule):
         rewrite = _apply_static_dnat if rule.type == "dnat" else _apply_static_snat
-        rewrite(walk, rule, rule.nat_targets[0].first_address)
+        rewrite(context, rule, rule.nat_targets[0].first_address)
         return True
-    if not _supports_dynamic_nat(walk.packet):
+    if not _supports_dynamic_nat(context.packet):
         return False
-    address, ports = _choose_target(walk, rule)
+    address, ports = _choose_target(context, rule)
     if rule.type == "dnat":
-        apply_dynamic_dnat(walk, walk.device, address, walk.choose(ports, "DNAT picks port {}".format))
+        apply_dynamic_dnat(context, context.device, address, context.choose(ports, "DNAT picks port {}".format))
     else:
-        _apply_dynamic_snat(walk, address, ports)
+        _apply_dynamic_snat(context, address, ports)
     return True
 
 
@@ -56,10 +56,10 @@ def ports_of(target: NatTarget) -> range:
     return range(target.first_port, max(target.first_port, target.last_port) + 1)
 
 
-def _choose_target(walk: Walk, rule: Rule) -> tuple[str, range]:
-    target = walk.choose(rule.nat_targets, lambda target: f"NAT picks {target.addresses}")
+def _choose_target(context: PacketContext, rule: Rule) -> tuple[str, range]:
+    target = context.choose(rule.nat_targets, lambda target: f"NAT picks {target.addresses}")
     if target.addresses != target.first_address:
-        walk.assume(f"NAT picks the first address of {target.addresses}")
+        context.assume(f"NAT picks the first address of {target.addresses}")
     return target.first_address, ports_of(target)
 
 
@@ -70,30 +70,30 @@ def _supports_dynamic_nat(packet: Packet) -> bool:
     return packet.is_trackable
 
 
-def _apply_static_dnat(walk: Walk, rule: Rule, address: str) -> None:
+def _apply_static_dnat(context: PacketContext, rule: Rule, address: str) -> None:
     """A rule that matches on the quoted packet rewrites only that (StaticForwardNatRule.applyDnat)."""
     if not rule.condition.quoted_source and not rule.condition.quoted_destination:
-        walk.rewrite(destination=address)
-        walk.destination_rewritten = True
+        context.rewrite(destination=address)
+        context.destination_rewritten = True
     if rule.condition.quoted_destination:
-        _rewrite_quoted(walk, "destination", rule.condition.quoted_destination, address)
+        _rewrite_quoted(context, "destination", rule.condition.quoted_destination, address)
     else:
-        _rewrite_quoted(walk, "source", rule.condition.destination, address)
+        _rewrite_quoted(context, "source", rule.condition.destination, address)
 
 
-def _apply_static_snat(walk: Walk, rule: Rule, address: str) -> None:
-    walk.rewrite(source=address)
-    _rewrite_quoted(walk, "destination", rule.condition.source, address)
+def _apply_static_snat(context: PacketContext, rule: Rule, address: str) -> None:
+    context.rewrite(source=address)
+    _rewrite_quoted(context, "destination", rule.condition.source, address)
 
 
-def _rewrite_quoted(walk: Walk, field: str, old: str | None, new: str) -> None:
+def _rewrite_quoted(context: PacketContext, field: str, old: str | None, new: str) -> None:
     """In the packet that an ICMP error quotes, change the "source" or "destination" from `old` to `new`.
 
     The quoted address must equal the rule's own: the prefix length is ignored (StaticForwardNatRule, NatState.snatOnICMPData).
     """
-    quoted = walk.packet.quoted
+    quoted = context.packet.quoted
     if quoted is not None and old and contains(old.partition("/")[0], getattr(quoted, field)):
-        walk.rewrite(quoted=_with_end(quoted, field, Binding(new, getattr(quoted, f"{field}_port"))))
+        context.rewrite(quoted=_with_end(quoted, field, Binding(new, getattr(quoted, f"{field}_port"))))
 
 
 def _with_end(packet: Packet, field: str, end: Binding) -> Packet:
@@ -103,52 +103,52 @@ def _with_end(packet: Packet, field: str, end: Binding) -> Packet:
     return replace(packet, destination=end.address, destination_port=packet.destination_port if packet.is_icmp else end.port)
 
 
-def apply_dynamic_dnat(walk: Walk, device: str, address: str, port: int) -> None:
+def apply_dynamic_dnat(context: PacketContext, device: str, address: str, port: int) -> None:
     """Rewrite the destination, and store a binding for the reply. device: the binding's owner, a load balancer or the current device."""
-    original = Binding(walk.packet.destination, walk.packet.destination_port)
-    walk.packet = _with_end(walk.packet, "destination", Binding(address, port))
-    walk.destination_rewritten = True
-    _bind(walk, NatKey("rev_dnat", device, walk.packet.flow.reversed()), original)
+    original = Binding(context.packet.destination, context.packet.destination_port)
+    context.packet = _with_end(context.packet, "destination", Binding(address, port))
+    context.destination_rewritten = True
+    _bind(context, NatKey("rev_dnat", device, context.packet.flow.reversed()), original)
 
 
-def _apply_dynamic_snat(walk: Walk, address: str, ports: range) -> None:
-    original = Binding(walk.packet.source, walk.packet.source_port)
-    wanted = walk.assumptions.snat_port
+def _apply_dynamic_snat(context: PacketContext, address: str, ports: range) -> None:
+    original = Binding(context.packet.source, context.packet.source_port)
+    wanted = context.assumptions.snat_port
     port = wanted if wanted is not None and wanted in ports else ports[0]
-    walk.packet = _with_end(walk.packet, "source", Binding(address, port))
-    if walk.assumptions.snat_port is None and not walk.packet.is_icmp:
-        walk.any_ports = ports
-    _bind(walk, NatKey("rev_snat", walk.device, walk.packet.flow.reversed()), original)
+    context.packet = _with_end(context.packet, "source", Binding(address, port))
+    if context.assumptions.snat_port is None and not context.packet.is_icmp:
+        context.any_ports = ports
+    _bind(context, NatKey("rev_snat", context.device, context.packet.flow.reversed()), original)
 
 
-def _bind(walk: Walk, key: NatKey, original: Binding) -> None:
-    walk.remember(bindings={**walk.state.bindings, key: original})
+def _bind(context: PacketContext, key: NatKey, original: Binding) -> None:
+    context.remember(bindings={**context.state.bindings, key: original})
 
 
-def reverse_snat(walk: Walk) -> bool:
+def reverse_snat(context: PacketContext) -> bool:
     """Undo the current device's SNAT; False without a binding. That counts as a new destination (NatState.reverseSnatTransformation)."""
-    was_reversed = _reverse(walk, "rev_snat", walk.device, "destination", "source")
-    walk.destination_rewritten |= was_reversed
+    was_reversed = _reverse(context, "rev_snat", context.device, "destination", "source")
+    context.destination_rewritten |= was_reversed
     return was_reversed
 
 
-def reverse_dnat(walk: Walk, device: str) -> bool:
+def reverse_dnat(context: PacketContext, device: str) -> bool:
     """Undo the DNAT of a device or load balancer; False without a binding."""
-    return _reverse(walk, "rev_dnat", device, "source", "destination")
+    return _reverse(context, "rev_dnat", device, "source", "destination")
 
 
-def _reverse(walk: Walk, kind: str, device: str, field: str, quoted_field: str) -> bool:
+def _reverse(context: PacketContext, kind: str, device: str, field: str, quoted_field: str) -> bool:
     """Give a reply its original `field`. An ICMP error belongs to the connection of the packet that it quotes (NatKey.processIcmp)."""
-    packet = walk.packet
+    packet = context.packet
     if not _supports_dynamic_nat(packet):
         return False
     flow = packet.quoted.flow.reversed() if packet.quoted else packet.flow
-    original = walk.state.bindings.get(NatKey(kind, device, flow))
+    original = context.state.bindings.get(NatKey(kind, device, flow))
     if original is None:
         return False
     # An error can come from a router on the path, whose address was never translated (NatState.reverseDnatTransformation).
     if getattr(packet, field) == getattr(flow, field):
-        walk.packet = _with_end(packet, field, original)
+        context.packet = _with_end(packet, field, original)
     if packet.quoted:
-        walk.rewrite(quoted=_with_end(packet.quoted, quoted_field, original))
+        context.rewrite(quoted=_with_end(packet.quoted, quoted_field, original))
     return True

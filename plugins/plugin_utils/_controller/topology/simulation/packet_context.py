@@ -75,7 +75,7 @@ class GeneratedPacket(NamedTuple):
 
 
 @dataclass
-class Walk:
+class PacketContext:
     """The only thing that changes during a simulation.
 
     first_port     where the packet came from a host; None for one that MidoNet made

@@ -11,7 +11,7 @@ from ..model import Port, Rule, Topology
 from . import dhcp, ports, router
 from .chains import run_filters
 from .outcome import Disposition, DropReason, Termination, Outcome, State
-from .packet_context import Choices, GeneratedPacket, Walk, Assumptions
+from .packet_context import Choices, GeneratedPacket, PacketContext, Assumptions
 
 MAX_OUTCOMES = 64
 # After these drops the agent discards the NAT bindings that the packet made, so an ICMP error cannot return through them
@@ -37,9 +37,9 @@ def simulate(topology: Topology, port_id: str, packet: Packet, state: State | No
     outcomes: list[Outcome] = []
     pending: deque[list[int]] = deque([[]])
     while pending and len(outcomes) < MAX_OUTCOMES:
-        walk = Walk(topology, assumptions or Assumptions(), Choices(pending.popleft()), state, packet)
-        outcomes.append(_simulate_from_host(walk, port_id))
-        pending += walk.choices.alternatives()
+        context = PacketContext(topology, assumptions or Assumptions(), Choices(pending.popleft()), state, packet)
+        outcomes.append(_simulate_from_host(context, port_id))
+        pending += context.choices.alternatives()
     if pending:
         rest = Termination(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
         outcomes.append(Outcome((), (rest,), None, (), state))
@@ -60,53 +60,53 @@ def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bo
 
 def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Outcome:
     """The walk behind deciding_rule(). A packet that passes counts as delivered. Raises NotSimulated or MalformedAddress."""
-    walk = Walk(topology, Assumptions(), Choices([]), State(), packet, device=port.device_id, passing=port.id)
+    context = PacketContext(topology, Assumptions(), Choices([]), State(), packet, device=port.device_id, passing=port.id)
     if is_inbound:
-        walk.first_port = walk.in_port = port
+        context.first_port = context.in_port = port
     else:
-        walk.out_port = port
-    dropping = run_filters(walk, [port.in_filter if is_inbound else port.out_filter])
+        context.out_port = port
+    dropping = run_filters(context, [port.in_filter if is_inbound else port.out_filter])
     if dropping:
-        return _finish(walk, [Termination(Disposition.DROPPED, packet, port.device_id, port.id, DropReason.RULE, dropping)])
-    return _finish(walk, [walk.termination(Disposition.DELIVERED)])
+        return _finish(context, [Termination(Disposition.DROPPED, packet, port.device_id, port.id, DropReason.RULE, dropping)])
+    return _finish(context, [context.termination(Disposition.DELIVERED)])
 
 
-def _simulate_from_host(walk: Walk, port_id: str) -> Outcome:
+def _simulate_from_host(context: PacketContext, port_id: str) -> Outcome:
     """Walk a packet that a host sends into a port. Only its first headers and device decide whether it is a reply (ConnTrackState).
 
     Metadata comes first, then DHCP, then the port (PacketWorkflow).
     """
 
     def go() -> list[Termination]:
-        port = walk.topology.port(port_id)
-        walk.first_port = port
-        walk.device = port.device_id
-        walk.is_return = walk.packet.is_trackable and (walk.device, walk.packet.flow) in walk.state.connections
-        dhcp.answer_metadata(walk, port)
-        dhcp.answer_dhcp(walk, port)
-        return ports.enter(walk, port)
+        port = context.topology.port(port_id)
+        context.first_port = port
+        context.device = port.device_id
+        context.is_return = context.packet.is_trackable and (context.device, context.packet.flow) in context.state.connections
+        dhcp.answer_metadata(context, port)
+        dhcp.answer_dhcp(context, port)
+        return ports.enter(context, port)
 
-    before = walk.state
-    terminations = ports.run_to_end(walk, go)
+    before = context.state
+    terminations = ports.run_to_end(context, go)
     if all(termination.reason in _FORGETTING for termination in terminations):
-        walk.remember(bindings=before.bindings)
-    return _finish(walk, terminations)
+        context.remember(bindings=before.bindings)
+    return _finish(context, terminations)
 
 
-def _simulate_generated(origin: Walk, answer: GeneratedPacket) -> Outcome:
+def _simulate_generated(origin: PacketContext, answer: GeneratedPacket) -> Outcome:
     """Walk a packet that MidoNet generated. It is filtered from its first port on, and counts as return traffic (ConnTrackState)."""
     topology = origin.topology
-    walk = Walk(topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
-    walk.is_return = answer.packet.is_trackable
+    context = PacketContext(topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
+    context.is_return = answer.packet.is_trackable
 
     def go() -> list[Termination]:
-        port = topology.port(answer.port) if answer.port else router.send(walk, topology.routers[origin.device])
-        return ports.leave(walk, port)
+        port = topology.port(answer.port) if answer.port else router.send(context, topology.routers[origin.device])
+        return ports.leave(context, port)
 
-    return _finish(walk, ports.run_to_end(walk, go))
+    return _finish(context, ports.run_to_end(context, go))
 
 
-def _finish(walk: Walk, terminations: list[Termination]) -> Outcome:
+def _finish(context: PacketContext, terminations: list[Termination]) -> Outcome:
     # This ends, because only a request is answered and an error gets no error.
-    answer = _simulate_generated(walk, walk.answer) if walk.answer else None
-    return Outcome(tuple(walk.steps), tuple(terminations), answer, tuple(walk.conditions), walk.state, frozenset(walk.chains))
+    answer = _simulate_generated(context, context.answer) if context.answer else None
+    return Outcome(tuple(context.steps), tuple(terminations), answer, tuple(context.conditions), context.state, frozenset(context.chains))

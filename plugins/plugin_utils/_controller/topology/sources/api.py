@@ -18,14 +18,14 @@ from ..model import (
     Binding,
     Bridge,
     BrokenObject,
-    Catalog,
+    PartialCatalog,
     Chain,
     Container,
     Group,
     Host,
     Interface,
     Lease,
-    Listing,
+    PartialListing,
     LoadBalancer,
     MacEntry,
     Pool,
@@ -133,9 +133,9 @@ class ApiSource:
     def _read_legacy_bgp(self) -> None:
         """Read the BGP peers of ports and their networks, as stored up to 2015.06. Only bound ports were asked for their peers."""
         label = self._topology.port_bgp_peers.label
-        lists: list[Listing[BgpPeer]] = []
+        lists: list[PartialListing[BgpPeer]] = []
         for port_id, path in self._responses.paths_like("/ports/{}/bgps").items():
-            lists.append(Listing(label))
+            lists.append(PartialListing(label))
             self._fill(lists[-1], path, "BgpPeer", _decoder(BgpPeer, port_id=port_id))
         self._topology.port_bgp_peers = concatenate(label, lists, all(peers.is_whole for peers in lists))
         for peer in self._topology.port_bgp_peers.known:
@@ -172,7 +172,7 @@ class ApiSource:
         topology.port_groups_failed = self._responses.get(_PORT_GROUPS) is not None and not topology.port_groups.is_whole
         self._read_members(topology.port_groups, _GROUP_PORTS, PortGroup, "portId")
 
-    def _read_members(self, groups: Catalog[G], template: str, make_group: Callable[[str], G], member_key: str) -> None:
+    def _read_members(self, groups: PartialCatalog[G], template: str, make_group: Callable[[str], G], member_key: str) -> None:
         for uuid, path in self._responses.paths_like(template).items():
             group = groups.get(uuid) or make_group(uuid)
             self._fill(group.members, path, "GroupMember", lambda raw: checked(str, raw.get(member_key)))
@@ -195,13 +195,13 @@ class ApiSource:
         """Each owner for which such a path was requested, with that path."""
         return ((owners.resolve(uuid), path) for uuid, path in self._responses.paths_like(template).items())
 
-    def _fill_catalog(self, catalog: Catalog[T], path: str, kind: str, model_class: Callable[..., T]) -> None:
+    def _fill_catalog(self, catalog: PartialCatalog[T], path: str, kind: str, model_class: Callable[..., T]) -> None:
         body = self._read(path, kind, _decoder(model_class))
         if body:
             catalog.fill(body.entries, body.is_whole)
             catalog.malformed = body.malformed
 
-    def _fill(self, listing: Listing[T], path: str, kind: str, convert: Callable[[Raw], T]) -> None:
+    def _fill(self, listing: PartialListing[T], path: str, kind: str, convert: Callable[[Raw], T]) -> None:
         body = self._read(path, kind, convert)
         if body:
             listing.fill(body.entries, body.is_whole and not body.malformed)

@@ -19,7 +19,7 @@ from .....module_utils._host.evidence import Evidence, Output
 from .....module_utils._host.parsing.parsed import OK
 from .....module_utils._host.parsing.sections import sections
 from .....module_utils._host.topology import neutron_list
-from ..model import Catalog, GroupRule, NeutronAgent, NeutronResponse, NeutronObjects, Topology
+from ..model import PartialCatalog, GroupRule, NeutronAgent, NeutronResponse, NeutronObjects, Topology
 from ..model.fields import Dialect, declared_fields, inner_type
 from .decoding import Malformed, Raw, decode, list_in
 
@@ -165,7 +165,7 @@ def _whole_list(text: str) -> list[Raw] | None:
     return parsed.data if parsed.state == OK else None
 
 
-def _fill(catalog: Catalog[T], entries: list[Raw] | None, convert: Callable[[Raw], T]) -> None:
+def _fill(catalog: PartialCatalog[T], entries: list[Raw] | None, convert: Callable[[Raw], T]) -> None:
     if entries is not None:
         with suppress(Malformed):
             catalog.fill(list(map(convert, entries)))

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any, TypeVar
 
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ..model import ArpEntry, BrokenObject, Catalog, Chain, Listing, LoadBalancer, MacEntry, Pool, Rule, Topology, Vip, group_by
+from ..model import ArpEntry, BrokenObject, PartialCatalog, Chain, PartialListing, LoadBalancer, MacEntry, Pool, Rule, Topology, Vip, group_by
 from ..model.fields import Dialect
 from .decoding import Malformed, checked, decode, is_test_object, list_in
 from .neutron import copied_object
@@ -87,7 +87,7 @@ class NodeSource:
 
     # Filling
 
-    def fill_catalog(self, catalog: Catalog[T], kind: str, convert: Callable[[Node], T], also_needs: Sequence[str] = ()) -> None:
+    def fill_catalog(self, catalog: PartialCatalog[T], kind: str, convert: Callable[[Node], T], also_needs: Sequence[str] = ()) -> None:
         """Fill a catalog with all objects of a kind. It stays unread if nodes of that kind, or of `also_needs`, were cut off."""
         if not self.have_arrived(kind, *also_needs):
             return
@@ -98,7 +98,7 @@ class NodeSource:
             catalog.absent = self.tree.part.absent
 
     def fill_children(
-        self, lists: Mapping[str, Listing[T]], kind: str, convert: Callable[[Node], T], owner_of: Callable[[Node], str | None] = uuid_of
+        self, lists: Mapping[str, PartialListing[T]], kind: str, convert: Callable[[Node], T], owner_of: Callable[[Node], str | None] = uuid_of
     ) -> None:
         """Give each owner the nodes of a kind that belong to it.
 
@@ -185,7 +185,7 @@ def _table_row(node: Node) -> Node:
     return {"at": node["at"], "key": entry[0], "value": entry[1], "vlan": vlan, "version": checked(int, node.get("version"))}
 
 
-def fill_well_formed(listing: Listing[T], entries: Collection[T | None]) -> None:
+def fill_well_formed(listing: PartialListing[T], entries: Collection[T | None]) -> None:
     """Fill a list with results of try_decode(), except test objects. A None (malformed) is left out, and makes the list incomplete."""
     well_formed = [entry for entry in entries if entry is not None]
     listing.fill((entry for entry in well_formed if not is_test_object(entry)), is_whole=len(well_formed) == len(entries))

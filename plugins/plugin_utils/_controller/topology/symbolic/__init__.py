@@ -22,8 +22,8 @@ engine, reach         the dispositions of one sender's connections
 from __future__ import annotations
 
 from .engine import Engine
-from .reach import OUTSIDE, Disposition, Reach
+from .reach import OUTSIDE, Disposition, SenderReachability
 from .sets import Connections
 from .space import Example, NotComputed, Space, header_space
 
-__all__ = ["OUTSIDE", "Connections", "Disposition", "Engine", "Example", "NotComputed", "Reach", "Space", "header_space"]
+__all__ = ["OUTSIDE", "Connections", "Disposition", "Engine", "Example", "NotComputed", "SenderReachability", "Space", "header_space"]

@@ -14,7 +14,7 @@ from . import nat
 from .context import Context
 from .flow import Flow, merge
 from .sets import Connections
-from .tables import Instruction
+from .tables import CompiledRule
 
 
 class Filter:
@@ -31,7 +31,7 @@ class Filter:
         self._nothing = context.space.nothing
         self._entered: dict[str, Connections] = {}
         self._accepted: list[Flow] = []
-        self._decisions: list[tuple[Instruction, Flow]] = []
+        self._decisions: list[tuple[CompiledRule, Flow]] = []
         self.dropped: list[tuple[Rule, Connections]] = []
         self.unknown: dict[str, Connections] = {}
         self._undecided = list(filter(None, self._enter(chain, flow, depth=0) if chain else [flow]))
@@ -47,11 +47,11 @@ class Filter:
                 decided[rule] = decided.get(rule, flow.connections) | flow.connections
         return decided
 
-    def _split_by_rule(self, instruction: Instruction, flow: Flow) -> Iterator[tuple[Rule, Flow]]:
-        if instruction.rule.type != "accept":
-            yield instruction.rule, flow
+    def _split_by_rule(self, compiled: CompiledRule, flow: Flow) -> Iterator[tuple[Rule, Flow]]:
+        if compiled.rule.type != "accept":
+            yield compiled.rule, flow
             return
-        for rule in instruction.rules:
+        for rule in compiled.rules:
             matching = self._context.matcher((compile_rule(rule, rule.condition),)).matched(flow.state).connections
             yield rule, flow.only(matching)
             flow = flow.without(matching)
@@ -71,29 +71,29 @@ class Filter:
             self._give_up(flow, flow.connections, why_not_simulated(error))
             return skipping
 
-    def _run(self, instructions: Sequence[Instruction], flow: Flow, depth: int) -> list[Flow]:
+    def _run(self, compiled_rules: Sequence[CompiledRule], flow: Flow, depth: int) -> list[Flow]:
         returned: list[Flow] = []
         remaining = [flow]
-        for instruction in instructions:
+        for compiled in compiled_rules:
             if len(remaining) == 1:
-                remaining = self._execute(instruction, remaining[0], returned, depth)
+                remaining = self._execute(compiled, remaining[0], returned, depth)
             elif remaining:
-                remaining = [result for part in merge(remaining) for result in self._execute(instruction, part, returned, depth)]
+                remaining = [result for part in merge(remaining) for result in self._execute(compiled, part, returned, depth)]
         return returned + remaining
 
-    def _execute(self, instruction: Instruction, flow: Flow, returned: list[Flow], depth: int) -> list[Flow]:
+    def _execute(self, compiled: CompiledRule, flow: Flow, returned: list[Flow], depth: int) -> list[Flow]:
         """Run one instruction. Returns the flows for the next one, and adds to `returned` those that return from the chain."""
-        if instruction.asks_for_direction and not flow.state.direction_was_asked:
+        if compiled.asks_for_direction and not flow.state.direction_was_asked:
             flow = flow.rewrite(direction_was_asked=True)
-        matched = instruction.matcher.matched(flow.state)
+        matched = compiled.matcher.matched(flow.state)
         for reason, connections in matched.unknown:
             flow = self._give_up(flow, connections, reason)
         matching = None if matched.connections is self._nothing else flow.only(matched.connections)
         if not matching:
             return [flow]
         try:
-            action, results = self._apply(instruction, matching)
-            continuing = self._act(instruction, action, results, depth)
+            action, results = self._apply(compiled, matching)
+            continuing = self._act(compiled, action, results, depth)
         except NotSimulated as error:
             return [self._give_up(flow, matching.connections, why_not_simulated(error))]
         if action == "return":
@@ -104,27 +104,27 @@ class Filter:
             flow = flow.without(result.connections)
         return [*continuing, flow]
 
-    def _apply(self, instruction: Instruction, flow: Flow) -> tuple[str, list[Flow]]:
+    def _apply(self, compiled: CompiledRule, flow: Flow) -> tuple[str, list[Flow]]:
         """A rule's action, and the parts of a matching flow that it applies to. Raises NotSimulated."""
-        rule = instruction.rule
+        rule = compiled.rule
         if rule.type in PLAIN_TYPES:
             return rule.type, [flow]
-        return nat_action(rule), nat.apply(self._context, self._device, instruction, flow)
+        return nat_action(rule), nat.apply(self._context, self._device, compiled, flow)
 
-    def _act(self, instruction: Instruction, action: str, flows: list[Flow], depth: int) -> list[Flow]:
+    def _act(self, compiled: CompiledRule, action: str, flows: list[Flow], depth: int) -> list[Flow]:
         """Carry out a rule's action. Returns the flows that go on to the next rule. Raises NotSimulated."""
         if action == "continue":
             return flows
         if action == "jump":
-            return self._enter(jump_target(instruction.rule, depth), flows[0], depth + 1)
+            return self._enter(jump_target(compiled.rule, depth), flows[0], depth + 1)
         if action == "return":
             return []
         for flow in flows:
-            self._decisions.append((instruction, flow))
+            self._decisions.append((compiled, flow))
             if action == "accept":
                 self._accepted.append(flow)
             else:
-                self.dropped.append((instruction.rule, flow.connections))
+                self.dropped.append((compiled.rule, flow.connections))
         return []
 
     def _give_up(self, flow: Flow, connections: Connections, reason: str) -> Flow:

@@ -21,7 +21,7 @@ from .context import Context
 from .expressions import PickedPort, Piecewise
 from .flow import Flow, Socket, State
 from .neighbours import ResolvedMac
-from .reach import OUTSIDE, Branch, Disposition, FanOut, Reach, of_client
+from .reach import OUTSIDE, Branch, Disposition, FanOut, SenderReachability, of_client
 from .round_trip import ReplyLeg, RequestLeg
 from .sets import AddressVariable, Connections
 from .space import Space
@@ -44,7 +44,7 @@ class Engine:
         self._context = Context(topology, space, routed_upstream)
         self._summary = cache(partial(summarise, self._context))
 
-    def reach(self, vm: RunningVm, among: Connections | None = None) -> Reach:
+    def reach(self, vm: RunningVm, among: Connections | None = None) -> SenderReachability:
         """The dispositions of a VM's connections from one address. among: follow only these. The sets do not mention Space.client."""
         self.space.collect_garbage()
         informed = self._context.flow_state.gateways_informed_by(vm.port_id)
@@ -54,7 +54,7 @@ class Engine:
         requests.attempt(partial(hosts.send_from_vm, requests), vm, flow)
         return requests.reach()
 
-    def reach_from_outside(self, edge: str, among: Connections | None = None) -> Reach:
+    def reach_from_outside(self, edge: str, among: Connections | None = None) -> SenderReachability:
         """The dispositions of connections from outside_addresses into a router's active uplinks. Chance picks the uplink."""
         request = self._context.request(self.space.client, self.space.server)
         requests = _Requests(self._context, request, OUTSIDE, partial(self._summary, pings_routers=among is None))
@@ -135,8 +135,8 @@ class _Requests(RequestLeg):
         self._summary = summary
         self._branches: dict[tuple[Disposition, str, FanOut | None, str | None], Connections] = {}  # by the other fields of Branch
 
-    def reach(self) -> Reach:
-        return Reach(self.space, (Branch(connections, *key) for key, connections in self._branches.items()))
+    def reach(self) -> SenderReachability:
+        return SenderReachability(self.space, (Branch(connections, *key) for key, connections in self._branches.items()))
 
     def record(
         self, disposition: Disposition, connections: Connections, location: str, fan_out: FanOut | None = None, seen_as: str | None = None

@@ -8,23 +8,23 @@ from ..model import NotSimulated, Rule
 from ..simulation.nat import is_static, ports_of, require_targets
 from .context import Context
 from .flow import Binding, Flow, Socket
-from .tables import TRANSLATED_FIELD, Instruction
+from .tables import TRANSLATED_FIELD, CompiledRule
 
 
-def apply(context: Context, device: str, instruction: Instruction, flow: Flow) -> list[Flow]:
+def apply(context: Context, device: str, compiled: CompiledRule, flow: Flow) -> list[Flow]:
     """The parts of a matching flow that a NAT rule can be applied to, rewritten. Raises NotSimulated."""
-    rule = instruction.rule
+    rule = compiled.rule
     if rule.type not in TRANSLATED_FIELD:
         return reverse(context, rule.type, device, flow)
     require_targets(rule)
     if is_static(rule):
-        return _apply_static(instruction, flow)
+        return _apply_static(compiled, flow)
     flow = flow.only(context.space.translatable)
     return _apply_dynamic(context, device, rule, flow) if flow else []
 
 
-def _apply_static(instruction: Instruction, flow: Flow) -> list[Flow]:
-    rule, table = instruction.rule, instruction.table
+def _apply_static(compiled: CompiledRule, flow: Flow) -> list[Flow]:
+    rule, table = compiled.rule, compiled.table
     if table:
         listed, address = table.translate(getattr(flow.state, TRANSLATED_FIELD[rule.type]))
         flow = flow.only(listed)

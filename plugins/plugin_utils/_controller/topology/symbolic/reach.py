@@ -31,7 +31,7 @@ class Disposition(Enum):
     UNKNOWN = "unknown"  # the reason, as a clause, stands in for the location
 
 
-class Part(Struct, frozen=True):
+class LazyIntersection(Struct, frozen=True):
     """The intersection of two sets, kept apart. `servers` does not mention the client; `rest` is often the same for many servers."""
 
     servers: Connections
@@ -44,7 +44,7 @@ class ClientUnion:
     The whole union would tell apart every client that any rule names. So it is built for one block of clients at a time.
     """
 
-    def __init__(self, space: Space, parts: Sequence[Part]) -> None:
+    def __init__(self, space: Space, parts: Sequence[LazyIntersection]) -> None:
         self._space = space
         self._parts = parts
         self._by_block: dict[int, Connections] = {}
@@ -72,7 +72,7 @@ class ClientUnion:
 class FanOut:
     """The connections that get from one device to each location beyond it. Space.client is any sender's address at that device."""
 
-    def __init__(self, space: Space, parts: Mapping[str, Sequence[Part]]) -> None:
+    def __init__(self, space: Space, parts: Mapping[str, Sequence[LazyIntersection]]) -> None:
         """parts: by location."""
         self._space = space
         self.parts = parts
@@ -92,14 +92,14 @@ class FanOut:
     def labelled(self) -> ClientUnion:
         """Like `united`, with each location as the value of Space.receiver."""
         label = self._space.receiver.equal_to
-        parts = [Part(part.servers & label(location), part.rest) for location, parts in self.parts.items() for part in parts]
+        parts = [LazyIntersection(part.servers & label(location), part.rest) for location, parts in self.parts.items() for part in parts]
         return ClientUnion(self._space, parts)
 
     def behind_snat(self, port: PickedPort) -> FanOut:
         """The same for clients whose port SNAT has replaced. Few rules test a client's port, so this is usually the same object."""
         if port not in self._behind_snat:
             translate = port.as_client_port
-            parts = {location: [Part(part.servers, translate(part.rest)) for part in parts] for location, parts in self.parts.items()}
+            parts = {location: [LazyIntersection(part.servers, translate(part.rest)) for part in parts] for location, parts in self.parts.items()}
             self._behind_snat[port] = self if parts == self.parts else FanOut(self._space, parts)
         return self._behind_snat[port]
 
@@ -122,7 +122,7 @@ class Branch(Struct, frozen=True):
         return replace(self, connections=self.connections & connections)
 
 
-class Reach:
+class SenderReachability:
     """One sender's row of the reachability matrix. Its sets depend on chance, and are not limited to Space.valid."""
 
     def __init__(self, space: Space, branches: Iterable[Branch]) -> None:

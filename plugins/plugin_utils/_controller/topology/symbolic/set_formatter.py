@@ -48,7 +48,7 @@ class Block(NamedTuple):
         return ", ".join(self.services) + source + destination
 
 
-class Wording:
+class SetFormatter:
     """Words for the sets of one space. It remembers them, because a cloud has few distinct sets of services.
 
     A set must not mention the receiver. Of one that mentions chance, the words tell what is possible.

@@ -18,11 +18,11 @@ from .bridge import split_by_neighbour
 from .context import Context
 from .flow import Flow, State
 from .neighbours import ResolvedMac
-from .reach import Disposition, FanOut, Part
+from .reach import Disposition, FanOut, LazyIntersection
 from .round_trip import ReplyLeg, RequestLeg
 from .sets import Connections
 
-_ByLocation = dict[str, list[Part]]
+_ByLocation = dict[str, list[LazyIntersection]]
 
 
 class Summary(NamedTuple):
@@ -80,7 +80,7 @@ class _Requests(RequestLeg):
 
     def note(self, found: _ByLocation, location: str, connections: Connections) -> None:
         if connections:
-            found.setdefault(location, []).append(Part(self._servers, connections))
+            found.setdefault(location, []).append(LazyIntersection(self._servers, connections))
 
     def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
         if connections:

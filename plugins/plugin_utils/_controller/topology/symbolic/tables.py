@@ -30,7 +30,7 @@ _TERMINAL_TYPES = ("accept", "drop", "reject", "return")
 TRANSLATED_FIELD = {"dnat": "destination", "snat": "source"}
 
 
-class Instruction(Struct, frozen=True):
+class CompiledRule(Struct, frozen=True):
     """A rule, or a run of rules that act as one.
 
     rule                the first of `rules`
@@ -60,16 +60,16 @@ class _Step(Struct, frozen=True):
         return self.rule.type if is_mergeable else self.rule
 
 
-def compile_chain(topology: Topology, space: Space, matcher_of: Callable[[Sequence[Match]], Matcher], chain: str) -> list[Instruction]:
+def compile_chain(topology: Topology, space: Space, matcher_of: Callable[[Sequence[Match]], Matcher], chain: str) -> list[CompiledRule]:
     """A chain's instructions. Raises NotSimulated."""
-    instructions = []
+    compiled_rules = []
     for _key, run in groupby(_steps(topology, chain), _Step.run_key):
         steps = list(run)
         first = steps[0]
         matcher = matcher_of(tuple({step.match: None for step in steps}))
         table = _nat_table(space, steps) if first.address else None
-        instructions.append(Instruction(first.rule, [step.rule for step in steps], matcher, _asks_for_direction(first.rule), table))
-    return instructions
+        compiled_rules.append(CompiledRule(first.rule, [step.rule for step in steps], matcher, _asks_for_direction(first.rule), table))
+    return compiled_rules
 
 
 def _steps(topology: Topology, chain: str) -> Iterator[_Step]:

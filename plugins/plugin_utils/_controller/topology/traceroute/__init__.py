@@ -16,20 +16,20 @@ narration  the steps as sentences
 
 from __future__ import annotations
 
-from .drop_explainer import Decider, Undecided
+from .drop_explainer import DropExplainer, NullExplainer
 from .narration import Line, Narration, narrate
 from .question import Question, trace_command, vm
 from .round_trip import Answer, Reachability, RoundTrip, ask, round_trips, verdict_of, worst
 
 __all__ = [
     "Answer",
-    "Decider",
+    "DropExplainer",
     "Line",
     "Narration",
     "Question",
     "Reachability",
     "RoundTrip",
-    "Undecided",
+    "NullExplainer",
     "ask",
     "narrate",
     "round_trips",

@@ -15,7 +15,7 @@ from ..announcements import Announcements
 from ..audit import Kind, Problem
 from ..audit.groups import correct_rule, lost_chain, lost_group, lost_reply_rule
 from ..explain import drops, names, port_groups, security_groups, wrong_nat, wrong_routes
-from ..explain.drops import Decision
+from ..explain.drops import DropExplanation
 from ..explain.remedies import Command, midonet_cli, remedy
 from ..flow_state import FlowState
 from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
@@ -37,7 +37,7 @@ _INDIRECT = (
 _FAULTS = (Kind.NOT_MADE, Kind.MISSING_CHAIN, Kind.BROKEN)
 
 
-class Decider:
+class DropExplainer:
     """Decides the round trips in one topology. It audits the topology when the first of them needs that."""
 
     def __init__(self, topology: Topology) -> None:
@@ -54,7 +54,7 @@ class Decider:
     def announcements(self) -> Announcements:
         return Announcements(self._topology)
 
-    def explain_unannounced(self, edge: str, network: str | None) -> Decision:
+    def explain_unannounced(self, edge: str, network: str | None) -> DropExplanation:
         """Why nothing comes in for a network. None: the edge announces nothing, and the topology does not tell what it should."""
         router = names.device(self._topology, edge)
         sessions = self.announcements.port_sessions(edge)
@@ -67,9 +67,9 @@ class Decider:
             text = f"{router} announces no network to its BGP peers, so nothing from outside reaches the cloud"
         commands = " and ".join(remedy("`{}`", midonet_cli((*owner, "add", noun, "net", network or "NETWORK"))) for owner in owners)
         fix = f"Unless the upstream routers have a static route to the public network, announce it: {commands} on an API host."
-        return Decision(router, text, fix, is_fault=True, nodes=[edge])
+        return DropExplanation(router, text, fix, is_fault=True, nodes=[edge])
 
-    def explain_drop(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
+    def explain_drop(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation:
         """Why a packet was dropped. outcomes: the round trip so far, ending with that packet's. goal: where it was meant to arrive.
 
         Raises NotSimulated or MalformedAddress.
@@ -101,7 +101,7 @@ class Decider:
         is_at_end = termination.port in (goal.port, outcomes[-1].steps[0].port) or goal.kind == "address"
         return (is_at_vm and not is_at_end) or drops.guards_snat(topology, termination.rule)
 
-    def _first_deviation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+    def _first_deviation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
         """The object that first turns a packet from its way. Neutron's terms come first, because their fixes last."""
         return (
             self.find_problem_on_path(outcomes)
@@ -111,39 +111,39 @@ class Decider:
             or self._wrong_routes.find(outcomes, goal)
         )
 
-    def _wrong_translation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+    def _wrong_translation(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
         """Blame wrong NAT on the path, if there is any: a security group is right to drop a packet that arrives with wrong addresses."""
         wrong = wrong_nat.find(self._topology, outcomes, goal)
         return wrong and (self.find_problem_on_path(outcomes) or wrong)
 
-    def _contradiction_at(self, termination: Termination) -> Decision | None:
+    def _contradiction_at(self, termination: Termination) -> DropExplanation | None:
         """The audit's fault for the packet's addresses at this device, if any. Anti-spoofing is not to blame for a wrong bridge table."""
         addresses = {termination.packet.source, termination.packet.destination}
         contradictions = (problem for problem in self.problems if problem.kind is Kind.BROKEN and problem.place == termination.device)
-        return next((_as_decision(problem) for problem in contradictions if _concerns(problem, addresses)), None)
+        return next((_as_explanation(problem) for problem in contradictions if _concerns(problem, addresses)), None)
 
-    def _lost_object(self, termination: Termination, plain: Decision, is_reply: bool) -> Decision | None:
+    def _lost_object(self, termination: Termination, plain: DropExplanation, is_reply: bool) -> DropExplanation | None:
         """Explain a drop that directly shows a lost chain, group or balancer rule; else None. plain: the drop's literal explanation."""
         topology = self._topology
         if termination.reason is DropReason.MISSING_CHAIN:
             subject, fix = lost_chain(topology, termination.detail, termination.device)
-            return Decision(subject, f"{subject} has lost a chain: {plain.text}", fix, is_fault=True)
+            return DropExplanation(subject, f"{subject} has lost a chain: {plain.text}", fix, is_fault=True)
         if termination.reason is DropReason.MISSING_GROUP:
             subject, fix = lost_group(topology, termination.detail)
-            return Decision(subject, f"MidoNet's list of the members of {subject} is gone: {plain.text}", fix, is_fault=True)
+            return DropExplanation(subject, f"MidoNet's list of the members of {subject} is gone: {plain.text}", fix, is_fault=True)
         if termination.reason is DropReason.FOR_ROUTER and plain.subject.kind == "load balancer" and is_reply:
             text = f"{plain.subject} has lost the rule that translates the replies of its members back"
-            return Decision(plain.subject, text, "No safe command is known. Replace it with a new load balancer in Neutron.", is_fault=True)
+            return DropExplanation(plain.subject, text, "No safe command is known. Replace it with a new load balancer in Neutron.", is_fault=True)
         return None
 
-    def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
+    def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: DropExplanation) -> DropExplanation:
         """Why a packet arrives elsewhere than at its goal, or with other addresses than expected.
 
         Raises NotSimulated or MalformedAddress.
         """
         return self._first_deviation(outcomes, goal) or self._detached(outcomes[-1], goal, what_happens) or what_happens
 
-    def find_problem_on_path(self, outcomes: Sequence[Outcome]) -> Decision | None:
+    def find_problem_on_path(self, outcomes: Sequence[Outcome]) -> DropExplanation | None:
         """The problem of the topology that these packets met: a fault before a choice, and the most specific first."""
         steps = [step for outcome in outcomes for step in outcome.steps]
         places = {*(step.device for step in steps), *(step.port for step in steps)}
@@ -151,14 +151,14 @@ class Decider:
         met = [problem for problem in self.problems if problem.prefixes and problem.is_met_at(places) and _concerns(problem, addresses)]
         met = [problem for problem in met if problem.kind in _FAULTS or _was_used(problem, steps)]
         met.sort(key=lambda problem: (problem.kind not in _FAULTS, "0.0.0.0/0" in problem.prefixes))
-        return _as_decision(met[0]) if met else None
+        return _as_explanation(met[0]) if met else None
 
-    def explain_next_hop(self, port_id: str, next_hop: str) -> Decision | None:
+    def explain_next_hop(self, port_id: str, next_hop: str) -> DropExplanation | None:
         """The fault by which a VM is given this next hop."""
         faults = (problem for problem in self.problems if problem.kind in _FAULTS and port_id in problem.vms)
-        return next((_as_decision(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
+        return next((_as_explanation(fault) for fault in faults if fault.subject.kind == "subnet" and next_hop in fault.prefixes), None)
 
-    def _untracked_reply(self, termination: Termination, rule: Rule) -> Decision | None:
+    def _untracked_reply(self, termination: Termination, rule: Rule) -> DropExplanation | None:
         """Blame a port's filter that lacks the rule for return flow, if any. With it in both filters, replies need no other rule."""
         topology = self._topology
         port = topology.ports.get(termination.port or "")
@@ -167,9 +167,9 @@ class Decider:
         if not topology.chain_owner(rule.chain_id)[0].startswith("OS_PORT_"):  # not a port filter that Neutron made
             return drops.lost_tracking(topology, port)
         lost = (lost_reply_rule(topology, port.id, chain) for chain in (rule.chain_id, *port.filters))
-        return next(map(_as_decision, filter(None, lost)), None)
+        return next(map(_as_explanation, filter(None, lost)), None)
 
-    def _unenforced_rule(self, termination: Termination) -> Decision | None:
+    def _unenforced_rule(self, termination: Termination) -> DropExplanation | None:
         """If a Neutron rule allows the dropped packet, blame that rule, its remote group or the port's jump to it; else None."""
         topology = self._topology
         role, port_id = topology.chain_owner(termination.rule.chain_id if termination.rule else None)
@@ -181,13 +181,13 @@ class Decider:
                 suspects = (rule.id, rule.remote_group, port_id)
                 found = [problem for problem in self.problems if problem.kind is Kind.NOT_MADE and problem.subject.id in suspects]
                 if found:
-                    return _as_decision(found[0])
+                    return _as_explanation(found[0])
                 subject = names.group(topology, group)
                 text = f"rule {rule.id} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
-                return Decision(names.Named("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), is_fault=True)
+                return DropExplanation(names.NamedObject("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), is_fault=True)
         return None
 
-    def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision | None:
+    def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
         """Explain a request from outside that is addressed to a VM's private address; None in any other case."""
         topology = self._topology
         first = outcomes[0].steps[0]
@@ -198,12 +198,12 @@ class Decider:
         port = names.port(topology, goal.port)
         floating = floating_ips(topology, goal.port)
         if floating:
-            return Decision(port, f"{goal.address} is private: from outside, {port} is {floating[0].address}")
+            return DropExplanation(port, f"{goal.address} is private: from outside, {port} is {floating[0].address}")
         text = f"{port} has no floating IP, and its private address {goal.address} is not routed to it from outside"
         options = Command.of("--port", port.id, "--fixed-ip-address", goal.address, external_network(topology))
-        return Decision(port, text, remedy("To give it one, run `openstack floating ip create {}`.", options))
+        return DropExplanation(port, text, remedy("To give it one, run `openstack floating ip create {}`.", options))
 
-    def _unrouted_public(self, outcome: Outcome) -> Decision | None:
+    def _unrouted_public(self, outcome: Outcome) -> DropExplanation | None:
         """Blame the edge router if it has no interface on the destination's subnet of its external network; else None."""
         topology = self._topology
         last = outcome.terminations[0]
@@ -216,9 +216,9 @@ class Decider:
             return None
         router = names.device(topology, last.device)
         text = f"{router} has no interface on the subnet {subnet.prefix} of {names.device(topology, subnet.network_id)}"
-        return Decision(router, text, remedy("Give it one: `openstack router add subnet {} {}`.", router.id, subnet.id))
+        return DropExplanation(router, text, remedy("Give it one: `openstack router add subnet {} {}`.", router.id, subnet.id))
 
-    def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: Decision) -> Decision | None:
+    def _detached(self, outcome: Outcome, goal: Endpoint, what_happens: DropExplanation) -> DropExplanation | None:
         """Blame the first router if it has no interface on the goal's network, and so uses its default route; else None."""
         topology = self._topology
         bridge = device_of(topology, goal)
@@ -231,23 +231,23 @@ class Decider:
         text = f"{router} has no interface on {names.device(topology, bridge)}, so {what_happens.text}"
         subnet = subnet_of(topology, bridge, goal.address)
         fix = remedy("To connect them, run `openstack router add subnet {} {}`.", router.id, subnet.id) if subnet else ""
-        return Decision(router, text, fix)
+        return DropExplanation(router, text, fix)
 
 
-class Undecided(Decider):
+class NullExplainer(DropExplainer):
     """A Decider that explains nothing, where only verdicts matter. Most pairs are blocked, and explaining costs more than simulating."""
 
-    _NO_DECISION = Decision(names.Named("", "", ""), "")
+    _NO_EXPLANATION = DropExplanation(names.NamedObject("", "", ""), "")
 
     @cached_property
     def problems(self) -> list[Problem]:
         return []
 
-    def explain_drop(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> Decision:
-        return self._NO_DECISION
+    def explain_drop(self, termination: Termination, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation:
+        return self._NO_EXPLANATION
 
-    def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: Decision) -> Decision:
-        return self._NO_DECISION
+    def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: DropExplanation) -> DropExplanation:
+        return self._NO_EXPLANATION
 
 
 def _admits(topology: Topology, rule: GroupRule, termination: Termination) -> bool:
@@ -269,5 +269,5 @@ def _concerns(problem: Problem, addresses: set[str]) -> bool:
     return False
 
 
-def _as_decision(problem: Problem) -> Decision:
-    return Decision(problem.subject, problem.text, problem.fix, problem.kind in _FAULTS, problem.nodes)
+def _as_explanation(problem: Problem) -> DropExplanation:
+    return DropExplanation(problem.subject, problem.text, problem.fix, problem.kind in _FAULTS, problem.nodes)

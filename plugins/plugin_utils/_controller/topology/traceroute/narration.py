@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from ...network.packet import DhcpAnswer
 from ..explain import names
-from ..explain.names import Named
+from ..explain.names import NamedObject
 from ..model import Rule, Topology
 from ..simulation import Disposition, Termination, Outcome, Step, StepKind
 from ..simulation.nat import TYPES as NAT_TYPES
@@ -21,7 +21,7 @@ from .round_trip import RoundTrip
 class Line:
     """device: the network, router or load balancer. headers: after a rewrite, else empty. stops: the packet goes no further."""
 
-    device: Named
+    device: NamedObject
     text: str
     headers: str = ""
     stops: bool = False
@@ -37,10 +37,10 @@ def narrate(topology: Topology, round_trip: RoundTrip) -> Narration:
     """If the round trip is blocked or unknown, its last line stops and gives the decision."""
     request = _lines(topology, round_trip.request, round_trip.arrival)
     reply = _lines(topology, round_trip.reply, None)
-    if round_trip.decision:
+    if round_trip.explanation:
         last = reply if round_trip.reply else request
-        device = last[-1].device if last else round_trip.decision.subject
-        last.append(Line(device, round_trip.decision.text, stops=True))
+        device = last[-1].device if last else round_trip.explanation.subject
+        last.append(Line(device, round_trip.explanation.text, stops=True))
     return Narration(request, reply)
 
 
@@ -63,7 +63,7 @@ def _step_lines(topology: Topology, outcome: Outcome, termination: Termination) 
         was_flooded |= step.kind is StepKind.FLOOD
 
 
-def _step_line(topology: Topology, step: Step, device: Named) -> Iterator[Line]:
+def _step_line(topology: Topology, step: Step, device: NamedObject) -> Iterator[Line]:
     if step.kind is StepKind.FLOOD:
         yield Line(device, "floods it to all bound ports")
     elif step.kind is StepKind.BALANCE:

@@ -15,8 +15,8 @@ from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC
 from ...network.service import Service
 from ..audit.networks import after_subnet_update, restore_leases
 from ..explain import changes, names
-from ..explain.drops import Decision
-from ..explain.names import Named
+from ..explain.drops import DropExplanation
+from ..explain.names import NamedObject
 from ..explain.remedies import remedy
 from ..flow_state import ReturnPath
 from ..relations import device_of, nearest_uplinks, subnet_of
@@ -24,7 +24,7 @@ from ..model import NotSimulated, Port, Topology
 from ..simulation import Disposition, DropReason, Termination, Outcome, State, StepKind, Assumptions, dhcp, simulate
 from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
-from .drop_explainer import Decider, Undecided
+from .drop_explainer import DropExplainer, NullExplainer
 from .next_hop import next_hop
 from .question import Question, destination_address
 
@@ -51,7 +51,7 @@ class RoundTrip:
     request: Outcome | None = None
     reply: Outcome | None = None
     arrival: Termination | None = None
-    decision: Decision | None = None
+    explanation: DropExplanation | None = None
     conditions: tuple[str, ...] = ()
     lacks_state: bool = False
 
@@ -72,21 +72,21 @@ class Answer:
     question: Question
 
 
-def ask(topology: Topology, question: Question, assumptions: Assumptions | None = None, decider: Decider | None = None) -> Answer:
+def ask(topology: Topology, question: Question, assumptions: Assumptions | None = None, explainer: DropExplainer | None = None) -> Answer:
     """Whether the source reaches the destination, and if not, why. Never raises. Questions about one topology can share a decider."""
-    possible = round_trips(topology, question, decider or Decider(topology), assumptions)
+    possible = round_trips(topology, question, explainer or DropExplainer(topology), assumptions)
     shown = _with_last_change(topology, worst(possible))
     verdict = verdict_of(possible)
     return Answer(verdict, _summary(question, verdict, shown), shown, possible, question)
 
 
-def round_trips(topology: Topology, question: Question, decider: Decider, assumptions: Assumptions | None = None) -> tuple[RoundTrip, ...]:
+def round_trips(topology: Topology, question: Question, explainer: DropExplainer, assumptions: Assumptions | None = None) -> tuple[RoundTrip, ...]:
     """Each course that a connection can take. Never empty, and never raises."""
     assumptions = assumptions or Assumptions()
     if question.service.snat_port:
         assumptions = replace(assumptions, snat_port=question.service.snat_port)
     try:
-        return tuple(_Conversation(topology, question, assumptions, decider).round_trips())
+        return tuple(_Conversation(topology, question, assumptions, explainer).round_trips())
     except NotSimulated as error:
         return (_unknown(str(error)),)
     except MalformedAddress as error:
@@ -106,15 +106,15 @@ def verdict_of(possible: Sequence[RoundTrip]) -> Reachability:
 
 
 def _with_last_change(topology: Topology, round_trip: RoundTrip) -> RoundTrip:
-    decision = round_trip.decision
-    if decision is None:
+    explanation = round_trip.explanation
+    if explanation is None:
         return round_trip
-    changed = changes.last_change(topology, decision.nodes, f"{decision.text} {decision.fix}")
-    return replace(round_trip, decision=replace(decision, text=f"{decision.text}; {changed}")) if changed else round_trip
+    changed = changes.last_change(topology, explanation.nodes, f"{explanation.text} {explanation.fix}")
+    return replace(round_trip, explanation=replace(explanation, text=f"{explanation.text}; {changed}")) if changed else round_trip
 
 
 def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = None) -> RoundTrip:
-    return RoundTrip(Reachability.UNKNOWN, request, reply, decision=Decision(Named("simulation", "", ""), why))
+    return RoundTrip(Reachability.UNKNOWN, request, reply, explanation=DropExplanation(NamedObject("simulation", "", ""), why))
 
 
 def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str:
@@ -122,16 +122,16 @@ def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str
     goal = destination.label
     if destination.kind not in ("dhcp", "metadata"):
         goal += f" {_traffic(service)}"
-    if shown.decision is None:
+    if shown.explanation is None:
         return f"the virtual topology lets {source.label} reach {goal}"
     if verdict is Reachability.UNKNOWN:
-        return f"whether {source.label} can reach {goal} was not simulated: {shown.decision.text}"
+        return f"whether {source.label} can reach {goal} was not simulated: {shown.explanation.text}"
     if shown.lacks_state:
-        return f"some connections from {source.label} to {goal} lose their replies, because {shown.decision.text}"
+        return f"some connections from {source.label} to {goal} lose their replies, because {shown.explanation.text}"
     leg = "the reply is lost, because " if shown.reply else ""
     if verdict is Reachability.DEPENDS:
-        return f"{source.label} cannot reach {goal} if {' and '.join(shown.conditions)}: {leg}{shown.decision.text}"
-    return f"{source.label} cannot reach {goal}: {leg}{shown.decision.text}"
+        return f"{source.label} cannot reach {goal} if {' and '.join(shown.conditions)}: {leg}{shown.explanation.text}"
+    return f"{source.label} cannot reach {goal}: {leg}{shown.explanation.text}"
 
 
 def _traffic(service: Service) -> str:
@@ -145,7 +145,7 @@ class _Conversation:
     topology: Topology
     question: Question
     assumptions: Assumptions
-    decider: Decider
+    explainer: DropExplainer
 
     def round_trips(self) -> Iterator[RoundTrip]:
         source, destination, _service = self.question
@@ -195,8 +195,8 @@ class _Conversation:
         active = list(filter(is_plugged, uplinks))
         if not active:
             router = names.device(self.topology, uplinks[0].device_id)
-            decision = Decision(router, f"no uplink of {router} is active", "Check the agents on its gateways.")
-            yield RoundTrip(Reachability.BLOCKED, decision=decision)
+            explanation = DropExplanation(router, f"no uplink of {router} is active", "Check the agents on its gateways.")
+            yield RoundTrip(Reachability.BLOCKED, explanation=explanation)
         for uplink in active:
             packet = self._packet(REMOTE_MAC, str(uplink.mac), str(source.address))
             entry = (f"it enters by {names.port(self.topology, uplink.id)}",) if len(active) > 1 else ()
@@ -213,7 +213,7 @@ class _Conversation:
             if subnet:
                 fix = remedy("Choose one outside its allocation pools: `openstack subnet set --gateway ADDRESS {}`.", subnet.id)
                 fix += after_subnet_update(self.topology, network.id)
-            yield RoundTrip(Reachability.BLOCKED, decision=Decision(network, f"{network} gives its VMs no gateway", fix))
+            yield RoundTrip(Reachability.BLOCKED, explanation=DropExplanation(network, f"{network} gives its VMs no gateway", fix))
             return
         for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):
             neighbour_mac, holder = self._arp_answer(arp, neighbour)
@@ -252,8 +252,8 @@ class _Conversation:
         if any(termination.port and termination.port not in self.topology.neutron.ports for termination in arp.terminations):
             return _unknown(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
-        nobody = Decision(network, f"no active port of {network} has the address {neighbour}")
-        return RoundTrip(Reachability.BLOCKED, arp, decision=self.decider.find_problem_on_path([arp]) or nobody, conditions=arp.conditions)
+        nobody = DropExplanation(network, f"no active port of {network} has the address {neighbour}")
+        return RoundTrip(Reachability.BLOCKED, arp, explanation=self.explainer.find_problem_on_path([arp]) or nobody, conditions=arp.conditions)
 
     def _send_dhcp_discover(self, mac: str) -> Iterator[RoundTrip]:
         source = self.question.source
@@ -264,8 +264,8 @@ class _Conversation:
                 yield self._check_offer(request)
             elif was_flooded:
                 network = names.device(self.topology, request.steps[0].device)
-                unanswered = Decision(network, f"{network} has no enabled DHCP entry for {mac}")
-                yield RoundTrip(Reachability.BLOCKED, request, decision=self.decider.find_problem_on_path([request]) or unanswered)
+                unanswered = DropExplanation(network, f"{network} has no enabled DHCP entry for {mac}")
+                yield RoundTrip(Reachability.BLOCKED, request, explanation=self.explainer.find_problem_on_path([request]) or unanswered)
             else:
                 yield self._conclude_failure(request, None, request.conditions)
 
@@ -280,8 +280,8 @@ class _Conversation:
         if settings and source.address and settings.address not in own_addresses:
             port = names.port(self.topology, str(source.port))
             fix = restore_leases(self.topology, [port.id])
-            decision = Decision(port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True)
-            return RoundTrip(Reachability.BLOCKED, request, decision=decision)
+            explanation = DropExplanation(port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True)
+            return RoundTrip(Reachability.BLOCKED, request, explanation=explanation)
         return RoundTrip(Reachability.REACHES, request, offer, conditions=request.conditions)
 
     # Arriving and replying
@@ -337,13 +337,13 @@ class _Conversation:
 
     def _send_reply(self, request: Outcome, arrival: Termination, before: Sequence[str]) -> Iterator[RoundTrip]:
         port = self.topology.port(arrival.port)
-        decision = self._why_inactive(port) or self._why_silent(port, arrival.packet)
-        if decision:
-            yield RoundTrip(Reachability.BLOCKED, request, None, arrival, decision, tuple(before))
+        explanation = self._why_inactive(port) or self._why_silent(port, arrival.packet)
+        if explanation:
+            yield RoundTrip(Reachability.BLOCKED, request, None, arrival, explanation, tuple(before))
             return
         yield from self._reply_by(port, request, arrival, before, request.state)
         client = arrival.packet.source
-        for path in self.decider.flow_state.return_paths.get(port.id, ()):
+        for path in self.explainer.flow_state.return_paths.get(port.id, ()):
             is_on_link = port.network is not None and contains(port.network, client)
             if not is_on_link and any(contains(prefix, client) for prefix in path.prefixes):
                 yield from self._reply_by_other_uplink(path, request, arrival, before)
@@ -353,16 +353,16 @@ class _Conversation:
         uplink = path.uplink
         conditions = (*before, f"the reply returns by {names.port(self.topology, uplink.id)}")
         with_state = list(self._reply_by(uplink, request, arrival, conditions, request.state))
-        if path.shares_state or uplink.host_id in self.decider.flow_state.gateways_informed_by(request.steps[0].port):
+        if path.shares_state or uplink.host_id in self.explainer.flow_state.gateways_informed_by(request.steps[0].port):
             yield from with_state
             return
         would_reach = any(trip.verdict is Reachability.REACHES for trip in with_state)
         no_state = replace(request.state, connections=frozenset(), bindings={})
-        for trip in replace(self, decider=Undecided(self.topology))._reply_by(uplink, request, arrival, conditions, no_state):
+        for trip in replace(self, explainer=NullExplainer(self.topology))._reply_by(uplink, request, arrival, conditions, no_state):
             if trip.verdict is not Reachability.BLOCKED:
                 yield trip
             elif would_reach:
-                yield replace(trip, decision=self.decider.explain_unshared_state(uplink.device_id), lacks_state=True)
+                yield replace(trip, explanation=self.explainer.explain_unshared_state(uplink.device_id), lacks_state=True)
             else:
                 yield from with_state
 
@@ -372,19 +372,19 @@ class _Conversation:
             if conditions is not None:
                 yield self._check_reply(request, reply, arrival, conditions)
 
-    def _why_inactive(self, port: Port) -> Decision | None:
+    def _why_inactive(self, port: Port) -> DropExplanation | None:
         if port.active is not False:
             return None
         named = names.port(self.topology, port.id)
         host = names.host(self.topology, port.host_id)
-        return Decision(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
+        return DropExplanation(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
 
-    def _why_silent(self, port: Port, request: Packet) -> Decision | None:
+    def _why_silent(self, port: Port, request: Packet) -> DropExplanation | None:
         """The fault that gives the receiving VM a next hop which no router has, so that it cannot reply; None if there is none."""
         neighbour = None if port.kind == "router" else self._next_hop_back(port, request)
         if neighbour in (None, request.source) or self._router_mac(port, neighbour):
             return None
-        return self.decider.explain_next_hop(port.id, str(neighbour))
+        return self.explainer.explain_next_hop(port.id, str(neighbour))
 
     def _next_hop_back(self, port: Port, request: Packet) -> str | None:
         return next_hop(self.topology, Endpoint("vm", "", request.destination, port.id), request.source)
@@ -411,25 +411,25 @@ class _Conversation:
         if back.packet.flow == request.steps[0].packet.flow.reversed():
             return self._check_ingress(RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions))
         subject = names.device(self.topology, back.device)
-        mismatch = Decision(subject, f"it comes back as {names.headers(back.packet)}, which {source.label} does not expect")
-        decision = self.decider.explain_misdelivery([request, reply], source, mismatch)
-        return RoundTrip(Reachability.BLOCKED, request, reply, arrival, decision, conditions)
+        mismatch = DropExplanation(subject, f"it comes back as {names.headers(back.packet)}, which {source.label} does not expect")
+        explanation = self.explainer.explain_misdelivery([request, reply], source, mismatch)
+        return RoundTrip(Reachability.BLOCKED, request, reply, arrival, explanation, conditions)
 
     def _check_ingress(self, round_trip: RoundTrip) -> RoundTrip:
         """Mark a successful round trip as blocked if its request or reply comes from outside to an address that is not announced."""
         if self.assumptions.routed_upstream:
             return round_trip
-        announcements = self.decider.announcements
+        announcements = self.explainer.announcements
         for outcome in round_trip.outcomes:
             first = outcome.steps[0]
             port = self.topology.ports.get(first.port or "")
             address = first.packet.destination
             enters_by_uplink = first.kind is StepKind.INTO_PORT and port is not None and port.is_uplink and port.address != address
             if enters_by_uplink and announcements.is_missing(first.device, address):
-                decision = self.decider.explain_unannounced(first.device, announcements.public_network(address))
+                explanation = self.explainer.explain_unannounced(first.device, announcements.public_network(address))
                 if outcome is round_trip.request:
-                    return RoundTrip(Reachability.BLOCKED, decision=decision, conditions=round_trip.conditions)
-                return replace(round_trip, verdict=Reachability.BLOCKED, reply=None, decision=decision)
+                    return RoundTrip(Reachability.BLOCKED, explanation=explanation, conditions=round_trip.conditions)
+                return replace(round_trip, verdict=Reachability.BLOCKED, reply=None, explanation=explanation)
         return round_trip
 
     def _misses_unbound(self, outcome: Outcome, goal: Endpoint) -> bool:
@@ -450,16 +450,16 @@ class _Conversation:
         if termination.disposition is Disposition.NOT_SIMULATED:
             return replace(_unknown(termination.detail, request, reply), conditions=conditions)
         if termination.disposition is Disposition.DROPPED:
-            decision = self.decider.explain_drop(termination, outcomes, goal)
+            explanation = self.explainer.explain_drop(termination, outcomes, goal)
         elif termination.port and termination.port == goal.port:
             port = names.port(self.topology, termination.port)
-            ignored = Decision(port, f"the frame reaches {port} addressed to {termination.packet.destination_mac}, which is not its MAC address")
-            decision = self.decider.find_problem_on_path(outcomes) or ignored
+            ignored = DropExplanation(port, f"the frame reaches {port} addressed to {termination.packet.destination_mac}, which is not its MAC address")
+            explanation = self.explainer.find_problem_on_path(outcomes) or ignored
         else:
             place = names.port(self.topology, termination.port) if termination.port else names.device(self.topology, termination.device)
-            elsewhere = Decision(place, f"the packet ({names.headers(termination.packet)}) goes to {place} instead")
-            decision = self.decider.explain_misdelivery(outcomes, goal, elsewhere)
-        return RoundTrip(Reachability.BLOCKED, request, reply, None, decision, conditions)
+            elsewhere = DropExplanation(place, f"the packet ({names.headers(termination.packet)}) goes to {place} instead")
+            explanation = self.explainer.explain_misdelivery(outcomes, goal, elsewhere)
+        return RoundTrip(Reachability.BLOCKED, request, reply, None, explanation, conditions)
 
 
 def _joined(before: Sequence[str], more: Sequence[str]) -> tuple[str, ...] | None:

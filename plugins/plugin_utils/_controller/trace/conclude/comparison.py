@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...topology.explain.drops import Decision
+from ...topology.explain.drops import DropExplanation
 from ..expected import Expectation
 from ..localize import agent_drops, taps
 from ..localize.localization import lost
@@ -46,8 +46,8 @@ def compare_with_topology(result: TraceResult, forward: Measurements) -> TraceRe
     if result.expected:
         return result  # the agent drops the packets, and that was compared already
     expected = forward.expected
-    if expected.decision:
-        compared = _compare_with_blocking_topology(result, forward, expected.decision)
+    if expected.explanation:
+        compared = _compare_with_blocking_topology(result, forward, expected.explanation)
     elif expected.reaches:
         compared = _prepend_topology_delivers(result, expected)
     else:
@@ -63,23 +63,23 @@ def _prepend_topology_delivers(result: TraceResult, expected: Expectation) -> Tr
     return replace(result, answer=(delivers, result.answer))
 
 
-def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
+def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
     """The result when the topology stops the traffic, or may."""
     expected = forward.expected
     is_forwarded = bool(forward.sent_flows) or forward.some_flowless_pings_arrive or result.outcome == "works"
     if expected.rule_drops_request and expected.traffic.is_assumed and is_forwarded:
         return result  # the packets that pass are not those that were simulated
-    if _is_same_fault(result, forward, decision):
+    if _is_same_fault(result, forward, explanation):
         return result
     # Probes travel as replies, which security groups let through, so they contradict nothing.
     if not forward.context.probed and _packets_pass_despite_topology(result, forward):
-        return _report_agent_ignores_topology(result, forward, decision)
-    return _merge_with_blocked(result, forward, _conclude_blocked(result, forward, decision))
+        return _report_agent_ignores_topology(result, forward, explanation)
+    return _merge_with_blocked(result, forward, _conclude_blocked(result, forward, explanation))
 
 
-def _is_same_fault(result: TraceResult, forward: Measurements, decision: Decision) -> bool:
+def _is_same_fault(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> bool:
     """Whether the hosts show in more detail what the topology knows as an inactive port, or as a route that was not learnt."""
-    suspects = find_suspects(forward, decision)
+    suspects = find_suspects(forward, explanation)
     return suspects is not None and result.reason in _REFLECTED_IN_TOPOLOGY and not set(suspects.hosts).isdisjoint(result.hosts)
 
 
@@ -96,18 +96,18 @@ def _packets_pass_despite_topology(result: TraceResult, forward: Measurements) -
     return forward.expected.rule_drops_request and agent_forwards_to_receiver
 
 
-def _report_agent_ignores_topology(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
+def _report_agent_ignores_topology(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
     """Say that the agent forwards what the topology stops. A path that seemed to work becomes "unknown"."""
     if forward.expected.is_certain:
-        sentence = phrase("trace_answer.forwards_anyway", x=forward.sender.host_label, reason=decision.text)
+        sentence = phrase("trace_answer.forwards_anyway", x=forward.sender.host_label, reason=explanation.text)
     else:
         sentence = phrase("trace_answer.may_block", summary=forward.expected.answer.summary)
     if result.reason:
         return result.with_sentence(sentence)
-    return replace(result, outcome="unknown", answer=(sentence, result.answer), fix=decision.fix, checks=())
+    return replace(result, outcome="unknown", answer=(sentence, result.answer), fix=explanation.fix, checks=())
 
 
-def _conclude_blocked(result: TraceResult, forward: Measurements, decision: Decision) -> TraceResult:
+def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
     """The result of the topology alone. Of the measured one it keeps the hops that saw packets: the others only follow from the block."""
     expected = forward.expected
     key = "trace_answer.blocked" if expected.is_certain else "trace_answer.may_block"
@@ -115,15 +115,15 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, decision: Deci
     service_is_implied = forward.receiver.endpoint["kind"] in ("dhcp", "metadata")
     if expected.rule_drops_request and expected.traffic.is_assumed and not service_is_implied:
         fault += (phrase("trace_answer.assumed", traffic=str(expected.traffic.simulated)),)
-    suspects = find_suspects(forward, decision) or Suspects((forward.sender.host_label,), ())
+    suspects = find_suspects(forward, explanation) or Suspects((forward.sender.host_label,), ())
     return TraceResult(
-        outcome="broken" if expected.is_certain or decision.is_fault else "unknown",
+        outcome="broken" if expected.is_certain or explanation.is_fault else "unknown",
         answer=fault,
         observations=seen_observations(result.observations),
         hosts=suspects.hosts,
         reason=LossReason.BLOCKED_BY_TOPOLOGY,
         fault=fault,
-        fix=decision.fix,
+        fix=explanation.fix,
         checks=suspects.checks,
     )
 
@@ -164,8 +164,8 @@ def diagnose_by_topology(forward: Measurements) -> TraceResult:
         result = _conclude_reachable_in_topology(trace)
     else:
         result = unknown_result(phrase("trace_answer.not_simulated", summary=expected.answer.summary), trace.observations)
-    if expected.decision and not _is_same_fault(result, forward, expected.decision):
-        result = _merge_with_blocked(result, forward, _conclude_blocked(result, forward, expected.decision))
+    if expected.explanation and not _is_same_fault(result, forward, expected.explanation):
+        result = _merge_with_blocked(result, forward, _conclude_blocked(result, forward, expected.explanation))
     return replace(result, expected=expected)
 
 

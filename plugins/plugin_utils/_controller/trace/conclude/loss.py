@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ...topology.explain.drops import Decision
+from ...topology.explain.drops import DropExplanation
 from ..localize.localization import Lost
 from ..localize.loss_reason import AGENT_CHECKS, MTU_CHECKS, ROUTING_CHECKS, SENDER_SILENT, LossReason
 from ..observe.attachment import Attachment
@@ -36,14 +36,14 @@ class Suspects(NamedTuple):
     checks: tuple[str, ...]
 
 
-def find_suspects(measured: Measurements, decision: Decision | None) -> Suspects | None:
+def find_suspects(measured: Measurements, explanation: DropExplanation | None) -> Suspects | None:
     """The hosts behind what stops traffic in the topology: that of an inactive port, or the gateways of a router that learns routes."""
-    if decision is None:
+    if explanation is None:
         return None
     for attachment in (measured.sender, measured.receiver):
-        if attachment.is_unplugged and attachment.endpoint["port"] == decision.subject.id:
+        if attachment.is_unplugged and attachment.endpoint["port"] == explanation.subject.id:
             return Suspects((attachment.host_label,), AGENT_CHECKS)
-    gateways = measured.context.gateways_of(decision.subject.id)
+    gateways = measured.context.gateways_of(explanation.subject.id)
     involves_outside = measured.sender.outside or measured.receiver.outside
     return Suspects(gateways, ROUTING_CHECKS) if gateways and involves_outside else None
 
@@ -79,7 +79,7 @@ def _subject_and_peer(lost: Lost) -> tuple[Attachment, Attachment]:
 def _topology_suspects(lost: Lost) -> Suspects | None:
     """The hosts to look at if the simulation explains the loss by an inactive port or a route that was not learnt; else None."""
     expected = lost.loss.expected
-    return find_suspects(lost.trace.measured, expected.decision) if expected else None
+    return find_suspects(lost.trace.measured, expected.explanation) if expected else None
 
 
 def _why_unchecked(lost: Lost) -> Text:

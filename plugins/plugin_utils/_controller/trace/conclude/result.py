@@ -107,15 +107,15 @@ def render_result(result: TraceResult) -> RenderedResult:
 
 
 def render_expectation(expected: Expectation) -> RenderedExpectation:
-    answer, narration, decision = expected.answer, expected.narration, expected.decision
+    answer, narration, explanation = expected.answer, expected.narration, expected.explanation
     return RenderedExpectation(
         verdict=answer.verdict.value,
         summary=answer.summary,
         steps=[*_render_steps(Direction.FORWARD, narration.request), *_render_steps(Direction.RETURN, narration.reply)],
         conditions=list(answer.round_trip.conditions),
-        decided_by=decision.subject._asdict() if decision else None,
-        is_fault=decision is not None and decision.is_fault,
-        fix=decision.fix if decision else "",
+        decided_by=explanation.subject._asdict() if explanation else None,
+        is_fault=explanation is not None and explanation.is_fault,
+        fix=explanation.fix if explanation else "",
     )
 
 

@@ -46,9 +46,9 @@ def _explain_by_topology(measured: Measurements) -> Loss | None:
     """The loss if the simulation stops the traffic too, and in the same direction."""
     expected = measured.expected
     stopped_direction = Direction.RETURN if expected.loses_reply else Direction.FORWARD
-    if expected.decision is None or stopped_direction is not measured.direction:
+    if expected.explanation is None or stopped_direction is not measured.direction:
         return None
-    return replace(_agent_drop(expected.decision.text, expected.decision.fix), expected=expected)
+    return replace(_agent_drop(expected.explanation.text, expected.explanation.fix), expected=expected)
 
 
 def _explain_by_mm_trace(measured: Measurements) -> Loss | None:

@@ -19,7 +19,7 @@ from ...network.ip import is_ipv4
 from ...network.packet import ARP, ARP_REQUEST, ECHO_REQUEST, ICMP, IPV4, TCP
 from ...network.service import PING, Service
 from ..endpoints.resolve import ResolvedEndpoint
-from ..vm_prerequisites import Needs
+from ..vm_prerequisites import VmPrerequisites
 
 _RESULT = re.compile(
     r"^(\S+) ([0-9.]+) ([0-9.]+) (arp|icmp|tcp/[0-9]+) sent ([0-9]{1,9}) taken ([0-9]{1,19}) "
@@ -108,7 +108,7 @@ class VmProbe(NamedTuple):
     answer: str | None
 
 
-def build_vm_probes(vm: ResolvedEndpoint, needs: Needs) -> list[str]:
+def build_vm_probes(vm: ResolvedEndpoint, needs: VmPrerequisites) -> list[str]:
     """Frames in hexadecimal: ARP for each address, and a ping and the published ports, both from the gateway and from outside."""
     addresses = list(filter(is_ipv4, vm["addresses"]))
     frames = list(map(build_arp_probe, addresses))

@@ -15,9 +15,9 @@ from ...network.packet import TCP
 from ...network.service import Service
 from ...texts import t
 from ...topology.model import Topology
-from ...topology.traceroute import Undecided
+from ...topology.traceroute import NullExplainer
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
-from ..vm_prerequisites import simulate_needs
+from ..vm_prerequisites import simulate_prerequisites
 from .attachment import Attachment
 from .probes import PROBE_ID, build_vm_probes, build_probe_frame, can_probe
 
@@ -60,7 +60,7 @@ def plan_vm_probes(topology: Topology, ports: Sequence[Attachment], service: Ser
         # An inactive port, such as a stopped server's, fails at an earlier stage and often has no tap.
         may_have_vm = not port.outside and port.endpoint["active"] is not False
         if port.host and may_have_vm and is_word(port.interface):
-            needs = simulate_needs(topology, port.endpoint, service, Undecided(topology))
+            needs = simulate_prerequisites(topology, port.endpoint, service, NullExplainer(topology))
             for frame in build_vm_probes(port.endpoint, needs):
                 probes_by_host[port.host].append((port.interface, frame))
     for host, probes in probes_by_host.items():

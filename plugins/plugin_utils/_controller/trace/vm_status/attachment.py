@@ -142,8 +142,8 @@ class HostedPort:
     def _disabled(self) -> list[Stage]:
         if self.vm["admin_up"] is not False:
             return []
-        decision = drops.disabled_port(self.topology, self.vm["port"])
-        return [Stage("binding", Status.BROKEN, decision.text, drop_owner(self.topology, self.vm, decision), decision.fix, self.vm["port"])]
+        explanation = drops.disabled_port(self.topology, self.vm["port"])
+        return [Stage("binding", Status.BROKEN, explanation.text, drop_owner(self.topology, self.vm, explanation), explanation.fix, self.vm["port"])]
 
     def _unbound(self) -> list[Stage]:
         """The stage "binding" of an unbound port. A shelved server's is rightly unbound, so blaming the operator takes more evidence."""

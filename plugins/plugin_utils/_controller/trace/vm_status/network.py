@@ -12,14 +12,14 @@ from ...network.ip import is_ipv4
 from ...network.service import ANY, Service
 from ...texts import t
 from ...topology.explain import drops, names, security_groups
-from ...topology.explain.drops import Decision
+from ...topology.explain.drops import DropExplanation
 from ...topology.explain.remedies import remedy
 from ...topology.vm_state import ActionOwner
 from ...topology.relations import external_network, subnet_of
 from ...topology.model import NeutronSubnet, Topology
 from ...topology.traceroute import Answer, Reachability
 from ..endpoints.resolve import ResolvedEndpoint
-from ..vm_prerequisites import Needs, group_rules
+from ..vm_prerequisites import VmPrerequisites, group_rules
 from .faults import Faults
 from .owners import is_disabled, drop_owner
 from .stage import Stage, Status
@@ -32,7 +32,7 @@ class Network:
     topology: Topology
     vm: ResolvedEndpoint
     faults: Faults
-    needs: Needs
+    needs: VmPrerequisites
     service: Service
 
     def dhcp(self) -> list[Stage]:
@@ -127,18 +127,18 @@ class Network:
 
     def _unreached(self, name: str, answer: Answer, is_partial: bool = False) -> Stage | None:
         """The stage for a packet that is stopped or not simulated; else None. is_partial: other services get through."""
-        decision = answer.round_trip.decision
-        if decision is None:
+        explanation = answer.round_trip.explanation
+        if explanation is None:
             return None
         if answer.verdict is Reachability.UNKNOWN:
-            return Stage(name, Status.UNCONFIRMED, t("stage_text.not_simulated", why=decision.text), fix=t("stage_fix.trace"))
-        stage = self._stopped_by(name, decision, is_partial)
+            return Stage(name, Status.UNCONFIRMED, t("stage_text.not_simulated", why=explanation.text), fix=t("stage_fix.trace"))
+        stage = self._stopped_by(name, explanation, is_partial)
         return stage._replace(text=answer.summary) if answer.verdict is Reachability.DEPENDS else stage
 
-    def _stopped_by(self, name: str, decision: Decision, is_partial: bool = False) -> Stage:
-        owner = drop_owner(self.topology, self.vm, decision)
-        is_outage = decision.is_fault or is_disabled(self.topology, decision.subject.id) or (owner == "operator" and not is_partial)
-        return Stage(name, Status.BROKEN if is_outage else Status.LIMITED, decision.text, owner, decision.fix, decision.subject.id)
+    def _stopped_by(self, name: str, explanation: DropExplanation, is_partial: bool = False) -> Stage:
+        owner = drop_owner(self.topology, self.vm, explanation)
+        is_outage = explanation.is_fault or is_disabled(self.topology, explanation.subject.id) or (owner == "operator" and not is_partial)
+        return Stage(name, Status.BROKEN if is_outage else Status.LIMITED, explanation.text, owner, explanation.fix, explanation.subject.id)
 
     def _no_router(self, address: str) -> Stage:
         """The stage when no router has the gateway address: LIMITED if it is the subnet's and no port has it, else left to egress()."""

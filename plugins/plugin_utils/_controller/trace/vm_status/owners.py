@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from ...topology.explain.drops import Decision
-from ...topology.explain.names import Named
+from ...topology.explain.drops import DropExplanation
+from ...topology.explain.names import NamedObject
 from ...topology.vm_state import ActionOwner
 from ...topology.model import Topology
 from ..endpoints.resolve import ResolvedEndpoint
@@ -13,10 +13,10 @@ from ..endpoints.resolve import ResolvedEndpoint
 _TENANTS_FILTERS = ("security group", "firewall")
 
 
-def drop_owner(topology: Topology, vm: ResolvedEndpoint, decision: Decision) -> ActionOwner | None:
+def drop_owner(topology: Topology, vm: ResolvedEndpoint, explanation: DropExplanation) -> ActionOwner | None:
     """Who can change what drops a packet. None without Neutron, where nothing tells a tenant's rule from an operator's."""
-    subject = decision.subject
-    if decision.is_fault or _is_infrastructure(topology, subject):
+    subject = explanation.subject
+    if explanation.is_fault or _is_infrastructure(topology, subject):
         return "operator"
     if vm["port"] not in topology.neutron.ports:
         return None
@@ -42,7 +42,7 @@ def is_disabled(topology: Topology, uuid: str) -> bool:
     return found is not None and found.admin_up is False
 
 
-def _is_infrastructure(topology: Topology, subject: Named) -> bool:
+def _is_infrastructure(topology: Topology, subject: NamedObject) -> bool:
     """An uplink, an external network, or a router with a port that is meant for an uplink, even an unbound one."""
     router = topology.routers.get(subject.id)
     is_edge = router is not None and any(not port.peer_id and not port.container_id for port in router.ports.known)

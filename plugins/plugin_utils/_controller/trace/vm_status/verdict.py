@@ -14,9 +14,9 @@ from ...network.service import Service
 from ...texts import t
 from ...topology.vm_state import VmState, ActionOwner
 from ...topology.model import Topology, group_by
-from ...topology.traceroute import Decider
+from ...topology.traceroute import DropExplainer
 from ..endpoints.resolve import ResolvedEndpoint
-from ..vm_prerequisites import simulate_needs
+from ..vm_prerequisites import simulate_prerequisites
 from ..observe.probes import VmProbe
 from .attachment import HostedPort, nova_stage
 from .faults import Faults
@@ -86,12 +86,12 @@ def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence
         return _not_a_vm(ports[0].vm)
     if not ports[0].vm["port"]:
         return _portless(topology, ports[0].vm)
-    decider = Decider(topology)
+    explainer = DropExplainer(topology)
     by_port = []
     for port in ports:
         faults = Faults(topology, diagnosis, port.vm, port.host, port.gateways)
         hosted = HostedPort(topology, port.vm, faults, port.facts, port.vm_state)
-        network = Network(topology, port.vm, faults, simulate_needs(topology, port.vm, service, decider), service)
+        network = Network(topology, port.vm, faults, simulate_prerequisites(topology, port.vm, service, explainer), service)
         by_port.append(_without_repeats(_stages(hosted, network, port.probes)))
     return VmStatus(by_port, decide(list(chain.from_iterable(by_port))))
 

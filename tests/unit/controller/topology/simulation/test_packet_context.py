@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     State,
     Assumptions,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.packet_context import Choices, Walk
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.packet_context import Choices, PacketContext
 
 from .support import (
     MAC,
@@ -36,8 +36,8 @@ STARTED_LATER = "the agent started after the chain was deleted"
 STARTED_EARLIER = "the agent has run since before the chain was deleted"
 
 
-def new_walk(cloud, given=()):
-    return Walk(cloud.topology(), Assumptions(), Choices(given), State(), switched())
+def new_context(cloud, given=()):
+    return PacketContext(cloud.topology(), Assumptions(), Choices(given), State(), switched())
 
 
 def test_the_alternatives_give_every_combination_once():
@@ -51,22 +51,22 @@ def test_the_alternatives_give_every_combination_once():
 
 
 def test_a_single_option_is_no_condition(cloud):
-    walk = new_walk(cloud)
-    assert (walk.choose(["only"], str), walk.conditions) == ("only", [])
+    context = new_context(cloud)
+    assert (context.choose(["only"], str), context.conditions) == ("only", [])
 
 
 @pytest.mark.parametrize(("given", "holds", "condition"), [(0, True, "this"), (1, False, "that")])
 def test_a_decision_stands_for_the_rest_of_the_walk(cloud, given, holds, condition):
-    walk = new_walk(cloud, [given])
-    assert [walk.either("this", "that"), walk.either("this", "that")] == [holds, holds]
-    assert (walk.conditions, walk.choices.alternatives()) == ([condition], [])
+    context = new_context(cloud, [given])
+    assert [context.either("this", "that"), context.either("this", "that")] == [holds, holds]
+    assert (context.conditions, context.choices.alternatives()) == ([condition], [])
 
 
 def test_a_condition_is_named_once(cloud):
-    walk = new_walk(cloud)
-    walk.assume("this")
-    walk.assume("this")
-    assert walk.conditions == ["this"]
+    context = new_context(cloud)
+    context.assume("this")
+    context.assume("this")
+    assert context.conditions == ["this"]
 
 
 @pytest.mark.parametrize(

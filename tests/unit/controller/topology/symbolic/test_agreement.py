@@ -30,7 +30,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import (
     Question,
     Reachability,
-    Undecided,
+    NullExplainer,
     round_trips,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
@@ -80,7 +80,7 @@ def simulated(topology, source, server, service, snat_port):
     """The same from the simulator, which must be told whether the outside may have the address."""
     assumptions = Assumptions(agent_metadata=False, snat_port=snat_port)
     inside, beyond = (
-        round_trips(topology, Question(source, end(server), service), Undecided(topology), assumptions) for end in (address, outside)
+        round_trips(topology, Question(source, end(server), service), NullExplainer(topology), assumptions) for end in (address, outside)
     )
     if any(trip.verdict is Reachability.UNKNOWN for trip in (*inside, *beyond)):
         return None

@@ -11,7 +11,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import Named
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import NamedObject
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question
 
 from ..simulation.support import DB, FRONT_GATEWAY, MAC, WEB, WEB2, Cloud, rule
@@ -57,7 +57,7 @@ class NeutronCloud(Cloud):
         self.neutron["floating_ips"] = [{"id": "fip", "address": FLOATING, "fixed_address": fixed, "port": port, "router": "r"}]
 
     def add_problem(self, text, *prefixes, kind=Kind.NOT_MADE, place="", subject=("subnet", "x"), vms=()):
-        self.problems.append(Problem(kind, Named(*subject, "x"), text, "", vms, place=place, prefixes=prefixes))
+        self.problems.append(Problem(kind, NamedObject(*subject, "x"), text, "", vms, place=place, prefixes=prefixes))
 
     def ask(self, source, destination, service=HTTP, assumptions=None):
         """A string stands for the VM on that port."""
@@ -70,7 +70,7 @@ class NeutronCloud(Cloud):
         return self.ask(*question, **options).verdict.value
 
     def why(self, *question, **options):
-        return self.ask(*question, **options).round_trip.decision.text
+        return self.ask(*question, **options).round_trip.explanation.text
 
 
 def nat(kind, target, ports=(0, 0), **fields):

@@ -51,8 +51,8 @@ def test_a_fault_comes_before_a_choice_and_a_specific_problem_before_a_general_o
     cloud = without_route("0.0.0.0/0", "10.0.2.0/24")
     for text, prefix, kind in (("choice", DB, Kind.CHOICE), ("general", "0.0.0.0/0", Kind.NOT_MADE), ("specific", DB, Kind.MISSING_CHAIN)):
         cloud.add_problem(text, prefix, kind=kind)
-        decision = cloud.ask("web", "db").round_trip.decision
-        assert (decision.text, decision.is_fault) == (text, text != "choice")
+        explanation = cloud.ask("web", "db").round_trip.explanation
+        assert (explanation.text, explanation.is_fault) == (text, text != "choice")
 
 
 def test_a_problem_explains_drops_that_may_be_its_effect_but_not_a_rule():
@@ -87,15 +87,15 @@ def test_a_problem_explains_drops_that_may_be_its_effect_but_not_a_rule():
 def test_a_missing_chain_is_a_fault():
     cloud = NeutronCloud()
     cloud.ports["db"]["out_filter"] = "gone"
-    decision = cloud.ask("web", "db").round_trip.decision
-    assert ("has lost a chain" in decision.text, decision.is_fault) == (True, True)
+    explanation = cloud.ask("web", "db").round_trip.explanation
+    assert ("has lost a chain" in explanation.text, explanation.is_fault) == (True, True)
 
 
 def test_a_default_deny_is_a_fault_if_neutron_has_a_rule_for_the_packet():
     def is_fault(role="OUTBOUND", ends=("web", UUID), **fields):
         cloud = behind_default_deny(role)
         allow(cloud, **fields)
-        return cloud.ask(*ends).round_trip.decision.is_fault
+        return cloud.ask(*ends).round_trip.explanation.is_fault
 
     assert [is_fault(), is_fault("INBOUND", (UUID, "web"), direction="egress"), is_fault(ends=("web", address(DB)))] == [True] * 3
     assert [is_fault(direction="egress"), is_fault(ports="22:22"), is_fault(remote="nonsense"), is_fault("INBOUND", (UUID, "web"))] == [
@@ -131,7 +131,7 @@ def test_a_private_address_is_not_reached_from_outside():
     cloud.add_bridge("far")
     cloud.add_port("hidden", "far", host_id="compute1", interface="tap")
     cloud.add_neutron_port("hidden", "10.0.9.9", mac=MAC["unknown"])
-    assert "--port hidden --fixed-ip-address 10.0.9.9" in cloud.ask(OUTSIDE, "hidden").round_trip.decision.fix
+    assert "--port hidden --fixed-ip-address 10.0.9.9" in cloud.ask(OUTSIDE, "hidden").round_trip.explanation.fix
     assert "floating" not in cloud.why("web", "hidden")
     cloud.routes.remove(cloud.default_route)
     assert "has no floating IP" in cloud.why(OUTSIDE, "hidden")
@@ -144,13 +144,13 @@ def test_a_private_address_is_not_reached_from_outside():
 
 def test_a_router_that_takes_its_default_route_lacks_an_interface_or_a_route():
     cloud = without_route("10.0.2.0/24")
-    decision = cloud.ask("web", "db").round_trip.decision
-    assert decision.text == "router r has no route to 10.0.2.0/24"
-    assert "10.0.2.0/24" in decision.fix
+    explanation = cloud.ask("web", "db").round_trip.explanation
+    assert explanation.text == "router r has no route to 10.0.2.0/24"
+    assert "10.0.2.0/24" in explanation.fix
     del cloud.ports["r-back"], cloud.ports["r-back-peer"]
     cloud.add_subnet("back", "10.0.2.0/24")
-    decision = cloud.ask("web", "db").round_trip.decision
-    assert (decision.text.startswith("router r has no interface on network back"), "add subnet r subnet-back" in decision.fix) == (
+    explanation = cloud.ask("web", "db").round_trip.explanation
+    assert (explanation.text.startswith("router r has no interface on network back"), "add subnet r subnet-back" in explanation.fix) == (
         True,
         True,
     )
@@ -177,7 +177,7 @@ def test_the_missing_route_is_one_through_the_routers_own_port():
     cloud.add_router("other")
     cloud.add_router_port("other-back", "other", "10.0.2.2", bridge="back")
     cloud.ports = {"other-back": cloud.ports["other-back"]} | cloud.ports
-    assert "other-back" not in cloud.ask("web", "db").round_trip.decision.fix
+    assert "other-back" not in cloud.ask("web", "db").round_trip.explanation.fix
 
 
 def test_a_packet_that_no_router_saw_is_not_blamed_on_one():

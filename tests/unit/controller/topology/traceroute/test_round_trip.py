@@ -91,8 +91,8 @@ def test_traffic_from_outside_enters_by_each_active_uplink():
 def test_a_subnet_without_a_gateway_blocks_routed_traffic():
     cloud = NeutronCloud()
     cloud.add_subnet(gateway=None)
-    decision = cloud.ask("web", "db").round_trip.decision
-    assert (decision.text, "--gateway ADDRESS subnet-front" in decision.fix) == ("network front gives its VMs no gateway", True)
+    explanation = cloud.ask("web", "db").round_trip.explanation
+    assert (explanation.text, "--gateway ADDRESS subnet-front" in explanation.fix) == ("network front gives its VMs no gateway", True)
 
 
 def test_a_flooded_arp_request_is_answered_by_whoever_has_the_address():
@@ -112,7 +112,7 @@ def test_a_dropped_arp_request_is_blamed_only_at_the_sender_or_the_goal():
         cloud = without_entries("web2")
         attach(cloud, port, rule("drop"))
         trip = cloud.ask("web", "web2").round_trip
-        assert (trip.request.steps[0].packet.protocol, trip.decision.subject.kind) == (1, "rule")
+        assert (trip.request.steps[0].packet.protocol, trip.explanation.subject.kind) == (1, "rule")
     cloud = without_entries("web2")
     cloud.filter_out("web2", rule("drop"))
     cloud.add_subnet(prefix="10.0.1.11/32", gateway="10.0.1.99")
@@ -124,10 +124,10 @@ def test_a_flood_misses_an_unbound_port():
     cloud.ports["web2"]["host_id"] = None
     cloud.add_port("third", "front", host_id="compute1", interface="tap3")
     cloud.add_neutron_port("third", "10.0.1.13")
-    assert cloud.ask("web", "web2").round_trip.decision.subject.id == "web2"
+    assert cloud.ask("web", "web2").round_trip.explanation.subject.id == "web2"
     assert cloud.why("web", address("10.0.1.99")).startswith("no active port")
     cloud.filter_in("web", rule("drop"))
-    assert cloud.ask("web", "web2").round_trip.decision.subject.kind == "rule"
+    assert cloud.ask("web", "web2").round_trip.explanation.subject.kind == "rule"
 
 
 def test_a_vm_ignores_frames_for_another_mac_unless_it_may_have_more():
@@ -180,7 +180,7 @@ def test_dhcp_must_offer_one_of_the_vms_addresses():
     assert cloud.ask("web", DHCP).summary == "the virtual topology lets web reach DHCP"
     assert f"offers {WEB}/24, gateway {FRONT_GATEWAY}, DNS 10.0.0.53, route 10.9.0.0/16 via 10.0.1.9" in story(cloud, "web", DHCP)[1]
     cloud.add_dhcp(lease="10.0.1.50")
-    assert cloud.ask("web", DHCP).round_trip.decision.is_fault
+    assert cloud.ask("web", DHCP).round_trip.explanation.is_fault
     assert cloud.verdict(Endpoint("vm", "web", None, "web", MAC["web"]), DHCP) == "reaches"
     cloud.neutron_ports[0]["addresses"].append("10.0.1.50")
     assert cloud.verdict("web", DHCP) == "reaches"
@@ -194,7 +194,7 @@ def test_a_dropped_dhcp_request_or_offer_is_blamed_on_its_rule():
         cloud.add_dhcp(lease=WEB if has_offer else None)
         attach(cloud, "web", rule("drop"))
         trip = cloud.ask("web", DHCP).round_trip
-        assert (trip.decision.subject.kind, trip.reply is not None) == ("rule", has_offer)
+        assert (trip.explanation.subject.kind, trip.reply is not None) == ("rule", has_offer)
 
 
 def test_a_receiver_needs_an_active_port_and_a_next_hop():
@@ -297,7 +297,7 @@ def test_of_a_flood_the_copy_for_the_goal_decides():
     cloud = without_entries("web2")
     cloud.ports = {"third": cloud.ports["web2"] | {"id": "third"}} | cloud.ports
     cloud.filter_out("web2", rule("drop"))
-    assert cloud.ask("web", "web2").round_trip.decision.subject.id == "web2-out/1"
+    assert cloud.ask("web", "web2").round_trip.explanation.subject.id == "web2-out/1"
 
 
 def test_a_lost_reply_is_explained_with_the_sender_as_its_goal():

@@ -120,7 +120,7 @@ def test_the_hosts_to_inspect_follow_from_the_reason():
 
 def test_suspects_are_the_host_of_an_unplugged_port_or_the_gateways():
     def suspects(subject, **options):
-        return find_suspects(forward(**options), expectation("blocked", subject=subject).decision)
+        return find_suspects(forward(**options), expectation("blocked", subject=subject).explanation)
 
     assert [suspects("port-a", a_active=False), suspects("port-b", b_active=False)] == [(("c1",), AGENT_CHECKS), (("c2",), AGENT_CHECKS)]
     assert suspects("edge", a_outside=True) == suspects("edge", b_outside=True) == (("c3",), ROUTING_CHECKS)

@@ -11,7 +11,7 @@ neutron   whether Neutron's objects account for a difference
 from __future__ import annotations
 
 from .devices import presence_edits
-from .path import Found, Stage, find_edit
+from .path import LocatedEdit, PathSegment, find_edit
 from .versions import Edit, Versions
 
-__all__ = ["Edit", "Found", "Stage", "Versions", "find_edit", "presence_edits"]
+__all__ = ["Edit", "LocatedEdit", "PathSegment", "Versions", "find_edit", "presence_edits"]

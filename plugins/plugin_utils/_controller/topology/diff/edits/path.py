@@ -21,7 +21,7 @@ from . import devices, rules
 from .versions import Edit, Versions
 
 
-class Stage(NamedTuple):
+class PathSegment(NamedTuple):
     """A part of a packet's path: a port's filter in one direction, or the inside of a device, where `port` is None."""
 
     device: str
@@ -43,27 +43,27 @@ class _Hop:
         return [step.rule for step in self.steps if step.rule]
 
 
-class Found(NamedTuple):
+class LocatedEdit(NamedTuple):
     """An edit on a path. stage: None if it is not known. applied: the rules that the packet matched there, in either version."""
 
     edit: Edit
-    stage: Stage | None = None
+    segment: PathSegment | None = None
     applied: Sequence[Rule] = ()
 
 
-_Path = dict[Stage, _Hop]
+_Path = dict[PathSegment, _Hop]
 
 
-def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> Found | None:
+def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> LocatedEdit | None:
     """The likeliest edit on two paths, or None. passing: request and reply in `versions.own`. failing: the same in the other, if sent."""
     good, bad = _path(passing), _path(failing)
-    for stage in _suspects(good, bad):
+    for segment in _suspects(good, bad):
         # Another stage may tell what this one cannot.
         with suppress(NotRead, MalformedAddress):
-            for edit in _edits_at(versions, stage, good, bad):
-                return Found(edit, stage, [*_rules_at(good, stage), *_rules_at(bad, stage)])
+            for edit in _edits_at(versions, segment, good, bad):
+                return LocatedEdit(edit, segment, [*_rules_at(good, segment), *_rules_at(bad, segment)])
     unmatched = chain(_unmatched_rule_edits(versions, passing), _unmatched_rule_edits(versions.swapped(), failing))
-    return next(map(Found, unmatched), None)
+    return next(map(LocatedEdit, unmatched), None)
 
 
 def _unmatched_rule_edits(versions: Versions, outcomes: Sequence[Outcome]) -> Iterator[Edit]:
@@ -93,53 +93,53 @@ def _hops(outcome: Outcome, is_reply: bool) -> _Path:
         next_hop = gateway or step.packet.destination
         if step.kind in (StepKind.INTO_PORT, StepKind.OUT_OF_PORT):
             is_inbound = step.kind is StepKind.INTO_PORT
-        stage = Stage(step.device, step.port, is_reply, is_inbound and step.port is not None)
+        segment = PathSegment(step.device, step.port, is_reply, is_inbound and step.port is not None)
         # A rule has matched the headers as they were before its NAT.
         matched = step._replace(packet=previous.packet) if step.rule else step
-        path.setdefault(stage, _Hop(step.packet, next_hop)).steps.append(matched)
+        path.setdefault(segment, _Hop(step.packet, next_hop)).steps.append(matched)
         if step.kind is StepKind.INTO_PORT:  # a bridge without rules notes no step of its own
-            path.setdefault(Stage(step.device, None, is_reply), _Hop(step.packet, next_hop))
+            path.setdefault(PathSegment(step.device, None, is_reply), _Hop(step.packet, next_hop))
     return path
 
 
-def _suspects(good: _Path, bad: _Path) -> list[Stage]:
+def _suspects(good: _Path, bad: _Path) -> list[PathSegment]:
     """All stages, the likeliest first: where the failing packet stops, and then those from where the paths part."""
     common = 0
-    for (stage, hop), (other_stage, other_hop) in zip(good.items(), bad.items(), strict=False):
-        if (stage, hop.packet) != (other_stage, other_hop.packet):
+    for (segment, hop), (other_stage, other_hop) in zip(good.items(), bad.items(), strict=False):
+        if (segment, hop.packet) != (other_stage, other_hop.packet):
             break
         common += 1
     fork = max(common - 1, 0)
-    stages = list(good)
-    return list(dict.fromkeys([*_where_it_stops(stages, bad), *stages[fork:], *reversed(stages[:fork]), *bad]))
+    segments = list(good)
+    return list(dict.fromkeys([*_where_it_stops(segments, bad), *segments[fork:], *reversed(segments[:fork]), *bad]))
 
 
-def _where_it_stops(stages: list[Stage], bad: _Path) -> list[Stage]:
+def _where_it_stops(segments: list[PathSegment], bad: _Path) -> list[PathSegment]:
     """The failing packet's last stage and, unless a rule drops it, the next of `stages`: a missing route or announcement leaves no step."""
-    last = next((stage for stage, hop in reversed(bad.items()) if hop.steps), None)
-    if last is None or last not in stages:
+    last = next((segment for segment, hop in reversed(bad.items()) if hop.steps), None)
+    if last is None or last not in segments:
         return []
     if any(rule.type in ("drop", "reject") for rule in bad[last].rules):
         return [last]
-    return stages[stages.index(last) :][:2]
+    return segments[segments.index(last) :][:2]
 
 
-def _rules_at(path: _Path, stage: Stage) -> list[Rule]:
-    return path[stage].rules if stage in path else []
+def _rules_at(path: _Path, segment: PathSegment) -> list[Rule]:
+    return path[segment].rules if segment in path else []
 
 
-def _edits_at(versions: Versions, stage: Stage, good: _Path, bad: _Path) -> Iterator[Edit]:
+def _edits_at(versions: Versions, segment: PathSegment, good: _Path, bad: _Path) -> Iterator[Edit]:
     """The edits at a stage, the likeliest first. A new rule that drops the packet outranks the rule that it no longer gets to."""
-    sides = [(side, path[stage]) for side, path in ((versions.swapped(), bad), (versions, good)) if stage in path]
+    sides = [(side, path[segment]) for side, path in ((versions.swapped(), bad), (versions, good)) if segment in path]
     for side, _hop in sides:
-        yield from devices.port_edits(side, stage.port) if stage.port else devices.device_edits(side, stage.device)
-    if stage in bad:
-        yield from _step_edits(versions.swapped(), _effective(bad[stage].steps)[-1:])
+        yield from devices.port_edits(side, segment.port) if segment.port else devices.device_edits(side, segment.device)
+    if segment in bad:
+        yield from _step_edits(versions.swapped(), _effective(bad[segment].steps)[-1:])
     for side, hop in reversed(sides):
         yield from _step_edits(side, _effective(hop.steps))
-        yield from _look_up_edits(side, stage, hop)
-    for rule in _rules_at(good, stage):
-        yield from rules.order_edits(versions, rule, _rules_at(bad, stage))
+        yield from _look_up_edits(side, segment, hop)
+    for rule in _rules_at(good, segment):
+        yield from rules.order_edits(versions, rule, _rules_at(bad, segment))
 
 
 def _effective(steps: Sequence[Step]) -> list[Step]:
@@ -159,14 +159,14 @@ def _step_edits(versions: Versions, steps: Sequence[Step]) -> Iterator[Edit]:
             yield from devices.balancer_edits(versions, step.device, step.packet)
 
 
-def _look_up_edits(versions: Versions, stage: Stage, hop: _Hop) -> Iterator[Edit]:
+def _look_up_edits(versions: Versions, segment: PathSegment, hop: _Hop) -> Iterator[Edit]:
     """The edits of ARP and MAC tables, announcements and DHCP routes, which steer a packet without leaving a step."""
-    if stage.port is None and stage.device in versions.own.bridges:
-        yield from devices.table_edits(versions, stage.device, hop.packet, hop.next_hop)
-    if not stage.is_inbound:
+    if segment.port is None and segment.device in versions.own.bridges:
+        yield from devices.table_edits(versions, segment.device, hop.packet, hop.next_hop)
+    if not segment.is_inbound:
         return
-    port = versions.own.port(stage.port)
+    port = versions.own.port(segment.port)
     if port.is_uplink:
-        yield from devices.announcement_edits(versions, stage.device, hop.packet.destination)
+        yield from devices.announcement_edits(versions, segment.device, hop.packet.destination)
     elif port.is_bound:
-        yield from devices.dhcp_edits(versions, stage.device, hop.packet.source)
+        yield from devices.dhcp_edits(versions, segment.device, hop.packet.source)
