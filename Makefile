@@ -3,7 +3,7 @@
 # PYTHON=…   the interpreter for the virtual environments (3.11 or newer); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
 # ARGS=…     more arguments for ansible-playbook (demo, diagnose), pytest (quick, units) or the script (lab, bench, same)
-# BASE=…     the commit or branch that quick and same compare with
+# BASE=…     the commit or branch that quick, same and bench compare with
 
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
@@ -52,7 +52,7 @@ side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + $(waiting))) --dist workst
 
 when_idle = $(if $(shell chrt --idle 0 echo yes 2>/dev/null),chrt --idle 0,nice -n 19)
 
-.PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench-analyse bench-parse bench-linear live kernel \
+.PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units units-oldest accuracy bench live kernel \
 	lab lab-stress molecule matrix setup-test farm clean FORCE
 
 first_targets := setup demo demo-real diagnose docs quick test generate release clean help-all
@@ -192,14 +192,10 @@ same: .venv/.lint ## compare facts, diagnoses and traces with those of another c
 accuracy-page: .venv/.lint ## update docs/internals/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
 	.venv/bin/python tests/accuracy/accuracy_page.py
 
-bench-analyse: .venv/.lint ## compare time and memory of the analysis with an earlier commit (ARGS="--hosts 1000 --fault S35")
-	.venv/bin/python benchmarks/versus.py 35c90b8f $(ARGS)
-
-bench-parse: .venv/.lint .venv-bench/.made ## time and memory of the flow reducer compared with simple readers (BIG_DUMP=..., FLOWS=..., ROUNDS=...)
-	BENCH_PYTHON=.venv-bench/bin/python .venv/bin/python benchmarks/parse.py
-
-bench-linear: .venv/.lint ## check that every parser takes linear time and memory (PARSERS="nft mn_conf" selects some)
-	.venv/bin/python benchmarks/linear.py
+# NAME is a script in benchmarks/; docs/internals/performance.md lists them. Only flow_reducer needs .venv-bench, for TextFSM.
+NAME := commands
+bench: .venv/.lint $(if $(filter flow_reducer,$(NAME)),.venv-bench/.made) ## time whole commands beside Ansible's floor (BASE=main adds ratios; ARGS=demo is short; NAME= selects another benchmark)
+	@BENCH_PYTHON=.venv-bench/bin/python .venv/bin/python benchmarks/$(NAME).py $(if $(BASE),--base "$(BASE)") $(ARGS)
 
 # SUITE=slices compares slices on isolated workers of ansible-runner with whole runs (ten minutes).
 # SUITE=tools runs the opt-in tools as root, through sudo and through su, kills them half-way, and compares the hosts (half an hour).
@@ -234,18 +230,6 @@ molecule: $(addprefix molecule-,$(SCENARIO)) ## run the molecule scenarios repla
 
 molecule-%: .venv-molecule/.made FORCE
 	@tools/molecule.sh .venv-molecule $*
-
-.PHONY: bench
-bench: .venv/.lint ## compare the whole troubleshoot with an earlier commit (root, sshd and a running lab; ARGS="--only demo,replayed" needs none)
-	.venv/bin/python benchmarks/whole.py 10cda65e $(ARGS)
-
-.PHONY: bench-living
-bench-living: .venv/.lint ## diagnose a cloud of 2,000 ports that keeps changing (Java and Debian's zookeeper; long; ARGS="--only healthy --runs 2")
-	.venv/bin/python benchmarks/living.py 35c90b8f $(ARGS)
-
-.PHONY: bench-large
-bench-large: .venv/.lint ## whole commands on 300 hosts and 10,000 ports, against an earlier commit (Java and ZooKeeper; over an hour)
-	.venv/bin/python benchmarks/large.py 317e7abd $(ARGS)
 
 matrix: .venv/.lint ## sanity, artefact and units with ansible-core 2.16, 2.19, 2.20, 2.21 and 2.22, where their Pythons exist
 	@for core in $(matrix); do $(MAKE) matrix-$$core || exit 1; done

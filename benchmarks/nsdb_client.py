@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What it costs the host, ZooKeeper and the controller to read a large topology whole, with default options.
 
-    benchmarks/nsdb_client.py [--ports 50000] [--hosts 300] [--classpath ARCHIVES]
+    make bench NAME=nsdb_client [ARGS="--ports 50000 --hosts 300 --classpath ARCHIVES"]
 
 A real ZooKeeper holds a generated cloud, and another client times its answers. Ansible runs the plays that read the topology, over a local
 connection. It ends with 1 unless the record has every node. It needs Java, and Debian's zookeeper or --classpath.

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A stand-in for ZooKeeper that serves a recorded tree (see nsdb-and-api/NOTES.md), and the facts that the reader gets from it.
 
-The lab and benchmarks/topology.py run the same reader against real servers.
+The lab and benchmarks/nsdb_client.py run the same reader against real servers.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The reader of ZooKeeper's files, on those of a real server. benchmarks/past.py adds ensembles, other releases and a busy writer."""
+"""The reader of ZooKeeper's files, on those of a real server. benchmarks/nsdb_history.py adds ensembles and a busy writer."""
 
 from __future__ import annotations
 

@@ -65,7 +65,7 @@ def functions(tool: str) -> dict[str, Parse]:
 def work(function: Callable[..., Any], *arguments: Any) -> int:
     """Count function calls, including built-ins. Unlike time, the count does not depend on the machine's load.
 
-    What one call of a regular expression costs is not seen; `make bench-linear` measures that.
+    What one call of a regular expression costs is not seen; `make bench NAME=parser_scaling` measures that.
     """
     calls = 0
 

@@ -310,7 +310,7 @@ PIECES = [
 @pytest.mark.sweep
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 def test_work_grows_with_the_text_and_no_faster(name: tuple[str, str]) -> None:
-    """As far as it is Python that works: make bench-linear measures what regular expressions cost."""
+    """As far as it is Python that works: make bench NAME=parser_scaling measures what regular expressions cost."""
     parse = FUNCTIONS[name]
     lines = [line for text in _texts(name[0])[:2] for line in text.split("\n")[:4] if len(line) < 250]
     for piece in [*PIECES, *(line + "\n" for line in lines), *(line + " " for line in lines)]:

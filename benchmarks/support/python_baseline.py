@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The baseline for the flow reducer: parse each line into a dictionary, then add up.
 
-`python naive.py every FILE` reads every line; `python naive.py needed FILE` only the lines that are summed. Both know mm-dpctl's
+`python python_baseline.py every FILE` reads every line; `python python_baseline.py needed FILE` only the lines that are summed. Both know mm-dpctl's
 genuine output only; the plain reference of the tests also knows damaged ones.
 """
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compare the flow reducer's time and memory with other readers: `make bench-parse`.
+"""Compare the flow reducer's time and memory with other readers: `make bench NAME=flow_reducer`.
 
 Every figure is the median of processes that take turns in one run; only ratios within a run mean anything. Before anything is
 timed, the reducer's sums must be those of a plain reader on the same flows.
@@ -13,14 +13,14 @@ Python, every line    the same sums and sizes of the largest, out of a dictionar
 Python, needed lines  the same, out of the lines that are needed, without dictionaries
 mawk, the same sums   the same sums, without the largest flows, the lines not understood and the completeness
 mawk, counts only     flows by each key; packets and bytes of the whole dump only
-TextFSM               of every flow what is summed, by a template (see templates.py)
+TextFSM               of every flow what is summed, by a template (see textfsm_baseline.py)
 ours, flows in full   every flow as a typed dictionary, one after the other; none is kept
 
 mawk that counts only has an easier time with 5.x than with the older layouts, because there it may pass over nine tenths of a flow; ours
 looks at every byte, and hands each line that it does not understand to the patient reader. So the goal must give the same sums.
 
 BIG_DUMP     dumps to measure (paths, several between colons; plain, .gz or .xz), of any layout; their flows are repeated to FLOWS,
-             each copy with addresses, ports and counters of its own (see dumps.py). Without it, flows of tests/golden are.
+             each copy with addresses, ports and counters of its own (see flow_dumps.py). Without it, flows of tests/golden are.
 FLOWS        how many flows (1340149)
 ROUNDS       how many turns (3)
 SLICE        how many flows the slow ones get (100000); their times are scaled
@@ -39,7 +39,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-import dumps
+from support import flow_dumps
 
 ROOT = Path(__file__).resolve().parents[1]
 SAMPLES = [ROOT / "tests/golden/data/2015.06/dump-06.txt", ROOT / "tests/golden/data/v5/dump-06.txt"]
@@ -155,7 +155,7 @@ def measured(command: list[str]) -> tuple[float, float, bytes]:
 
 def agreed(path: Path, reader: str) -> None:
     """The reducer and a plain reader must come to the same sums."""
-    plain = json.loads(measured([sys.executable, str(ROOT / "benchmarks/naive.py"), reader, str(path)])[2])
+    plain = json.loads(measured([sys.executable, str(ROOT / "benchmarks/support/python_baseline.py"), reader, str(path)])[2])
     result = json.loads(measured([sys.executable, "-c", OURS, str(path)])[2])
     ours = {name: result[name] for name in ("flows", "packets", "bytes", "never_used")}
     ours["top"] = [flow["bytes"] for flow in result["top"]]
@@ -192,13 +192,13 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
         layout = "new" if b"  Flow\n" in stream.read(100) else "old"
     agreed(slice_, "every")
     agreed(dump, "needed")
-    python, naive = sys.executable, str(ROOT / "benchmarks/naive.py")
+    python, naive = sys.executable, str(ROOT / "benchmarks/support/python_baseline.py")
     fast = {
         "wc -l": ["wc", "-l", str(dump)],
         "grep -c": ["grep", "-c", "^  Flow", str(dump)],
         "ours, summary": [python, "-c", OURS, str(dump)],
-        "grep -F, rare address": ["grep", "-F", dumps.RARE, str(dump)],
-        "ours, rare address": [python, "-c", OURS, str(dump), dumps.RARE],
+        "grep -F, rare address": ["grep", "-F", flow_dumps.RARE, str(dump)],
+        "ours, rare address": [python, "-c", OURS, str(dump), flow_dumps.RARE],
     }
     if shutil.which("mawk"):
         fast["mawk, counts only"] = ["mawk", MAWK[layout], str(dump)]
@@ -210,13 +210,13 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
         "ours, flows in full": [python, "-c", TYPED, str(slice_)],
     }
     if bench := os.environ.get("BENCH_PYTHON"):
-        slow["TextFSM"] = [bench, str(ROOT / "benchmarks/templates.py"), str(slice_)]
+        slow["TextFSM"] = [bench, str(ROOT / "benchmarks/support/textfsm_baseline.py"), str(slice_)]
         found, result = (measured(command)[2] for command in (slow["TextFSM"], slow["ours, summary (slice)"]))
         sums = json.loads(result)
         if found.split()[:3] != [b"%d" % sums[name] for name in ("flows", "packets", "bytes")]:
             raise SystemExit(f"{source}: TextFSM's template and the reducer do not agree; nothing is timed")
     times = turns({**fast, **slow}, rounds)
-    few = turns({"ours": [python, "-c", OURS, str(small)], "query": [python, "-c", OURS, str(small), dumps.RARE]}, rounds)
+    few = turns({"ours": [python, "-c", OURS, str(small)], "query": [python, "-c", OURS, str(small), flow_dumps.RARE]}, rounds)
     size = dump.stat().st_size
     print(f"\n{source.name}: {count:,} flows, {size / 1e6:,.0f} MB, Python {sys.version.split()[0]}, medians of {rounds}")
     print(f"{'':24} {'CPU s':>8} {'x wc -l':>8} {'us/flow':>8} {'MB':>6}")
@@ -248,17 +248,17 @@ def main() -> None:
     count, rounds, part = (int(os.environ.get(*one)) for one in (("FLOWS", "1340149"), ("ROUNDS", "3"), ("SLICE", "100000")))
     given = os.environ.get("BIG_DUMP")
     sources = [Path(one) for one in given.split(":")] if given else SAMPLES
-    with tempfile.TemporaryDirectory(prefix="bench-parse-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="flow-reducer-") as scratch:
         for source in sources:
             compare(source, Path(scratch), count, min(part, count), rounds)
 
 
 if __name__ == "__main__":
     if sys.argv[1:2] == ["write"]:
-        some = dumps.flows_of(Path(sys.argv[2]))
+        some = flow_dumps.flows_of(Path(sys.argv[2]))
         if not some:
             sys.exit(f"{sys.argv[2]} holds no flow of mm-dpctl")
         for name, number in json.loads(sys.argv[3]).items():
-            dumps.write(some, number, Path(name))
+            flow_dumps.write(some, number, Path(name))
     else:
         main()

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""That every parser takes time and memory that grow with the text, and no faster: `make bench-linear`.
+"""That every parser takes time and memory that grow with the text, and no faster: `make bench NAME=parser_scaling`.
 
 Each parser is given texts that are made to hurt it, of N and of 4 N characters:
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Flow dumps read by TextFSM, the template parser of network automation, for the benchmark.
 
-`python templates.py FILE` prints the sums of what it finds: flows, packets, bytes, flows without output. The templates take from a
+`python textfsm_baseline.py FILE` prints the sums of what it finds: flows, packets, bytes, flows without output. The templates take from a
 flow what the reducer sums up, nothing more. (TTP, its sibling, has braces of its own that those of this text are in the way of.)
 """
 

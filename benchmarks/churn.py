@@ -1,16 +1,15 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the diagnosis stays right while tenants change the cloud, and what that costs when they don't.
+"""Check that the diagnosis stays right while tenants change the cloud.
 
-    benchmarks/living.py 35c90b8f [--only healthy,faults,still] [--runs 20] [--rates 60,10,1] [--checkout DIRECTORY] [--keep DIRECTORY]
+    make bench NAME=churn [ARGS="--only healthy --runs 20 --rates 60,10,1 --keep DIRECTORY"]
 
 The real playbook reads a generated cloud on a real ZooKeeper (testbed/moving). Servers boot, stop, migrate and go, and rules and
 floating IPs change, at random.
 
 healthy   runs at each rate. Target: no cause, and at most one run in 20 incomplete
 faults    one run for each planted fault, at the rates in turn. Target: 19 of 20 are the only cause, and none ends with 0
-still     a healthy cloud without changes, with the commit and the checkout in turns. Target: at most 1.05 times as long
 
 The exit code is 1 if a target is missed. It needs Java, and Debian's libzookeeper-java or --classpath.
 """
@@ -23,7 +22,6 @@ import itertools
 import json
 import math
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -34,10 +32,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NamedTuple
 
-import whole
-from whole import Build
+from support.builds import ANSIBLE_PLAYBOOK, ROOT, Build, export_working_tree
 
-sys.path[:0] = [str(whole.ROOT / ".build"), str(whole.ROOT / "testbed")]
+sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "testbed")]
 
 import zookeeper_server  # noqa: E402
 from moving import calls, hosts, planted  # noqa: E402
@@ -47,7 +44,6 @@ from simulator import generate  # noqa: E402
 
 HOST_FAULTS = ("S05", "S09", "S22", "S25", "S29", "S34", "S43", "S50", "S52")  # of testbed/faults
 RUNS_PER_MISS = 20
-MAX_RATIO = 1.05
 PORTS_PER_DELETED = 100
 
 
@@ -57,7 +53,6 @@ class Run(NamedTuple):
     outcome: str
     causes: list[dict[str, Any]]
     wall_s: float
-    processor_s: float
 
     def summary(self) -> str:
         checks = Counter(finding["check"] for cause in self.causes for finding in cause["findings"])
@@ -82,16 +77,6 @@ def counted(counts: Counter[Any]) -> str:
     return ", ".join(f"{name} ({count})" for name, count in sorted(counts.items()))
 
 
-def copy_of(checkout: Path, directory: Path) -> Build:
-    """The collection as it is now, committed or not. Later edits do not disturb the runs."""
-    build = Build(checkout.name, directory)
-    for folder in ("meta", "playbooks", "plugins", "roles"):
-        shutil.copytree(checkout / folder, build.tree / folder)
-    for file in ("ansible.cfg", "galaxy.yml"):
-        shutil.copy(checkout / file, build.tree)
-    return build
-
-
 @dataclass
 class Benchmark:
     given: argparse.Namespace
@@ -102,7 +87,7 @@ class Benchmark:
             runs = []
             with self.scene(interval_s) as scene:
                 for number in range(1, self.given.runs + 1):
-                    run = self.run(self.build, scene, self.given.lag)
+                    run = self.run(scene)
                     self._note(f"healthy-{interval_s:g}s-{number}", run, is_right=run.exit_code == 0 and not run.causes)
                     runs.append(run)
             with_cause = sum(bool(run.causes) for run in runs)
@@ -119,7 +104,7 @@ class Benchmark:
         named = alone = green = 0
         for name, interval_s in zip(self.given.faults, itertools.cycle(sorted(self.given.rates))):
             with self.scene(interval_s, name) as scene:
-                run = self.run(self.build, scene, self.given.lag)
+                run = self.run(scene)
             is_named = any(map(scene.fault.is_named_by, run.causes))
             is_alone = is_named and len(run.causes) == 1
             self._note(f"{name}-{interval_s:g}s", run, is_right=is_alone and run.exit_code != 0)
@@ -132,22 +117,6 @@ class Benchmark:
             not green and total - alone <= total // RUNS_PER_MISS,
         )
 
-    def still(self) -> Iterator[Result]:
-        earlier = whole.export(self.given.commit, self.given.commit, self.build.directory.with_name("earlier"), appended={})
-        with self.scene(interval_s=0) as scene:
-            turns = [(self.run(earlier, scene), self.run(self.build, scene)) for _turn in range(self.given.repeat + 1)]
-            del turns[0]  # it compiles the bytecode, and warms ZooKeeper up
-            for number, (old, new) in enumerate(turns, start=1):
-                self._note(f"still-{earlier.name}-{number}", old, is_right=old.exit_code == 0)
-                self._note(f"still-{self.build.name}-{number}", new, is_right=new.exit_code == 0)
-        wall = statistics.median(new.wall_s / old.wall_s for old, new in turns)
-        processor = statistics.median(new.processor_s / old.processor_s for old, new in turns)
-        all_are_green = all(run.exit_code == 0 for turn in turns for run in turn)
-        yield Result(
-            f"a still cloud takes {wall:.3f} times as long as at {earlier.name}, and {processor:.3f} times the processor time",
-            all_are_green and wall <= MAX_RATIO,
-        )
-
     @contextlib.contextmanager
     def scene(self, interval_s: float, fault_name: str = "") -> Iterator[Scene]:
         cloud, fault = self._generate(interval_s, fault_name)
@@ -155,7 +124,7 @@ class Benchmark:
         schedule.add(fault.meanwhile)
         schedule.catch_up()
         with (
-            tempfile.TemporaryDirectory(prefix="living-") as name,
+            tempfile.TemporaryDirectory(prefix="churn-") as name,
             cloud.tree.served(Path(name, "zookeeper"), self.given.classpath) as port,
             schedule.running(),
         ):
@@ -173,23 +142,22 @@ class Benchmark:
             return cloud, planted.plant(cloud, fault_name)
         return cloud, planted.Planted(tuple(root.removesuffix("*") for root in expected.roots))
 
-    def run(self, build: Build, scene: Scene, lag_s: float = 0) -> Run:
-        work = Path(tempfile.mkdtemp(dir=build.directory))
+    def run(self, scene: Scene) -> Run:
+        work = Path(tempfile.mkdtemp(dir=self.build.directory))
         inventory = hosts.write_inventory(scene.cloud.fleet, work / "inventory.json")
-        command = [Path(sys.executable).with_name("ansible-playbook"), f"midonet.diagnostics.{self.given.playbook}", "-i", inventory]
-        environment = {name: value for name, value in build.environment.items() if not name.startswith("OS_")}
-        environment |= {"HOME": str(work), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{scene.zookeeper_port}"}
-        simulated_hosts = hosts.Hosts(scene.cloud, lag_s, self.given.neutron)
+        command = [ANSIBLE_PLAYBOOK, f"midonet.diagnostics.{self.given.playbook}", "-i", inventory]
+        environment = self.build.environment | {"HOME": str(work), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{scene.zookeeper_port}"}
+        simulated_hosts = hosts.Hosts(scene.cloud, self.given.lag, self.given.neutron)
         with calls.received(simulated_hosts.respond) as of_calls, (work / "log").open("w") as log:
             streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
-            began, used = time.monotonic(), whole.children_seconds()
+            started = time.monotonic()
             code = subprocess.call(command, cwd=work, env=environment | of_calls, **streams)
-            times = time.monotonic() - began, whole.children_seconds() - used
+            wall_s = time.monotonic() - started
         result = next(work.glob("records/*/diagnosis.json"), None)
         if result is None:
-            return Run(work, code, "no diagnosis", [], *times)
+            return Run(work, code, "no diagnosis", [], wall_s)
         diagnosis = json.loads(result.read_text("utf-8"))
-        return Run(work, code, diagnosis["verdict"]["outcome"], diagnosis["causes"], *times)
+        return Run(work, code, diagnosis["verdict"]["outcome"], diagnosis["causes"], wall_s)
 
     def _note(self, name: str, run: Run, is_right: bool) -> None:
         """Print a run's line. Its files are removed, unless it is a miss that is to be kept."""
@@ -210,16 +178,13 @@ def numbers(text: str) -> list[float]:
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
-    add("commit", help="the build that the time on a still cloud is compared with")
-    add("--checkout", type=Path, default=whole.ROOT, help="the tree whose collection runs (default: this one)")
-    add("--only", type=words, default="healthy,faults,still")
+    add("--only", type=words, default="healthy,faults")
     add("--playbook", choices=("troubleshoot", "smoke"), default="troubleshoot")
     add("--ports", type=int, default=2000)
     add("--hosts", type=int, default=6, help="of 6, three are compute hosts; of 12 or more, all but nine")
     add("--runs", type=int, default=20, help="for each rate")
     add("--rates", type=numbers, default="60,10,1", help="mean seconds between two changes; 0 is none")
     add("--faults", type=words, default=[*planted.FAULTS, *HOST_FAULTS], help=f"IDs of testbed/faults, or {', '.join(planted.FAULTS)}")
-    add("--repeat", type=int, default=5, help="how many turns each build gets on the still cloud")
     add("--seed", type=int, default=1)
     add("--lag", type=float, default=1, help="seconds from a host's list of links to its datapath and its VMs")
     add("--no-leftovers", dest="leftovers", action="store_false", help="unlike in MidoNet, groups forget a deleted port's address")
@@ -231,9 +196,9 @@ def arguments() -> argparse.Namespace:
 
 def main() -> int:
     given = arguments()
-    with tempfile.TemporaryDirectory(prefix="living-") as name:
-        benchmark = Benchmark(given, copy_of(given.checkout.resolve(), Path(name, "checkout")))
-        parts = {"healthy": benchmark.healthy, "faults": benchmark.faults, "still": benchmark.still}
+    with tempfile.TemporaryDirectory(prefix="churn-") as name:
+        benchmark = Benchmark(given, export_working_tree(Path(name)))
+        parts = {"healthy": benchmark.healthy, "faults": benchmark.faults}
         chosen = [parts[part] for part in given.only]
         results = [result for part in chosen for result in part()]
     print()
