@@ -4,7 +4,7 @@
 #
 # Directories or tar archives, without touching a host:
 #   ansible-playbook midonet.diagnostics.merge -e midonet_records=first.tar.gz,second.tar.gz
-# The slices of a run. Hosts that differ from the plan's topology are asked again (docs/tasks/large-fleet.md):
+# The slices of a run. It collects again from hosts that differ from the plan's topology (docs/tasks/large-fleet.md):
 #   ansible-playbook midonet.diagnostics.merge -i INVENTORY -e midonet_handover=HOST:/DIRECTORY
 
 - name: Run the steps

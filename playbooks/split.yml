@@ -1,5 +1,5 @@
 ---
-# The first job of a run in slices: ask the servers, read the topology, and hand both over as the plan (docs/tasks/large-fleet.md).
+# The first job of a run in slices: collect from the servers, read the topology, and hand both over as the plan (docs/tasks/large-fleet.md).
 #
 #   ansible-playbook midonet.diagnostics.split -i INVENTORY -e midonet_handover=HOST:/DIRECTORY
 

@@ -36,7 +36,7 @@ find "$installed" -mindepth 1 -maxdepth 1 \
 
 cp -R tests/inventories "$work/elsewhere/inventories"
 cd "$work/elsewhere"
-# expect_causes NAME PLAYBOOK ARGUMENT…: run it; it must find causes, and every host must have answered: one whose cable is pulled in part.
+# expect_causes NAME PLAYBOOK ARGUMENT…: run it; it must find causes, and every host must have responded: one whose cable is pulled in part.
 expect_causes() {
     name=$1
     shift

@@ -57,7 +57,7 @@ def generated() -> str:
     repeated = {name: program for name, program in programs.items() if text.count(program) > 1}
     constants = "".join(f"# Several commands run this program.\n{name} = (\n{_literals(repeated[name], {})})\n\n" for name in repeated)
     return (
-        f"{HEAD}# What reading an answer needs of each command; its place is its number in the answer.\n"
+        f"{HEAD}# The fields that decoding needs for each command, in the order of their numbers in the output.\n"
         f"COMMANDS: list[dict[str, Any]] = [\n{entries}\n]\n\n"
         f"{constants}# The script but for its beginning, which gives nonce, key, soft and token_key.\n"
         f"SCRIPT: str = (\n{_literals(text.removeprefix(beginning), repeated)})\n"

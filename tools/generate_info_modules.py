@@ -66,7 +66,7 @@ ActionModule = load_action("info", InfoAction, module="{name}")
 '''
 
 _TYPES = {"array": "list", "boolean": "bool", "integer": "int", "number": "float", "object": "dict", "string": "str"}
-_HOST_RESPONDED = "when the host answered"
+_HOST_RESPONDED = "when the host responded"
 # A longer list of plain values is cut in a sample; one of objects is cut to the one with most values.
 _LONG_TEXT = 50  # characters; a list of such texts would not fit on a line
 _SAMPLE_LENGTH = 4

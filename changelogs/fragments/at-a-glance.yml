@@ -4,4 +4,4 @@ minor_changes:
   - trace and locate print their answer once, and the path in short. ``-v`` and the report have every step.
   - The quiet callback prints task results from ``-vv`` on.
   - compare prints only statements that hold for all that they name, and its trace commands name the record.
-  - A run with an OpenStack login asks Nova for the names of affected VMs that no host has named.
+  - A run with an OpenStack login queries Nova for the names of affected VMs that no host has named.

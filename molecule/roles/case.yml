@@ -14,14 +14,14 @@
   changed_when: false
   failed_when: run.rc != case.code | default(0)
 
-- name: Compare what was restarted, asked and said
+- name: Compare what was restarted, collected and printed
   ansible.builtin.assert:
     that:
       - run.stdout | regex_findall('"restarting (\w+)"') == case.restarted | default([])
-      - asked == case.asked | default([])
+      - collected == case.collected | default([])
       - case.says | default([]) | reject('in', run.stdout) | list == []
     fail_msg: "{{ run.stdout }}"
     quiet: true
   vars:
     hosts_of_records: "{{ lookup('ansible.builtin.pipe', 'ls -d ' ~ records | quote ~ '/*/hosts/* 2>/dev/null; :') }}"
-    asked: "{{ hosts_of_records.splitlines() | map('basename') | unique | sort }}"
+    collected: "{{ hosts_of_records.splitlines() | map('basename') | unique | sort }}"

@@ -14,7 +14,7 @@ author:
 description:
   - Intended for this collection's playbooks. Prints one line per round, layer and error, followed by the diagnosis. There are no task
     banners and no recap.
-  - During collection, a counter shows how many hosts have answered and which ones the run is waiting for. Without a terminal it is
+  - During collection, a counter shows how many hosts have responded and which ones the run is waiting for. Without a terminal it is
     printed every ten seconds.
   - Ctrl-C ends C(troubleshoot), C(smoke) and C(watch) with the diagnosis of what was collected so far, and exit
     code 2. A second Ctrl-C ends the run at once.
@@ -213,7 +213,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if counter["record"] != self._record:
             self._record = counter["record"]
             deadline = t("progress.deadline", seconds=round(counter["deadline_s"]))
-            self._say(_progress_line(t("progress.asking"), len(self._pending), deadline))
+            self._say(_progress_line(t("progress.collecting"), len(self._pending), deadline))
         if playbook.diagnoses and self._ansible_sigint_handler is None:
             self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._interrupted)
         self._progress = Progress(len(self._pending), counter["watch_s"] or counter["deadline_s"], watches=bool(counter["watch_s"]))

@@ -66,7 +66,7 @@ options:
     type: bool
     default: true
   timeout:
-    description: Seconds to wait for each answer of the API.
+    description: Seconds to wait for each API response.
     type: int
     default: 20
 extends_documentation_fragment:

@@ -11,7 +11,7 @@ author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
-  - Returns the datapath with its ports and counters. The host's Python asks the kernel; if it cannot, C(mm-dpctl), a Java program, is
+  - Returns the datapath with its ports and counters. The host's Python queries the kernel; if it cannot, C(mm-dpctl), a Java program, is
     run.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.

@@ -13,7 +13,7 @@ version_added: 1.0.0
 description:
   - Returns the hosts in NSDB, tunnel zones and their members, bindings, and the virtual routers with their ports.
   - Also reads other virtual ports, bridges, chains and rules, routes, BGP, DHCP, bridge tables and trace requests.
-  - Reads all of this from NSDB. Only if that fails does it ask the REST API, which takes hundreds of requests and may leave
+  - Reads all of this from NSDB. Only if that fails does it query the REST API, which takes hundreds of requests and may leave
     objects out. That requires a configured C(midonet-cli) on the host. All requests are read-only and use its credentials.
   - Each object has its project where MidoNet stores one, and a VM's port has the VM's UUID. Malformed objects are only named.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).

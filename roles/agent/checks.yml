@@ -118,7 +118,7 @@ checks:
                  agent.metadata.proxy]
         join: same
         from_warning: true
-        because: The agent makes the datapath only after ZooKeeper has answered, and adds its ports and BGP after that.
+        because: The agent makes the datapath only after ZooKeeper has responded, and adds its ports and BGP after that.
       - checks: [overlay.tunnel.delivery]
         join: pair
         from_warning: true

@@ -1,5 +1,5 @@
 ---
-# The commands that ask a host about its agent.
+# The commands that collect the state of a host's agent.
 commands:
   - id: agent.processes
     label: the process list

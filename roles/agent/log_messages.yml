@@ -39,7 +39,7 @@ messages:
     remedy: Set agent.openstack.metadata.shared_secret in mn-conf to Nova's metadata_proxy_shared_secret
   - id: metadata_failed
     exception: 'UniformInterfaceException: \w+ \S*meta.data\S* returned a response status of 5'
-    lost: Nova fails to answer the metadata requests of VMs
+    lost: Nova fails to respond to the metadata requests of VMs
     metadata_request: true
     remedy: Read the log of Nova's metadata API
   - id: bgp_too_many_routes
@@ -118,7 +118,7 @@ messages:
     lost: VMs get no metadata
     metadata_request: true
     refuted_by: nova_connection
-    remedy: Check that Nova's metadata API answers at agent.openstack.metadata.nova_metadata_url in mn-conf
+    remedy: Check that Nova's metadata API responds at agent.openstack.metadata.nova_metadata_url in mn-conf
   - id: bgpd_died
     pattern:
       - BGP daemon died, restarting

@@ -62,16 +62,16 @@ checks:
         because: The server does not start without its configuration.
 
   - id: api.http
-    asserts: The API answers requests.
+    asserts: The API responds to requests.
     guide: [G50]
     groups: [api]
     subjects: facts.api
     subject: {kind: server}
-    # 401 is an answer of a living server to someone without a token.
+    # A working server returns 401 to a client without a token.
     fails_when: >-
       not answers or http_status >= 500 or http_status == 404 or (known(reads_database) and not reads_database)
       or (http_status == 200 and not http_json)
-    # If only an anonymous request from elsewhere was answered, the result is unknown.
+    # If only an anonymous request from elsewhere got a response, the result is unknown.
     warns_when: (answers and known(probe_failure) and reads_database) or http_status not in [200, 401]
     log: api
     message:
@@ -87,7 +87,7 @@ checks:
         text: The API on {host} has only just started. Run again in two minutes; if it keeps restarting, read its log.
       - when: http_status == 404
         text: >-
-          The server answers, but has not deployed the API. Find the reason in the API log on {host} (/var/log/midonet-cluster, or catalina.out before
+          The server responds, but has not deployed the API. Find the reason in the API log on {host} (/var/log/midonet-cluster, or catalina.out before
           5.0).
       - when: facts.nsdb.zookeeper_sessions < 1
         text: >-
@@ -100,7 +100,7 @@ checks:
       redundant: true
       proof:
         run: curl -sSi -m 10 localhost:8181/midonet-api/ || curl -sSi -m 10 localhost:8080/midonet-api/
-        look_for: no answer, or a status of 500 or more
+        look_for: no response, or a status of 500 or more
         output: api.http
         line: '^HTTP/\S+ [45]|^curl:'
     causes:
@@ -169,7 +169,7 @@ checks:
     subjects: facts.api
     subject: {kind: server}
     skip_when: not answers or http_status == 404 or (not known(login) and not known(config.auth_provider) and not known(open))
-    skip_reason: the API does not answer, or this host has no client credentials
+    skip_reason: the API does not respond, or this host has no client credentials
     fails_when: known(login) and not login.accepted
     warns_when: open
     log: api
@@ -179,7 +179,7 @@ checks:
           text: login to the API on {host} fails because the API cannot reach Keystone
         - when: login.blamed == 'silence'
           text: login to the API on {host} times out, which happens when Keystone hangs
-        # A broken Keystone can give the same answer, so a logged error takes precedence over the usual explanation.
+        # A broken Keystone can cause the same response, so a logged error takes precedence over the usual explanation.
         - when: login.blamed == 'credentials' and known(log.errors_last_hour) and log.errors_last_hour > 0
           text: Keystone rejects the login to the API on {host}
         - when: login.blamed == 'credentials'
@@ -198,7 +198,7 @@ checks:
         - when: login.blamed == 'identity_service'
           text: Check that Keystone is running and reachable, and its address on {host} (`mn-conf get cluster.auth.keystone.host`, or web.xml before 5.0).
         - when: login.blamed == 'silence'
-          text: Restart Keystone if it does not answer either. `mn-conf get cluster.auth.keystone.host` on {host} gives its address (web.xml before 5.0).
+          text: Restart Keystone if it does not respond either. `mn-conf get cluster.auth.keystone.host` on {host} gives its address (web.xml before 5.0).
         - when: login.blamed == 'own_credentials'
           text: Correct the API's Keystone account on {host} (cluster.auth.keystone in mn-conf, or web.xml before 5.0).
         - when: login.blamed == 'token'
@@ -216,10 +216,10 @@ checks:
       breaks: {changes: {login.blamed: [identity_service, silence, own_credentials, token]}}
       proof:
         module: midonet_facts -a gather_subset=api query=api.login
-        look_for: a refused login, a failed connection to Keystone, or no answer
+        look_for: a refused login, a failed connection to Keystone, or no response
 
   - id: api.neutron
-    asserts: Neutron answers requests.
+    asserts: Neutron responds to requests.
     subjects: fleet.neutron_service
     subject: {kind: fleet}
     # Not a failure: a firewall in front of the controller looks the same as a stopped Neutron.
@@ -231,7 +231,7 @@ checks:
         Try `openstack network list` where it usually works. If it fails, start neutron-server or read its log. If it works, let the controller
         reach Neutron, or raise midonet_host_deadline if it is slow.
     report:
-      label: no answer from Neutron
+      label: no response from Neutron
       needed_for: [changes]
       proof: {output: topology.neutron}
 

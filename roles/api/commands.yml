@@ -1,5 +1,5 @@
 ---
-# What an API host is asked.
+# The commands that run on an API host.
 commands:
   - id: api.http
     label: the test request to the API

@@ -21,5 +21,5 @@ harmless:
   - exception: InvalidCredentialsException|InvalidTokenException
   - pattern: [No token was passed in, auth error occurred, 'KeystoneClient: keystone login creds not found', 'KeystoneClient: Token not found']
     exception: (?:Auth|KeystoneBadCreds)Exception|.* status of 4|$
-  # A client asked for something that does not exist, exists already, or is invalid.
+  # A client requested something that does not exist, exists already, or is invalid.
   - exception: (?:NotFound|Conflict|BadRequest)HttpException

@@ -314,7 +314,7 @@ checks:
         - when: daemons < 1
           text: no BGP daemon is running in {namespace}
         - when: hangs
-          text: the BGP daemon in {namespace} does not answer, and NSDB has neither a session nor a route from it
+          text: the BGP daemon in {namespace} does not respond, and NSDB has neither a session nor a route from it
         - the BGP daemon in {namespace} has no AS number or peers
       warn: several BGP daemons are running in {namespace}
     remedy:

@@ -1,6 +1,6 @@
 ---
-# What a gateway is asked about its BGP daemons. The agent's have a network namespace each; where it made none, the host's own FRR or Quagga
-# is asked, by VRF.
+# The commands that query a gateway's BGP daemons. The agent's have a network namespace each; where it made none, the host's own FRR or
+# Quagga is queried, by VRF.
 commands:
   - id: bgp.namespaces
     label: the list of BGP namespaces

@@ -89,7 +89,7 @@ checks:
       - when: not config.start_native_transport
         text: "Cassandra on {host} does not serve CQL: start_native_transport is off"
       - when: not native_answers
-        text: Cassandra on {host} does not answer on its CQL port
+        text: Cassandra on {host} does not respond on its CQL port
       - nodetool reports that Cassandra on {host} does not serve CQL
     remedy:
       - when: not running

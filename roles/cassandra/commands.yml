@@ -1,5 +1,5 @@
 ---
-# What a Cassandra server is asked.
+# The commands that run on a Cassandra server.
 commands:
   - id: cassandra.config
     label: Cassandra's configuration
@@ -23,7 +23,7 @@ commands:
 
   - id: cassandra.native_handshake
     label: the test request to Cassandra
-    describes: The answer to a CQL OPTIONS request on the native port.
+    describes: The response to a CQL OPTIONS request on the native port.
     groups: [cassandra]
     command: printf '\004\000\000\000\005\000\000\000\000' | say $(cassandra_at)
     timeout: 8    # longer than `say` waits for a connection

@@ -29,7 +29,7 @@ checks:
       - when: result == 'refused'
         text: Nothing is listening on {server if peer == '' else peer}. Check the address and port, and start the server there if it is stopped.
       - when: cut_off and serves_itself
-        text: The server on {peer} answers locally, but no client reaches it. Check the firewalls and switch ACLs in front of {server}, and its routes.
+        text: The server on {peer} responds locally, but no client reaches it. Check the firewalls and switch ACLs in front of {server}, and its routes.
       - when: result == 'unresolved'
         text: Correct the name {server} in the configuration on {host}, or make it resolve.
       - Check the route and firewalls from {host} to {server if peer == '' else peer}.

@@ -47,7 +47,7 @@ commands:
 
   - id: nsdb.remote_probes
     label: the test requests from a client
-    describes: Whether a server that did not answer on its own host answers from here. Runs on one host for each such server.
+    describes: Whether a server that did not respond on its own host responds to this host. Runs on one host for each such server.
     groups: [compute, gateway]
     rounds: [2]
     needs: [remote_probes]

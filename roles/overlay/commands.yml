@@ -1,11 +1,11 @@
 ---
-# What the overlay layer asks a host.
+# The commands of the overlay layer.
 commands:
   - id: overlay.datapath
     label: the datapath query
     describes: >-
       The kernel datapath with its ports and counters, and flow totals per tunnel peer. Totals are skipped above 100,000 flows.
-      Python asks the kernel directly; only if that fails is mm-dpctl started.
+      Python queries the kernel directly; only if that fails is mm-dpctl started.
     groups: [compute, gateway]
     rounds: [1, 2]
     command: |
@@ -43,7 +43,7 @@ commands:
     label: the sample of the VMs' flows
     describes: >-
       The flows between two VMs and the counters of all interfaces, sampled twice, five seconds apart. Only used by trace and locate.
-      Python asks the kernel directly; only if that fails is mm-dpctl started.
+      Python queries the kernel directly; only if that fails is mm-dpctl started.
     groups: [compute, gateway]
     rounds: [2]
     needs: [path_from, path_to, path_peers, path_dump]

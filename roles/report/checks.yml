@@ -4,7 +4,7 @@ report:
   impact: server
 checks:
   - id: meta.host.answered
-    asserts: The host answered, and its evidence is complete.
+    asserts: The host responded, and its evidence is complete.
     subjects: fleet.hosts
     subject: {kind: host}
     fails_when: answer in ['not_reached', 'failed']
@@ -25,15 +25,15 @@ checks:
         - when: problem == 'slow'
           text: "{host} is slow: {fix}."
         - See the record for why these commands failed on {host}. Checks that depend on them were not run.
-    unknown_reason: the run did not record how the host answered
+    unknown_reason: the run did not record the host's collection state
     report:
-      label: incomplete answers
+      label: incomplete collections
       stops_service: true
       proof: {run: uptime}
     causes:
       conclusive: true
       ruled_out_by: [overlay.host.alive]
-      # A host that does not answer may be unreachable only from the controller.
+      # A host that does not respond may be unreachable only from the controller.
       needs_confirmation:
         witnesses:
           underlay.ping.peer: {status: [fail]}
@@ -42,7 +42,7 @@ checks:
           nsdb.cassandra.connect: {result: [timeout, unreachable]}
         at_least: 2
         confirmed_by: overlay.host.alive
-        title: "{host} is down: it does not answer, and {witnesses} cannot reach it"
+        title: "{host} is down: it does not respond, and {witnesses} cannot reach it"
     explains:
       - checks: [overlay.tunnel.delivery]
         join: pair
@@ -85,7 +85,7 @@ checks:
         text: "{host} was queried {after_others_s:.0f} s after most others, so comparisons with them may be out of date"
       - "{host} was queried {abs(after_others_s):.0f} s before most others, so comparisons with them may be out of date"
     remedy: Run again with more forks or a shorter midonet_host_deadline. Only merge records that were collected at the same time.
-    unknown_reason: the time of the host's answer is unknown
+    unknown_reason: the host's collection time is unknown
     report:
       label: stale evidence
 

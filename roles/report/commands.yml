@@ -1,3 +1,3 @@
 ---
-# The report checks the run itself: nothing is asked of hosts.
+# The report checks the run itself: nothing is collected from hosts.
 commands: []

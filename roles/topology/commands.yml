@@ -1,5 +1,5 @@
 ---
-# What is asked about the virtual topology.
+# The commands that read the virtual topology.
 commands:
   - id: topology.nsdb
     label: the topology from ZooKeeper
@@ -42,7 +42,7 @@ commands:
     label: the topology from the API
     describes: >-
       Logs in to the REST API with .midonetrc and reads hosts, tunnel zones, ports, routers, BGP peers, networks and routes, bridges,
-      chains and traces, most important first. A fleet run asks only for hosts and tunnel zones, unless NSDB cannot be read.
+      chains and traces, most important first. A fleet run requests only hosts and tunnel zones, unless NSDB cannot be read.
     groups: [api]
     script: rest.sh
     after: api.http
@@ -117,7 +117,7 @@ commands:
     label: the comparison with Neutron
     describes: >-
       Neutron's networks, subnets, routers, ports, floating addresses, agents and the security groups in use, in bulk, just before the
-      topology is read. The controller asks. If it cannot, an API host does, with openstacksdk and root's openrc file or clouds.yaml.
+      topology is read. The controller queries Neutron. If it cannot, an API host does, with openstacksdk and root's openrc file or clouds.yaml.
     groups: [api]
     cost: heavy
     script: neutron.sh

@@ -1243,7 +1243,7 @@ checks:
     asserts: No IPsec policy blocks tunnel packets, or protects them at one end only.
     subjects: fleet.tunnel_policies
     subject: {kind: host}
-    none_reason: no agent host was asked for its IPsec policies
+    none_reason: IPsec policies were not collected from any agent host
     fails_when: len(blocked) > 0
     # The other end of the IPsec tunnel may be a router in between.
     info_when: len(one_sided) > 0
@@ -1846,7 +1846,7 @@ checks:
         when: [{effect: result, in: [unresolved]}]
 
   - id: underlay.time.sources
-    asserts: A time source answers, and the selected one answers regularly.
+    asserts: A time source responds, and the selected one responds regularly.
     guide: [G11]
     subjects: facts.clock
     subject: {kind: host}
@@ -1859,21 +1859,21 @@ checks:
     message:
       - when: len(sources) == 0
         text: "{daemon} has no time source but the host's own clock"
-      - when: &source_answers any(one.state == 'selected' and one.answered > 0 for one in sources)
-        text: "the time source {source} answered fewer than 4 of the last 8 requests"
+      - when: &source_responds any(one.state == 'selected' and one.answered > 0 for one in sources)
+        text: "the time source {source} responded to fewer than 4 of the last 8 requests"
       - "none of {daemon}'s time sources is responding"
     remedy:
       - when: len(sources) == 0
         text: Configure {daemon} on {host} with the time servers that the other hosts use.
-      - when: *source_answers
-        text: Check whether {source} answers other hosts more reliably, or give {host} a closer source.
+      - when: *source_responds
+        text: Check whether {source} responds to other hosts more reliably, or give {host} a closer source.
       - Check that {host} can reach the time servers of {daemon} on UDP port 123, and that they are synchronised themselves.
     unknown_reason: no time daemon reported its sources
     report:
       label: time sources unreachable
       proof:
         run: chronyc -n sources || ntp-ctl status || ntpq -pn
-        look_for: no source that answers
+        look_for: no source that responds
         output: underlay.time_daemon
         line: ^\^\?|\.INIT\.|Missing polls
     causes:
@@ -1911,7 +1911,7 @@ checks:
           Compare the time sources of {host} with a clock you trust, then fix or remove the wrong one. With two sources there is no majority: use at
           least three.
       - when: any(one.answered > 0 for one in sources)
-        text: The time servers of {host} answer. Check that they are synchronised themselves, and read the log of {daemon} for why it selects none.
+        text: The time servers of {host} respond. Check that they are synchronised themselves, and read the log of {daemon} for why it selects none.
       - Check the time servers configured on {host}, and that it can reach them on UDP port 123.
     unknown_reason: no time daemon reported whether the clock is synchronised
     report:
@@ -2015,7 +2015,7 @@ checks:
     # Any process waits for its disk now and then.
     info_when: state == 'blocked'
     message:
-      fail: the {program} process (PID {pid}) is stopped (state T), so it answers nothing
+      fail: the {program} process (PID {pid}) is stopped (state T), so it cannot respond
       info: the {program} process (PID {pid}) is blocked in the kernel (state D), usually by a disk or a network file system
     remedy:
       fail: Run `kill -CONT {pid}` on {host}. Then find out what stopped it, such as a debugger or Ctrl-Z in a terminal.
@@ -2031,27 +2031,27 @@ checks:
       - checks: [nsdb.zookeeper.session, nsdb.events.expired, overlay.host.alive, overlay.datapath.lost, agent.process.uptime,
                  agent.bindings.port_active, overlay.datapath.bound_ports, bgp.session, bgp.session.stable]
         join: same
-        because: A process that does not get to run answers nothing.
+        because: A process that does not get to run cannot respond.
         when: [{cause: program, in: [agent]}]
       - checks: [zookeeper.ruok, zookeeper.mode, zookeeper.peer_ports, nsdb.zookeeper.connect]
         join: server
-        because: A process that does not get to run answers nothing.
+        because: A process that does not get to run cannot respond.
         when: [{cause: program, in: [zookeeper]}]
       - checks: [cassandra.native_port, nsdb.cassandra.connect]
         join: server
-        because: A process that does not get to run answers nothing.
+        because: A process that does not get to run cannot respond.
         when: [{cause: program, in: [cassandra]}]
       - checks: [cassandra.ring]
         join: all
-        because: A process that does not get to run answers nothing.
+        because: A process that does not get to run cannot respond.
         when: [{cause: program, in: [cassandra]}]
       - checks: [api.http, nsdb.zookeeper.session]
         join: same
-        because: A process that does not get to run answers nothing.
+        because: A process that does not get to run cannot respond.
         when: [{cause: program, in: [cluster, tomcat]}]
       - checks: [bgp.process, bgp.session, bgp.session.stable]
         join: same
-        because: A process that does not get to run answers nothing.
+        because: A process that does not get to run cannot respond.
         when: [{cause: program, in: [bgpd]}]
       - through: [idle_agent]
         from_warning: false

@@ -1,5 +1,5 @@
 ---
-# What the underlay layer asks a host. docs/internals/extending.md describes the fields.
+# The commands of the underlay layer. docs/internals/extending.md describes the fields.
 commands:
   - id: underlay.system
     label: the system information
@@ -251,7 +251,7 @@ commands:
     label: the watch
     describes: >-
       Only in a watch: once a second, a ping to each peer and server, the carrier of the links in use, the state of MidoNet's processes,
-      ZooKeeper's answer to "srvr", and the connections to ZooKeeper and BGP peers.
+      ZooKeeper's response to "srvr", and the connections to ZooKeeper and BGP peers.
     rounds: [3]
     needs: [watch_seconds, watch_groups, watch_address, watch_peers, watch_servers, watch_links, watch_zookeeper_ports]
     script: watch.sh

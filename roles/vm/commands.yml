@@ -4,7 +4,7 @@
 commands:
   - id: vm.libvirt
     label: the list of libvirt's VMs
-    describes: Name, project, state and interfaces of each VM, from libvirt's files. Needs root, and does not ask the daemon.
+    describes: Name, project, state and interfaces of each VM, from libvirt's files. Needs root, and does not query the daemon.
     groups: [compute]
     script: libvirt.sh
     lane: slow

@@ -67,7 +67,7 @@ checks:
         because: The server does not start without its configuration.
 
   - id: zookeeper.ruok
-    asserts: ZooKeeper answers ruok with imok.
+    asserts: ZooKeeper responds to ruok with imok.
     guide: [G43]
     groups: [zookeeper]
     subjects: facts.zookeeper
@@ -80,15 +80,15 @@ checks:
     message:
       fail:
         - when: ruok == 'silent'
-          text: ZooKeeper returns an empty answer to ruok
+          text: ZooKeeper returns an empty response to ruok
         - when: ruok == 'timeout'
-          text: ZooKeeper does not answer ruok in time
+          text: ZooKeeper does not respond to ruok in time
         - ZooKeeper refuses connections (ruok)
       warn: could not query ZooKeeper on {host}, because {probe_failure}; it does serve clients
       info:
         - when: ruok == 'not_allowed'
           text: ruok is not in the server's whitelist; its mode was checked instead
-        - one ruok got no answer, but the server answered the next command and is serving
+        - one ruok got no response, but the server responded to the next command and is serving
     log: zookeeper
     remedy:
       warn: Leave the server running. If this recurs, look on {host} for a firewall rule on lo, a port that differs from its settings, or long pauses.
@@ -345,7 +345,7 @@ checks:
         when: [{cause: status, in: [fail]}]
       - checks: [zookeeper.mode]
         join: all
-        because: A voter that is left without a majority stops serving; it still answers ruok.
+        because: A voter that is left without a majority stops serving; it still responds to ruok.
         when:
           - {cause: status, in: [fail]}
           # If only one voter is missing and the others serve, it is the cause, not an effect.
@@ -698,7 +698,7 @@ checks:
         because: A server without a free file descriptor accepts no connections.
 
   - id: zookeeper.config.timeout
-    asserts: The server grants the session timeout that agents ask for.
+    asserts: The server grants the session timeout that agents request.
     groups: [zookeeper]
     subjects: facts.zookeeper
     subject: {kind: server}
@@ -707,7 +707,7 @@ checks:
     warns_when: limits.max_session_timeout_ms < limit('zookeeper_session_timeout_ms') / 3
     info_when: limits.max_session_timeout_ms < limit('zookeeper_session_timeout_ms')
     message: >-
-      ZooKeeper expires sessions after {limits.max_session_timeout_ms} ms at most (maxSessionTimeout); agents ask for
+      ZooKeeper expires sessions after {limits.max_session_timeout_ms} ms at most (maxSessionTimeout); agents request
       {limit('zookeeper_session_timeout_ms')} ms
     remedy: >-
       Set maxSessionTimeout={limit('zookeeper_session_timeout_ms')} in zoo.cfg on {host} (the default is 20 times tickTime), and restart one server at a
@@ -831,15 +831,15 @@ checks:
         because: Writes to a full disk fail.
 
   - id: zookeeper.watch.answers
-    asserts: ZooKeeper answers within a second throughout a watch.
+    asserts: ZooKeeper responds within a second throughout a watch.
     subjects: fleet.watched
     subject: {kind: server}
     where: kind == 'zookeeper'
     none_reason: no ZooKeeper server was watched
     skip_when: not ever_good
-    skip_reason: the server never answered, which is a state that other checks report
+    skip_reason: the server never responded, which is a state that other checks report
     fails_when: longest >= limit('zookeeper_watch_bad_in_a_row')
-    message: "ZooKeeper on {host} stops answering {pattern}{meanwhile}"
+    message: "ZooKeeper on {host} stops responding {pattern}{meanwhile}"
     remedy: On {host}, look for long garbage collections, slow writes to the transaction log, swapping, snapshots of the machine or restarts at those times.
     report:
       label: ZooKeeper servers that pause
@@ -854,7 +854,7 @@ checks:
         because: The server does no work while it pauses.
       - checks: [zookeeper.watch.serving, nsdb.watch.session]
         join: all
-        because: Clients and other servers give up on a server that does not answer.
+        because: Clients and other servers give up on a server that does not respond.
         when: [{effect: alongside, contains_any: [zookeeper]}]
 
   - id: zookeeper.watch.serving
@@ -869,7 +869,7 @@ checks:
     message: "ZooKeeper on {host} stops serving {pattern}{meanwhile}"
     remedy:
       - when: "'zookeeper' in alongside"
-        text: A ZooKeeper server stopped answering at the same moments. Check it first.
+        text: A ZooKeeper server stopped responding at the same moments. Check it first.
       - Read ZooKeeper's log on {host} and on the leader for those times, to see which server left the quorum first.
     report:
       label: ZooKeeper servers that lose the quorum

@@ -1,5 +1,5 @@
 ---
-# What a ZooKeeper server is asked. Only words that change nothing and cost little are ever sent.
+# The commands that run on a ZooKeeper server. Only words that change nothing and cost little are ever sent.
 commands:
   - id: zookeeper.config
     label: ZooKeeper's configuration
@@ -29,7 +29,7 @@ commands:
 
   - id: zookeeper.ruok
     label: ZooKeeper's ruok command
-    describes: The answer to "ruok".
+    describes: The response to "ruok".
     groups: [zookeeper]
     command: printf ruok | say $(zookeeper_at)
     cap: 4096

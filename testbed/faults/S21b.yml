@@ -1,6 +1,6 @@
 ---
 id: S21b
-title: The disk of a ZooKeeper server is full, and the server runs but does not answer
+title: The disk of a ZooKeeper server is full, and the server runs but does not respond
 hosts: {Z: zookeeper}
 expect: {causes: [zookeeper.disk@Z], never: [zookeeper.ruok, zookeeper.mode, nsdb.zookeeper.connect]}
 simulator:

@@ -31,7 +31,7 @@ lab:
     - on: zk1
       item: zookeeper.conf
       broken: '^maxClientCnxns=2$'
-    # A further connection is closed without an answer.
+    # A further connection is closed without a response.
     - on: compute2
       run: for try in 1 2 3; do printf srvr | nc -w 2 172.16.1.11 2181; done
       healthy: '^Zookeeper version'

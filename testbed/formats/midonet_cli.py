@@ -179,7 +179,7 @@ def lines(command, generation, fetch, ascii_only=False):
 
 def session(responses):
     """Yield the output for commands on standard input: a prompt before each answer, and a final prompt."""
-    for answer in responses:
+    for response in responses:
         yield PROMPT
-        yield from (f"{line}\n" for line, _ in answer)
+        yield from (f"{line}\n" for line, _ in response)
     yield f"{PROMPT}\n"

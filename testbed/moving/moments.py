@@ -20,7 +20,7 @@ DURING_SNAPSHOT = "after the ports and chains were read, before the rules"
 WHILE_LISTING = tuple(f"in pass {number}, after the ports were listed, before the floating IPs" for number in (1, 2, 3, 4))
 AFTER_SNAPSHOT = "after NSDB was read, before any other call"
 BEFORE_ROUND_2 = "before any host's round 2"
-AFTER_ROUND_2 = "before the first call to a host that has answered round 2"
+AFTER_ROUND_2 = "before the first call to a host that has finished round 2"
 
 _GET_CHILDREN = 8
 

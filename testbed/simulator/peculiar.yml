@@ -349,7 +349,7 @@ strict-egress:
         # nf_tables is not loaded
 
 ipsets:
-  title: Who may ask is in ipsets, of which iptables shows the names only
+  title: The allowed clients are in ipsets, of which iptables shows the names only
   changes:
     - hosts: all
       item: underlay.firewall

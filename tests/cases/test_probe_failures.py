@@ -137,7 +137,7 @@ def test_each_access_problem_gets_its_reason_and_its_own_advice(edited: Any) -> 
         ("not_reached", "Host key verification failed.", "compare the fingerprint"),
         ("failed", "sudo: interactive authentication is required", "ansible_become_exe"),
         ("failed", "sudo: the password is wrong", "right password with -K"),
-        ("failed", "no answer within 35 s", "midonet_host_deadline"),
+        ("failed", "no response within 35 s", "midonet_host_deadline"),
     ]
     record = edited()
     for number, (state, reason, _advice) in enumerate(problems, start=1):

@@ -80,7 +80,7 @@ def scene(ansible: AnsibleRunner) -> Scene:
 
 
 @pytest.mark.slow
-def test_vms_that_change_after_their_hosts_have_answered(scene: Scene) -> None:
+def test_vms_that_change_after_collection(scene: Scene) -> None:
     cloud = scene.cloud
     scene.plant("failed-migration", "new-vm-outside-datapath", "inactive-after-restart")
     for change in (changes.boot, changes.stop, changes.migrate):

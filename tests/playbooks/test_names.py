@@ -115,7 +115,7 @@ def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, ansi
         assert vm["port"] in screen, screen
         stand_in.failing["/v3/auth/tokens"] = 503
         screen, _record = cloud.locate("t0/web1", **stand_in.environment)
-        assert "Nova could not be asked for names: Keystone" in screen and vm["port"] in screen, screen
+        assert "Nova could not be queried for names: Keystone" in screen and vm["port"] in screen, screen
 
     kept = text_of(record.path.parent)
     assert PASSWORD not in kept and TOKEN not in kept

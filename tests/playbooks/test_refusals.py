@@ -191,7 +191,7 @@ def test_what_ansible_cannot_do_is_no_finding(ansible):
         ("gather", "ansible_become_method=nosuch"),
     ],
 )
-def test_a_fleet_of_which_no_host_can_be_asked_is_no_finding(ansible, playbook, option):
+def test_a_fleet_of_which_no_host_can_be_reached_is_no_finding(ansible, playbook, option):
     ended = ansible.play(playbook, "--become", "-e", option)
     assert ended.code not in (0, 2), ended.output
     assert "Ansible could not query any host: " in ended.output

@@ -182,7 +182,7 @@ def test_a_limit_and_tags(ansible):
     assert manifest["finished"]
 
 
-def test_a_host_in_two_groups_is_asked_once(ansible):
+def test_a_host_in_two_groups_is_collected_once(ansible):
     ended = ansible.play("gather", "-vv", "--limit", "z1")
     assert ended.code == 0, ended.output
     collected = [line for line in ended.lines if line.startswith("ok: z1: Run the host's job")]
@@ -207,7 +207,7 @@ def test_a_recorded_fleet(in_process, existing_record):
         assert {path.name: path.read_text() for path in (record / "hosts" / name).glob("*.evidence")} == before
 
 
-def test_a_host_that_ansible_cannot_ask(ansible):
+def test_a_host_that_ansible_cannot_collect_from(ansible):
     fleet = yaml.safe_load((ansible.path / "fleet.yml").read_text())
     fleet["all"]["children"]["compute"]["hosts"]["c2"] = {"ansible_host": "{{ nothing_of_this_name }}"}
     (ansible.path / "fleet.yml").write_text(yaml.safe_dump(fleet))

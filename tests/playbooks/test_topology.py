@@ -80,7 +80,7 @@ def test_a_role_reads_nsdb_too(ansible, cloud):
 
 
 @pytest.mark.parametrize(("host", "source"), [("zk1", "nsdb"), ("api1", "api")])
-def test_a_module_asks_the_api_only_if_nsdb_fails(ansible, cloud, host, source):
+def test_a_module_queries_the_api_only_if_nsdb_fails(ansible, cloud, host, source):
     module = ("-m", "midonet.diagnostics.topology_info", "-a", "query=topology.origin.source")
     ended = ansible.run("ansible", host, *cloud, *module)
     assert f'"result": "{source}"' in ended.output and "about" not in ended.output, ended.output

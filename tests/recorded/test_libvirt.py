@@ -183,7 +183,7 @@ def test_a_name_cannot_change_other_fields(awk, name, tmp_path):
     assert (about["state"], found["domains"][0]["state"], found["domains"][0]["project_name"]) == ("known", "running", "shop-prod")
 
 
-def test_no_libvirt_no_vms_and_no_right_are_three_answers(tmp_path):
+def test_no_libvirt_no_vms_and_no_right_are_three_results(tmp_path):
     assert facts_from(collect(tmp_path, {}))[1]["state"] == "not_applicable"
     empty = collect(tmp_path, {"etc/libvirt/qemu/networks/default.xml": ""})
     assert facts_from(empty)[0]["domains"] == []

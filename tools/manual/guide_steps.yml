@@ -49,7 +49,7 @@ BGP:
   G41: {step: Its uplink port is up and plugged}
   G42: {step: Sessions are stable}
 ZooKeeper:
-  G43: {step: Servers answer ruok}
+  G43: {step: Servers respond to ruok}
   G44: {step: Servers perform well and have their clients}
   G45: {step: Dump the data, also: '`zookeeper_info`'}
 VM connectivity:

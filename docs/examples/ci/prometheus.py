@@ -25,7 +25,7 @@ gauge("unexplained_messages", "Log messages whose effect is unknown.", {"": len(
 
 hosts = diagnosis["coverage"]["hosts"]
 states = ("complete", "partial", "not_reached", "failed")
-gauge("hosts", "Hosts by the state of their answer.", {f'{{state="{state}"}}': hosts[state] for state in states})
+gauge("hosts", "Hosts by collection state.", {f'{{state="{state}"}}': hosts[state] for state in states})
 
 failures = {f'{{check="{check}"}}': counts["fail"] for check, counts in diagnosis["counts"]["by_check"].items() if counts["fail"]}
 gauge("checks_failed", "Failed findings of each check.", failures)

@@ -254,7 +254,7 @@ def test_the_datapath_shows_the_flows_of_the_virtual_machines(one):
     assert f"ipv4_src={described(one)['underlay']}, ipv4_dst={described(peer)['underlay']}" in sent
 
 
-def test_the_api_answers_and_knows_who_lives():
+def test_the_api_responds_and_lists_live_hosts():
     (api,) = hosts("api")
     port = 8080 if described(api)["generation"] == "legacy" else 8181
     assert "401 Unauthorized" in api.check_output(f"printf 'GET /midonet-api/ HTTP/1.0\\r\\n\\r\\n' | nc -w 2 127.0.0.1 {port}")
@@ -290,7 +290,7 @@ def test_zookeeper_logs_what_it_does(one):
 
 
 @named("gateway")
-def test_the_other_stand_ins_answer(one):
+def test_the_other_stand_ins_respond(one):
     assert "root_key" in one.check_output("mn-conf dump")
     assert one.run("mn-conf get no.such.key").rc == 11
     one.check_output("mm-trace add --limit 5 --ip-src 10.0.0.1")

@@ -50,7 +50,7 @@ def pings():
     sender.run("kill %s", process)
 
 
-def test_troubleshoot_gets_every_answer_and_changes_no_file(tmp_path):
+def test_troubleshoot_collects_everything_and_changes_no_file(tmp_path):
     before = written_files()
     code, output = play("troubleshoot", tmp_path)
     assert code == 0, output

@@ -22,7 +22,7 @@ REFUSALS = ("host_key", "login", "sudo_rs", "become")
 SUDO_RS_PROMPT = "Ansible does not recognise the password prompt of sudo-rs"
 BECOME_TIMEOUT = "timed out before starting or asking for a password"
 TOO_SLOW = "too slow for midonet_host_deadline"
-NO_OUTPUT = "no answer within"
+NO_OUTPUT = "no response within"
 
 # The first match wins. The words are those of OpenSSH, paramiko, sudo-rs, Ansible and actions/transport.py.
 _PATTERNS: dict[AccessProblem, str] = {
@@ -32,7 +32,7 @@ _PATTERNS: dict[AccessProblem, str] = {
     r"|Password change required|account has expired",
     "sudo_rs": r"sudo-rs|interactive authentication is required",
     "become_timeout": BECOME_TIMEOUT,
-    "unresponsive": f"^{NO_OUTPUT}|during banner exchange",
+    "unresponsive": f"^{NO_OUTPUT}|^no answer within|during banner exchange",  # older records say "answer"
     "no_shell": "did not run the collector",
 }
 _BECOME_METHOD = re.compile(r"[\w.]+: ")

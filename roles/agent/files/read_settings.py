@@ -122,7 +122,7 @@ def main(host_id_file):
             return 1
         getattr(sys.stdout, "buffer", sys.stdout).write(("\n".join(lines) + "\n\n").encode("utf-8"))
         return 0
-    sys.stderr.write("no ZooKeeper server answers\n")
+    sys.stderr.write("no ZooKeeper server responds\n")
     return NO_SERVER
 
 

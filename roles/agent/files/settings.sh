@@ -21,7 +21,7 @@ if [ -z "$id_file" ]; then
 fi
 section local
 run_python "$(include read_settings.py)" "$id_file"
-# With 75 no server answers, and mn-conf would only wait for one.
+# With 75 no server responds, and mn-conf would only wait for one.
 case $? in 0 | 75) exit 0 ;; esac
 require_room_for mn-conf || exit
 in_service 'agent cluster' mn-conf dump -h local | grep -v _description

@@ -75,7 +75,7 @@ class Api:
         headers = {"Authorization": "Basic " + basic, "X-Auth-Project": settings.get("project_id", ""), "Accept": "*/*"}
         status, body = self.send("POST", "/login", "", headers)
         if status != 200:
-            raise Failure("the API answered %d to the login of ~/.midonetrc" % status, NO_ACCESS)
+            raise Failure("the API returned %d for the login of ~/.midonetrc" % status, NO_ACCESS)
         self.token = json.loads(body)["key"]
 
     def send(self, method, path, body, headers):
@@ -85,7 +85,7 @@ class Api:
             response = connection.getresponse()
             return response.status, response.read().decode("utf-8", "replace")
         except (socket.error, http_client.HTTPException) as error:
-            raise Failure("the API did not answer %s %s (%s)" % (method, path, type(error).__name__))
+            raise Failure("the API did not respond to %s %s (%s)" % (method, path, type(error).__name__))
 
     def request(self, method, path, media="", body=None):
         """The body of the response; None if there is nothing to get or delete."""
@@ -103,7 +103,7 @@ class Api:
         if status in REFUSED:
             raise Failure("the API refused %s %s (%d): the test needs the admin role" % (method, path, status), NO_ACCESS)
         if status >= 300:
-            raise Failure("the API answered %d to %s %s" % (status, method, path))
+            raise Failure("the API returned %d for %s %s" % (status, method, path))
         return text
 
     def get(self, path, media):
@@ -292,7 +292,7 @@ def main(action, *arguments):
         sys.stderr.write("%s\n" % failure)
         sys.exit(failure.exit_code)
     except (ValueError, KeyError, TypeError, AttributeError):
-        sys.exit("the API gave an answer that no known MidoNet release gives")
+        sys.exit("the API gave a response that no known MidoNet release gives")
 
 
 if __name__ == "__main__":

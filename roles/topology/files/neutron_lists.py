@@ -47,7 +47,7 @@ def get(neutron, url):
     if response.status_code == 404:
         return None
     if response.status_code != 200:
-        raise NotListed("Neutron answered HTTP %d" % response.status_code)
+        raise NotListed("Neutron returned HTTP %d" % response.status_code)
     return response.json()
 
 
@@ -112,7 +112,7 @@ def listing(connection):
     try:
         lists = all_lists(connection.network)
     except (exceptions.ConnectFailure, exceptions.ConnectTimeout, exceptions.DiscoveryFailure):
-        raise NotListed("Neutron does not answer")
+        raise NotListed("Neutron does not respond")
     except exceptions.EndpointNotFound:
         raise NotListed("no endpoint of Neutron is known")
     as_json = json.JSONEncoder(separators=(",", ":")).encode
@@ -126,4 +126,4 @@ if __name__ == "__main__":
         sys.exit(str(error))
     except Exception as error:
         # Errors may quote credentials, so only their type is printed.
-        sys.exit("Neutron could not be asked: " + type(error).__name__)
+        sys.exit("Neutron could not be queried: " + type(error).__name__)

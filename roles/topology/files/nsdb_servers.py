@@ -18,7 +18,7 @@ TIMED_SESSIONS = 3
 TIMING_S = 3
 UNFIT_MODES = {
     "unreachable": "is unreachable",
-    "silent": "does not answer: it hangs, or this port needs TLS (secureClientPort)",
+    "silent": "does not respond: it hangs, or this port needs TLS (secureClientPort)",
     "read-only": "is read-only, so it has no quorum",
 }
 
@@ -97,5 +97,5 @@ def by_preference(addresses):
 def why_unfit(server):
     """Empty if the server may be asked."""
     if server.latency_ms >= OVERLOADED_MS:
-        return "was not asked, because its requests take %d ms" % server.latency_ms
+        return "was not queried, because its requests take %d ms" % server.latency_ms
     return UNFIT_MODES.get(server.mode, "")

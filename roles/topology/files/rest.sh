@@ -10,7 +10,7 @@
 rest_login || exit
 hosts=$(rest_get /hosts collection.Host-v3 collection.Host-v2 | rest_lean)
 printf '%s\n' "$hosts"
-# An API that says nothing is not asked again, nor one without its database (503), nor one that refuses its own token (401): each
+# An API that does not respond is not queried again, nor one without its database (503), nor one that refuses its own token (401): each
 # request is a failed login at Keystone.
 case $hosts in
   "### /hosts${nl}HTTP/"[0-9]" "[45]0[13]* | "### /hosts${nl}HTTP/"[0-9].[0-9]" "[45]0[13]*) exit 1 ;;

@@ -23,7 +23,7 @@ if [ -n "$(printf '%s\n' "$routers" | rest_ids loadBalancerId)" ]; then
     list "${part%:*}" "collection.${part#*:}-v1"
   done
 fi
-# Before 5.0 the answer is 404, which is no gap.
+# Before 5.0 the response is 404, which is no gap.
 list service_containers collection.ServiceContainer-v1
 
 chains=$(list chains collection.Chain-v1 | rest_ids)

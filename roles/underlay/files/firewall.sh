@@ -4,12 +4,12 @@
 #
 # underlay.firewall: Firewall rules and counters. Tables are only listed if their modules are loaded, because listing would load them.
 
-asked=
+listed=
 if [ -e /proc/net/ip_tables_names ] && [ ! -r /proc/net/ip_tables_names ]; then
-  asked=yes
+  listed=yes
   echo 'only root can list the loaded iptables tables' >&2
 elif grep -q . /proc/net/ip_tables_names 2>/dev/null; then
-  asked=yes
+  listed=yes
   if command -v iptables-legacy-save >/dev/null 2>&1
   then iptables-legacy-save -c
   elif ! is_loaded nf_tables && readlink -f "$(command -v iptables)" | grep -q nft
@@ -18,18 +18,18 @@ elif grep -q . /proc/net/ip_tables_names 2>/dev/null; then
   then iptables-save -c
   elif grep -qx filter /proc/net/ip_tables_names
   then iptables -t filter -L -n -v -x
-  else asked=
+  else listed=
   fi
 fi
 # Even -V loads a module.
 case $(is_loaded nf_tables && iptables -V 2>/dev/null) in
   *nf_tables*)
-    asked=yes
+    listed=yes
     # Without tables it prints nothing, and so it does for who is not root; the exit code tells.
     tables=$(iptables-save -c) && printf '%s\n' "${tables:-# table filter is not loaded}"
     ;;
 esac
-[ "$asked" ] || echo '# table filter is not loaded'
+[ "$listed" ] || echo '# table filter is not loaded'
 section nft
 if ! is_loaded nf_tables
 then echo '# nf_tables is not loaded'

@@ -2,7 +2,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# vm.libvirt: Chosen fields of libvirt's domains, from its files. The daemon may hang, and asking it may start it.
+# vm.libvirt: Chosen fields of libvirt's domains, from its files. The daemon may hang, and querying it may start it.
 #
 # shellcheck disable=SC2154  # variables come from other parts of the script
 

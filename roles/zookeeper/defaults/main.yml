@@ -26,7 +26,7 @@ zookeeper_client_grace_s: 60
 # Beside a failure of its host, quote an error that was last logged within this many seconds.
 zookeeper_log_recent_s: 300
 
-# The session timeout that agents ask for, in milliseconds: zookeeper.session_timeout in mn-conf, 30 s by default.
+# The session timeout that agents request, in milliseconds: zookeeper.session_timeout in mn-conf, 30 s by default.
 zookeeper_session_timeout_ms: 30000
-# During a watch, a server fails if it leaves this many requests in a row unanswered for a second.
+# During a watch, a server fails if this many requests in a row get no response within a second.
 zookeeper_watch_bad_in_a_row: 2

@@ -127,7 +127,7 @@ class ZooKeeper(object):
             elif error == NOT_PERMITTED:
                 raise ValueError("the ACL of %s does not let anonymous clients read it" % path)
             else:
-                raise ValueError("ZooKeeper answers error %d for %s" % (error, path))
+                raise ValueError("ZooKeeper returns error %d for %s" % (error, path))
 
     def one(self, operation, path):
         return dict(self.each(operation, [path]))[path]
@@ -139,7 +139,7 @@ class ZooKeeper(object):
         if error == AUTHENTICATION_REQUIRED:
             raise AuthenticationRequired()
         if error:
-            raise EnvironmentError("it answers a sync with error %d" % error)
+            raise EnvironmentError("it responds to a sync with error %d" % error)
         return zxid
 
     def close(self):

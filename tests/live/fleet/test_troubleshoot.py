@@ -36,7 +36,7 @@ STATES = {
     "cassandra1": ("complete", ""),
     "api1": ("complete", ""),
     "hung": ("partial", "commands timed out"),
-    "mute": ("failed", "no answer within"),
+    "mute": ("failed", "no response within"),
     "refused": ("not_reached", "Connection refused"),
     "silent": ("not_reached", "timed out"),
     "swallowed": ("not_reached", "timed out"),

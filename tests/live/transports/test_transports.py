@@ -279,12 +279,12 @@ def test_what_cannot_be_done_is_said_in_one_line(outputs_by_blocker, blocker):
     assert "\n" not in collected["reason"] and PASSWORD not in collected["reason"]
 
 
-def test_a_host_that_accepts_and_never_answers(controller):
+def test_a_host_that_accepts_and_never_responds(controller):
     with socket.socket() as silent:
         silent.bind(("127.0.0.1", 0))
         silent.listen()
         collected = controller.collect(Question({"ansible_port": silent.getsockname()[1]}, deadline=2), ANSIBLE_TIMEOUT="60")
-    assert collected["error"] == "HostSlow" and "no answer within 7 s" in collected["reason"]
+    assert collected["error"] == "HostSlow" and "no response within 7 s" in collected["reason"]
     assert collected["seconds"] < 40  # well before the timeout of SSH, however long Ansible takes to start
 
 

@@ -84,7 +84,7 @@ def test_the_reason_for_a_missing_topology_stays_current(tmp_path: Path) -> None
     record.write_host_output("api1", ["api"], 1, "complete", "", [])
     assert "not reached" not in topology_of(record).origin.reason
     record.add_evidence("api1", [Output("api.http", exit_code=0)])
-    assert "does not answer" in topology_of(record).origin.reason
+    assert "does not respond" in topology_of(record).origin.reason
 
 
 def test_rules_are_loaded_again_only_after_a_change(tmp_path: Path) -> None:

@@ -40,13 +40,13 @@ BY_NEUTRON = 0x102
 
 # The edits of the first answers and of each look, then the outcome or the checks of the causes.
 CASES = {
-    "a boot after the host's answer": (NOT_YET, [], "healthy"),
+    "a boot after collection": (NOT_YET, [], "healthy"),
     "a tap that stays away": (NOT_YET, NOT_YET, "vm.tap.name"),
     "a new VM stays out of the datapath": (NOT_YET, *[[edits.OUT_OF_DATAPATH]] * 2, "overlay.datapath.bound_ports"),
     "it keeps changing": ([INACTIVE], [UNBOUND], [INACTIVE], [UNBOUND], "incomplete"),
     "it may have changed back": ([INACTIVE], [INACTIVE, written(1)], [], "healthy"),
     "a port that is written all the time": (*[[INACTIVE, written(age_s)] for age_s in (4, 3, 2, 1)], "agent.bindings.port_active"),
-    "the host does not answer again": ([INACTIVE], [unresponsive("compute1")], "incomplete"),
+    "the host does not respond again": ([INACTIVE], [unresponsive("compute1")], "incomplete"),
     "NSDB cannot be read again": ([INACTIVE], [unresponsive(READER)], "incomplete"),
     "the datapath cannot be read again": ([edits.OUT_OF_DATAPATH], [replaced("compute1", "overlay.datapath", "(?s).*", "")], "incomplete"),
     "a port fails during the confirmation": ([TORN, WRONG_NAT], *[[UNBOUND]] * 3, "topology.port.bound"),
@@ -71,7 +71,7 @@ CASES = {
     "misled packets pause in a still cloud": ([MISLED], [LONG_STILL], "overlay.tunnel.destination"),
     "Neutron was ahead": ([OTHER_MAC], [], "healthy"),
     "MidoNet has missed an update": ([OTHER_MAC], [OTHER_MAC], "topology.sync"),
-    "Neutron cannot be asked again": ([OTHER_MAC], [NO_NEUTRON], "incomplete"),
+    "Neutron cannot be queried again": ([OTHER_MAC], [NO_NEUTRON], "incomplete"),
     "a warning hides no unread failure": ([OTHER_MAC], *[[NO_NEUTRON, *IDLE_TAP]] * 2, "incomplete"),
     "the links cannot be read again": ([ELSEWHERE_IN_NEUTRON], [replaced("compute1", "underlay.ip_link", "(?s).*", "")], "incomplete"),
     "Nova migrates it": ([ON_GW1], [ON_GW1, written(20), in_nova("MIGRATING", "migrating")], "healthy"),
@@ -87,7 +87,7 @@ CASES = {
     "that migration is stuck": ([edits.ARRIVING, written(310)], "vm.transit"),
     "older: round 2 has the tap": ([no_tap(1), NO_DOMAIN], "healthy"),
     "older: round 2 has it outside the datapath": ([no_tap(1), NO_DOMAIN, NO_MASTER, written(1)], "vm.tap.name"),
-    "older: stopped after the answer": ([INACTIVE, no_tap(2)], "healthy"),
+    "older: stopped after collection": ([INACTIVE, no_tap(2)], "healthy"),
     "older: Neutron's write suppresses nothing": ([INACTIVE, written(1, writer=BY_NEUTRON)], "agent.bindings.port_active"),
     "older: unbound under a running VM": ([UNBOUND, INACTIVE, NO_MASTER, written(1)], "topology.port.bound"),
 }
@@ -192,7 +192,7 @@ def test_tunnels_between_slices_do_not_pass_until_they_are_compared(tmp_path):
     assert result_of(record) == "incomplete"
 
 
-def test_a_host_that_is_asked_again_pings_the_peers_of_its_slice(tmp_path):
+def test_a_host_that_is_collected_again_pings_the_peers_of_its_slice(tmp_path):
     world, _expected = generate.fleet(10, "v5", 1, laid=())
     part = generate.write(world, tmp_path / "slice")
     hosts = {name: entry for name, entry in part.manifest["hosts"].items() if name != "compute02"}

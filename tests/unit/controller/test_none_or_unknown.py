@@ -84,7 +84,7 @@ def test_a_table_tells_none_from_not_reported(bgp, cells):
 
 
 @pytest.mark.parametrize(("unresponsive", "expected"), [("nobody", ("", False)), ("gw*", ("incomplete", False)), ("*", ("incomplete", True))])
-def test_gather_fails_only_if_no_host_answered(unresponsive, expected, tmp_path):
+def test_gather_fails_only_if_no_host_responded(unresponsive, expected, tmp_path):
     record = shutil.copytree(Path(__file__).parents[3] / "tests/inventories/demo-healthy", tmp_path / "record")
     for file in record.glob(f"hosts/{unresponsive}/host.json"):
         file.write_text('{"state": "not_reached"}')

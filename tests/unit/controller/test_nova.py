@@ -70,7 +70,7 @@ def test_a_service_that_the_catalog_lacks_is_named_as_such(cloud):
 def test_a_login_that_never_ends_is_given_up(monkeypatch):
     released = threading.Event()
     monkeypatch.setattr(login, "log_in_to_keystone", lambda *_arguments: released.wait())
-    with pytest.raises(ApiError, match="no answer within"):
+    with pytest.raises(ApiError, match="no response within"):
         nova.find_vms("", ["shop-1"], 0.01)
     released.set()
 
@@ -80,7 +80,7 @@ def test_a_login_that_never_ends_is_given_up(monkeypatch):
     [
         ({"binding:host_id": ""}, "", '### ports\n[{"binding:host_id":""}]'),
         ({}, "", "Neutron shows only one project, because the admin role is missing"),
-        ({}, "/v2.0/ports", "Neutron answered HTTP 500"),
+        ({}, "/v2.0/ports", "Neutron returned HTTP 500"),
         ({}, "/v3/auth/tokens", "Keystone at 127.0.0.1"),
     ],
 )

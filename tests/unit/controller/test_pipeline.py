@@ -302,7 +302,7 @@ def test_a_full_disk_keeps_nothing_from_the_screen(record: Record, monkeypatch: 
     assert ("underlay.resource.disk", "zk1") in roots(pipeline.diagnose(record))
 
 
-def test_errors_while_asking_are_told(record: Record) -> None:
+def test_collection_errors_are_reported(record: Record) -> None:
     (record.path / "errors.log").write_text("==== 2026-11-22T03:14:09Z collect for compute1: KeyError: 'x' (a.py line 3)\nTraceback …\n")
     diagnosis = pipeline.diagnose(record)
     assert diagnosis["tool_errors"] == ["collect for compute1: KeyError: 'x' (a.py line 3)"]

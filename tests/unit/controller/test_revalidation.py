@@ -141,7 +141,7 @@ CONFIRMATION_CASES = {
     ),
     "it was newer than the first snapshot": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO, HIGH_PORTS_OPEN, *ALSO_IN_NEUTRON], "healthy"),
     "the next snapshot denies it too": ([TO_8080, LONG_AGO], [sampled(), LONG_AGO], "incomplete"),
-    "the host does not answer again": ([DENIED], [unresponsive("compute1")], "incomplete"),
+    "the host does not respond again": ([DENIED], [unresponsive("compute1")], "incomplete"),
     "the second sample fails": ([DENIED], [printed("")], "incomplete"),
     "the second sample is cut": ([DENIED], [printed("2 of 40 flows\nin 8 ne")], "incomplete"),
     "there was no confirmation": ([DENIED], "incomplete"),

@@ -166,11 +166,11 @@ def test_an_interruption_blames_no_host_and_loses_no_earlier_cause(tmp_path):
     after = Record.open(after.path)
     after.update_manifest({"finished": None})
     diagnosis = pipeline.diagnose(after)
-    assert "that SSH reaches" not in str(diagnosis["verdict"]) and "does not answer" not in str(diagnosis["next"])
+    assert "that SSH reaches" not in str(diagnosis["verdict"]) and "does not respond" not in str(diagnosis["next"])
     assert [cause["judged"] for cause in pipeline.compare(before, after)["causes"]["gone"]] == [False]
 
     before.update_manifest({"finished": None})
-    assert "does not answer" in str(pipeline.diagnose(before)["next"])
+    assert "does not respond" in str(pipeline.diagnose(before)["next"])
 
 
 @pytest.mark.parametrize("is_off", [True, False], ids=["switched off", "only without SSH"])

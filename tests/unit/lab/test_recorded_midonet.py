@@ -96,7 +96,7 @@ BODIES = [
 
 
 @pytest.mark.parametrize(("generation", "file"), BODIES, ids=lambda value: value.stem if isinstance(value, Path) else value)
-def test_rest_answers(generation: str, file: Path) -> None:
+def test_rest_responses(generation: str, file: Path) -> None:
     status, kind, body = response(file)
     accept = "*/*"
     if VERSION.search(file.name):

@@ -250,7 +250,7 @@ def test_ports_of_open_vswitch_are_those_of_the_overlay(vswitch: dict[str, str])
     assert openvswitch.numbers() == {"tapedc185e2-34": 1, "tnvxlan-overlay": 1000}
 
 
-def test_an_open_vswitch_that_does_not_answer(vswitch: dict[str, str]) -> None:
+def test_an_open_vswitch_that_does_not_respond(vswitch: dict[str, str]) -> None:
     assert (openvswitch.flows(), openvswitch.places(), openvswitch.statistics("tnvxlan-overlay"), openvswitch.lookups()) == (
         {},
         {},

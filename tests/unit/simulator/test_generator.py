@@ -90,7 +90,7 @@ def test_a_fault_changes_the_evidence_and_parsers_read_every_line(generation: Ge
 
 @pytest.mark.parametrize("generation", GENERATIONS)
 @pytest.mark.parametrize("hosts", [3, 8, HOSTS])
-def test_each_host_answers_what_it_is_asked(generation: Generation, hosts: int) -> None:
+def test_each_host_has_output_for_its_commands(generation: Generation, hosts: int) -> None:
     commands = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
     fleet = world(generation, hosts=hosts).fleet
     needs = {need: "x" for command in commands for need in command.needs}

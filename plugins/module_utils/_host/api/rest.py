@@ -124,7 +124,7 @@ class Responses:
             self._by_path[path] = Response(command_id, path, status, text, slice(body_start, end), first_line + body_line - 1)
         login = self.get("login")
         if login is not None and login.status != OK:
-            self._evidence.note_gap(f"{command_id}: API login failed ({login.status or 'no answer'})")
+            self._evidence.note_gap(f"{command_id}: API login failed ({login.status or 'no response'})")
 
 
 def _is_request(header: str) -> bool:
@@ -134,7 +134,7 @@ def _is_request(header: str) -> bool:
 def _why_failed(status: int | None, body: Parsed[T]) -> str:
     if body.state == TOOL_ERROR and body.error:
         return body.error
-    return f"status {status}" if status else "no answer"
+    return f"status {status}" if status else "no response"
 
 
 # Bodies

@@ -53,7 +53,7 @@ class Api(TypedDict):
     kind: Annotated[ServerKind | None, "tomcat (up to 2015.06) or cluster (5.x)."]
     service: Annotated[str | None, "The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown."]
     answers: Annotated[bool | None, "It responds to HTTP requests."]
-    probe_failure: Annotated[str | None, "Why a running server did not answer the anonymous request, as a clause; otherwise null."]
+    probe_failure: Annotated[str | None, "Why a running server did not respond to the anonymous request, as a clause; otherwise null."]
     http_status: Annotated[int | None, "HTTP status of an anonymous request to the API root."]
     http_json: Annotated[bool | None, "The response is JSON."]
     config: Config | None
@@ -61,7 +61,7 @@ class Api(TypedDict):
     open: Annotated[bool | None, "It can be read without a token; null unless the status is 200 or 401."]
     reads_database: Annotated[bool | None, "It can read NSDB; null if unknown."]
     host_ids: Annotated[list[str] | None, "UUIDs of the hosts that it lists; null unless the whole list was read."]
-    trouble: Annotated[str | None, "The problem as a phrase, such as 'does not answer'; null if none was found."]
+    trouble: Annotated[str | None, "The problem as a phrase, such as 'does not respond'; null if none was found."]
     login: Login | None
     system_state: Annotated[rest.SystemState | None, "The reported system state; null if unavailable. It never changes in 5.x."]
     application: Annotated[rest.Application | None, "The root of the API; null if not requested."]
@@ -395,8 +395,8 @@ def _problem_without_response(probe: _Probe) -> str | None:
     if probe.answers is None:
         return None
     if probe.no_response == "refused":
-        return "does not answer"
-    return "accepts requests but does not answer them"
+        return "does not respond"
+    return "accepts requests but does not respond to them"
 
 
 def _problem_with_response(api: Api, response_text: str, log: logs.Log | None) -> str | None:
@@ -405,13 +405,13 @@ def _problem_with_response(api: Api, response_text: str, log: logs.Log | None) -
     if status == NOT_FOUND:
         return with_detail("has not started, although its server is running", _why_not_started(log))
     if api["reads_database"] is False:
-        return "answers, but cannot read the network state database"
+        return "responds, but cannot read the network state database"
     if status == OK and api["http_json"] is False:
-        return "answers without JSON"
+        return "responds without JSON"
     if status in (None, OK, UNAUTHORIZED):
         return None
     message = _ERROR_MESSAGE.search(response_text)
-    return with_detail(f"answers with HTTP status {status}", message[1] if message else None)
+    return with_detail(f"responds with HTTP status {status}", message[1] if message else None)
 
 
 def _waits_for_zookeeper(log: logs.Log | None) -> bool:

@@ -176,4 +176,4 @@ class Router(TypedDict):
     paths: Annotated[list[Path] | None, "Paths to the requested prefix; null if not requested or not found."]
     configured: Configured | None
     timed_out: Annotated[bool, "vtysh waited for this daemon until its timeout."]
-    has_router: Annotated[bool | None, "The daemon has a BGP router configured; null if it did not answer."]
+    has_router: Annotated[bool | None, "The daemon has a BGP router configured; null if it did not respond."]

@@ -378,7 +378,7 @@ def _discard_output_of_other_namespaces(evidence: Evidence, routers: list[Router
         if len(owners) == 1:
             duplicates.remove(owners[0])
         for duplicate in duplicates:
-            evidence.note_gap(f"{_SUMMARY}: {duplicate['namespace']} was answered by another namespace's daemon")
+            evidence.note_gap(f"{_SUMMARY}: {duplicate['namespace']} got its output from another namespace's daemon")
             forget_daemon(duplicate)
 
 

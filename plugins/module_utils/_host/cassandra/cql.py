@@ -21,7 +21,7 @@ from ..parsing.strings import sent_bytes
 
 
 class Handshake(TypedDict):
-    native_answers: Annotated[bool | None, "The native port answers a CQL handshake correctly."]
+    native_answers: Annotated[bool | None, "The native port responds to a CQL handshake correctly."]
     native_versions: Annotated[list[int] | None, "Supported native protocol versions; null if not reported."]
 
 

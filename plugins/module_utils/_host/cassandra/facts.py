@@ -19,7 +19,7 @@ class Cassandra(Handshake, nodetool.Info, nodetool.Pools):
     """A Cassandra server."""
 
     running: Annotated[bool | None, "Cassandra is running."]
-    probe_failure: Annotated[str | None, "Why a running server did not answer the handshake, as a clause; otherwise null."]
+    probe_failure: Annotated[str | None, "Why a running server did not respond to the handshake, as a clause; otherwise null."]
     config: Config | None
     ring: Annotated[list[nodetool.RingMember] | None, "The nodes of the ring as this node sees them; null if not reported."]
     schema_versions: Annotated[

@@ -305,7 +305,7 @@ def _pool(line: str, columns: list[str]) -> Pool | None:
 class SchemaVersion(TypedDict):
     """The nodes that share a schema version. The version is None for unreachable nodes."""
 
-    version: Annotated[str | None, "Its UUID; null for nodes that did not answer."]
+    version: Annotated[str | None, "Its UUID; null for nodes that did not respond."]
     nodes: Annotated[list[str], "Addresses of the nodes that have it."]
 
 

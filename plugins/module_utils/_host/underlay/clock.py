@@ -243,7 +243,7 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
     if daemon_is_down:
         # A client is installed but its daemon is not running, so nothing disciplines the clock.
         return _status(None, synced=False), None
-    raise Missing(f"{_TIME_DAEMON}: no time daemon answered")
+    raise Missing(f"{_TIME_DAEMON}: no time daemon responded")
 
 
 def _runs_no_daemon(evidence: Evidence) -> bool:

@@ -192,5 +192,5 @@ def build(evidence: Evidence) -> list[NamespaceSocket]:
             has_output = True
             sockets.extend(NamespaceSocket(namespace=namespace or None, **listener) for listener in listeners)
     if not has_output:
-        raise Missing(f"{_COMMAND}: neither ss nor netstat answered")
+        raise Missing(f"{_COMMAND}: neither ss nor netstat gave any output")
     return sockets

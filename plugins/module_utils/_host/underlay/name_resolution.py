@@ -33,12 +33,12 @@ def build(evidence: Evidence) -> list[Name]:
     lookups = list(evidence.sections(_COMMAND).values())
     output = evidence.output(_COMMAND)
     if not lookups or output is None or output.exit_code == COMMAND_NOT_FOUND:
-        raise Missing(f"{_COMMAND}: getent did not answer")
+        raise Missing(f"{_COMMAND}: getent did not respond")
     if output.truncated:
         # The output ends before the last answer, possibly in the middle of the name.
         lookups.pop()
     if not lookups:
-        raise Missing(f"{_COMMAND}: cut off before the first answer")
+        raise Missing(f"{_COMMAND}: cut off before the first result")
     names = [_name(evidence, lookup, own=index == 0) for index, lookup in enumerate(lookups)]
     if output.state == "timeout" and not output.truncated and not names[-1]["resolves"]:
         names[-1]["resolves"] = None

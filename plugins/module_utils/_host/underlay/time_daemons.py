@@ -18,7 +18,7 @@ Daemon = Literal["chrony", "ntpd", "ntpd-rs", "openntpd", "timesyncd"]
 class SyncStatus(TypedDict):
     """What a time daemon reports about the clock."""
 
-    daemon: Annotated[Daemon | None, "The time daemon that answered; null if none did or it could not be identified."]
+    daemon: Annotated[Daemon | None, "The time daemon that responded; null if none did or it could not be identified."]
     synced: Annotated[
         bool | None,
         "A time daemon has selected a source other than the host's own clock. It may still follow an inaccurate source.",

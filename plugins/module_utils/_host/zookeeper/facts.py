@@ -39,7 +39,7 @@ class Zookeeper(Status):
 
     running: Annotated[bool | None, "ZooKeeper is running."]
     config: Config | None
-    tls_only: Annotated[bool | None, "It runs and accepts only TLS, so it could not be asked; null if its configuration was not read."]
+    tls_only: Annotated[bool | None, "It runs and accepts only TLS, so it could not be queried; null if its configuration was not read."]
     requires_authentication: Annotated[
         bool | None, "Its configuration, command line or log shows that clients must authenticate; null if its configuration was not read."
     ]
@@ -47,7 +47,7 @@ class Zookeeper(Status):
         Ruok | None,
         "The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused or timeout.",
     ]
-    probe_failure: Annotated[str | None, "Why a running server answered no status command, as a clause; otherwise null."]
+    probe_failure: Annotated[str | None, "Why a running server responded to no status command, as a clause; otherwise null."]
     clients: Annotated[list[Client] | None, "Clients with a session, by address; null if not reported."]
     limits: Limits | None
     autopurge: Annotated[Purge | None, "The effect of the purge interval; null if the configuration was not read or understood."]
@@ -103,7 +103,7 @@ def build(evidence: Evidence) -> Zookeeper:
     tls_only = _is_tls_only(config, running, has_replied=bool(ruok or replies))
     if tls_only:
         failures, no_response = {}, None
-        evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be asked")
+        evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be queried")
     status["serving"] = _is_serving(status["mode"], replies, failures)
     log = log_summary.build(evidence, _LOG)
 
@@ -275,5 +275,5 @@ def _tree(evidence: Evidence) -> list[Node] | None:
     nodes = evidence.read_optional(_TREE, zookeeper_tree.parse)
     for node in nodes or ():
         if node["exists"] is None:
-            evidence.note_gap(f"{_TREE}: the server answered with error {node['error']} for {node['path']}")
+            evidence.note_gap(f"{_TREE}: the server returned error {node['error']} for {node['path']}")
     return nodes

@@ -72,5 +72,5 @@ def _send(get_option: GetOption, method: str, url: str, headers: Mapping[str, st
             use_netrc=False,
         )
     except TlsError as error:
-        raise ApiError(f"{url} does not answer: {error}") from None
+        raise ApiError(f"{url} does not respond: {error}") from None
     return bytes(response.read())

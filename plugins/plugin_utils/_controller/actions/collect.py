@@ -132,7 +132,7 @@ class ActionModule(FleetAction):
             params["test_lifetime"] = max(1, int(job.expires_s - time.time()))
         try:
             collected = host.with_options(host_deadline=job.timeout_s + 5).run(commands, params=params)
-            output = collected.outputs[0] if collected.outputs else Output(job.command, state="not_run", reason=collected.reason or "no answer")
+            output = collected.outputs[0] if collected.outputs else Output(job.command, state="not_run", reason=collected.reason or "no response")
         except TooLong:
             output = Output(job.command, state="not_run", exit_code=os.EX_UNAVAILABLE, reason=t("connectivity.too_long"))
         self._record.add_evidence(host.name, [output])
@@ -189,7 +189,7 @@ class ActionModule(FleetAction):
             if seconds < 1:
                 break
             collected = host.run(commands, round_number, {**job.params, "watch_seconds": seconds})
-            outputs = collected.outputs or (Output(WATCH_COMMAND, round_number, "not_run", reason=collected.reason or "no answer"),)
+            outputs = collected.outputs or (Output(WATCH_COMMAND, round_number, "not_run", reason=collected.reason or "no response"),)
             try:
                 host.save(self._record, round_number, HostOutput(collected.state, collected.reason, outputs))
             except RecordError as error:

@@ -65,7 +65,7 @@ class Progress:
         return plain(", ".join(parts))
 
     def _collection_status(self, missing: list[str]) -> list[str]:
-        parts = [t("progress.answered", n=self._responded, hosts=self._hosts)]
+        parts = [t("progress.responded", n=self._responded, hosts=self._hosts)]
         if missing:
             parts.append(t("progress.waiting", hosts=", ".join(missing[:_HOSTS_NAMED]), more=len(missing[_HOSTS_NAMED:])))
         return parts

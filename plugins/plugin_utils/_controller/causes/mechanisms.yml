@@ -2,7 +2,7 @@
 # Many faults do harm through the same few mechanisms. Each one lists its effects once, and a check refers to it with
 # `explains: [{through: [NAME], because: …}]`. The conditions here add to those of the check. See docs/reference/cause-edges.md.
 
-# The host answers late or not at all.
+# The host responds late or not at all.
 timeouts:
   - checks: [nsdb.zookeeper.connect, nsdb.cassandra.connect]
     join: centre

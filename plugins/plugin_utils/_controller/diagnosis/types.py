@@ -74,7 +74,7 @@ class IncompleteHost(TypedDict):
 
     host: Annotated[str, "Inventory name."]
     groups: Annotated[list[str], "Its groups."]
-    state: Annotated[str, "partial: something is missing; not_reached: no connection; failed: no usable answer."]
+    state: Annotated[str, "partial: something is missing; not_reached: no connection; failed: no usable output."]
     reason: Annotated[str, "The reason, in one line."]
     missing: Annotated[list[str], "IDs of the commands that did not complete."]
     reached_by: Annotated[list[str], "Hosts that can reach it over the network, although we could not."]
@@ -86,9 +86,9 @@ class HostCoverage(TypedDict):
 
     total: Annotated[int, "Hosts in the run."]
     complete: Annotated[int, "Hosts that returned all data."]
-    partial: Annotated[int, "Hosts with a partial answer."]
+    partial: Annotated[int, "Hosts with partial output."]
     not_reached: Annotated[int, "Unreachable hosts."]
-    failed: Annotated[int, "Hosts that gave no usable answer."]
+    failed: Annotated[int, "Hosts that gave no usable output."]
     incomplete: Annotated[list[IncompleteHost], "Every host that is not complete."]
 
 
@@ -287,7 +287,7 @@ class UnknownGroup(TypedDict):
     checks: Annotated[list[str], "IDs of the checks."]
     hosts: Annotated[list[str], "The hosts; empty for the whole fleet."]
     count: Annotated[int, "Number of findings."]
-    no_answer: Annotated[bool, "Whether the only reason is that these hosts did not answer."]
+    no_answer: Annotated[bool, "Whether the only reason is that these hosts did not respond."]
 
 
 class Note(TypedDict):
@@ -327,7 +327,7 @@ class Verdict(TypedDict):
 
     outcome: Annotated[
         Outcome,
-        "faults: some were found; incomplete: none was found, but a host did not answer, or a function is unknown or "
+        "faults: some were found; incomplete: none was found, but a host did not respond, or a function is unknown or "
         "required and not seen working; unexplained: "
         "nothing measured has failed, but messages of unknown effect keep coming; healthy: none of these.",
     ]
@@ -395,7 +395,7 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses):
     asserts: Annotated[dict[str, str], "The assertion of each check, by ID."]
     causes: Annotated[list[NumberedCause], "The root causes, most important first."]
     unconfirmed: Annotated[
-        list[FindingEntry], "Failures that are not causes by themselves: a host that merely did not answer, old log lines."
+        list[FindingEntry], "Failures that are not causes by themselves: a host that merely did not respond, old log lines."
     ]
     warnings: Annotated[list[WarningGroup], "Warnings by check, except those that a cause explains."]
     unexplained: Annotated[list[UnexplainedMessage], "Log messages that keep coming and belong to no cause."]

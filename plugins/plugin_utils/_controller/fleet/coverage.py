@@ -26,8 +26,8 @@ from .topology.vms import all_vms
 class FleetHost(Struct, kw_only=True):
     host: Annotated[str, "Inventory name of the host the entry is about."]
     groups: Annotated[list[str] | None, "Inventory groups of the host."] = None
-    answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "How the host answered."] = None
-    answer_reason: Annotated[str | None, "Why it did not answer completely."] = None
+    answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "The collection state."] = None
+    answer_reason: Annotated[str | None, "Why its output is incomplete."] = None
     problem: Annotated[AccessProblem | None, "The kind of that reason; null if at most single commands have failed."] = None
     fix: Annotated[str, "The advice for that problem, as a clause."] = ""
     missing: Annotated[list[str] | None, "Labels of the commands that did not finish."] = None
@@ -37,7 +37,7 @@ class ExpectedAgent(HostEntry, kw_only=True):
     group: Annotated[str, "The inventory group."]
     others: Annotated[int, "How many other hosts of the group have an agent."]
     stranded_taps: Annotated[int, "Without an agent, the taps on the host that NSDB has bound to virtual ports (count)."]
-    found: Annotated[bool | None, "Whether the host shows any trace of a MidoNet agent; null when it did not answer."] = None
+    found: Annotated[bool | None, "Whether the host shows any trace of a MidoNet agent; null when it did not respond."] = None
 
 
 class RegisteredHost(Struct, kw_only=True):
@@ -162,7 +162,7 @@ def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: list[NsdbBindi
 class EvidenceTime(HostEntry, kw_only=True):
     after_others_s: Annotated[
         float | None,
-        "Seconds from the middle of the moments when the hosts were asked, by the clock of the controller, to when this one was; "
+        "Seconds from the median collection time of all hosts to this host's, by the controller's clock; "
         "negative when it came before.",
     ] = None
 

@@ -72,7 +72,7 @@ class RoundTwo(TypedDict, total=False):
     zookeeper_servers: Annotated[list[str], "Servers to connect to, address:port."]
     cassandra_servers: Annotated[list[str], "Servers to connect to, address:port."]
     zookeeper_peers: Annotated[list[str], "Other ZooKeeper servers to connect to, address:port for elections."]
-    remote_probes: Annotated[list[str], "Servers that did not answer on their own hosts, service@address:port."]
+    remote_probes: Annotated[list[str], "Servers that did not respond on their own hosts, service@address:port."]
     nova_server: Annotated[str, "Nova's metadata API to connect to, address:port."]
     server_addresses: Annotated[list[str], "Servers to ping."]
     server_payload: Annotated[str, "Bytes of an echo request that fills a packet."]

@@ -108,11 +108,11 @@ class Client:
         except HTTPError as error:
             raise self._error_for(path, error) from None
         except (OSError, HTTPException) as error:
-            raise ApiUnavailable(f"MidoNet's API at {self.url} does not answer ({getattr(error, 'reason', type(error).__name__)})") from None
+            raise ApiUnavailable(f"MidoNet's API at {self.url} does not respond ({getattr(error, 'reason', type(error).__name__)})") from None
 
     def _error_for(self, path: str, response: HTTPError) -> ApiError:
         status = response.code
-        message = f"{self.url}{path} answered {status}{_HINTS.get(status, '')}"
+        message = f"{self.url}{path} returned {status}{_HINTS.get(status, '')}"
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             return ApiUnavailable(message, status)
         if status not in _REFUSED:

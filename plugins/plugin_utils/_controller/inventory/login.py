@@ -124,11 +124,11 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     except SSLError:
         raise Refused("TLS with Keystone failed: check its certificate, and OS_CACERT") from None
     except (NoConnection, DiscoveryFailure):
-        raise _KeystoneDown(f"Keystone at {_address_of(region)} does not answer") from None
+        raise _KeystoneDown(f"Keystone at {_address_of(region)} does not respond") from None
     except HttpError as error:
         if error.http_status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            raise _KeystoneDown(f"Keystone at {_address_of(region)} answered {error.http_status}") from None
-        raise Refused(f"Keystone answered {error.http_status}: check the user, password and project, and the domains of both") from None
+            raise _KeystoneDown(f"Keystone at {_address_of(region)} returned {error.http_status}") from None
+        raise Refused(f"Keystone returned {error.http_status}: check the user, password and project, and the domains of both") from None
     except Exception as error:  # the text of an error may quote a password, so only its type is shown
         raise Refused(f"the login at Keystone failed ({type(error).__name__}): check its URL, and that user and project are set") from None
 
@@ -159,7 +159,7 @@ def query_openstack(cloud: str, deadline_s: float, doing: str, query: Callable[[
     try:
         outcome = outcomes.get(timeout=deadline_s)
     except queue.Empty:
-        raise ApiError(f"{doing} got no answer within {deadline_s:g} s") from None
+        raise ApiError(f"{doing} got no response within {deadline_s:g} s") from None
     if isinstance(outcome, ApiError):
         raise outcome
     return outcome

@@ -68,7 +68,7 @@ def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str
     def query(connection: Any) -> dict[str, NovaState]:
         return {uuid: _state(vm, date) for uuid, vm, date in _details(connection, uuids)}
 
-    return query_openstack(cloud, deadline_s, "asking for the state of VMs", query)
+    return query_openstack(cloud, deadline_s, "querying the state of VMs", query)
 
 
 def _details(connection: Any, uuids: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any], str | None]]:
@@ -101,7 +101,7 @@ def look_up_names(cloud: str, uuids: Collection[str], deadline_s: float) -> list
             project = vm["tenant_id"]
             yield NovaVm(id=uuid, name=str(vm["name"]), project_id=project, project=projects.get(project), host=None)
 
-    return query_openstack(cloud, deadline_s, "asking for the names of VMs", lambda connection: list(query(connection)))
+    return query_openstack(cloud, deadline_s, "querying the names of VMs", lambda connection: list(query(connection)))
 
 
 def find_vms(cloud: str, names: Collection[str] | None, deadline_s: float) -> list[NovaVm]:

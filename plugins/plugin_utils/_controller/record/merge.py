@@ -31,7 +31,7 @@ _RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "thresh
 _LOCAL_KEYS = ("given", "last_healthy", "recheck")
 
 _AGENT_GROUPS = frozenset({"compute", "gateway"})
-_DUPLICATE_NOTE = "is in more than one record: the most complete answer is used, or the latest if they are equal"
+_DUPLICATE_NOTE = "is in more than one record: the most complete output is used, or the latest if they are equal"
 
 Rewrite = Callable[[str], str]
 

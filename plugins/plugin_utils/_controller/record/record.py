@@ -247,7 +247,7 @@ class Record:
         directory = self.directory(name)
         planned = self.planned(name)
         host_file = self._host_file(directory)
-        unstated = "" if host_file.state else "host.json does not say how the host answered"
+        unstated = "" if host_file.state else "host.json has no collection state"
         return HostEntry(
             name=name,
             groups=tuple(sorted(host_file.groups or planned.groups or _groups_from_files(self.evidence_files(directory)))),
@@ -277,7 +277,7 @@ class Record:
             return salvage(content, HostFile, lambda problem: self._add_problem(f"{path}: {problem}"))
         if self.evidence_files(directory):
             return HostFile(state="partial", reason="host.json is missing or cannot be read, so the host's status is unknown")
-        return HostFile(state="not_reached", reason="the record has no answer from it: the run was interrupted, or the disk was full")
+        return HostFile(state="not_reached", reason="the record has no output from it: the run was interrupted, or the disk was full")
 
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
         """A host's outputs by command and round. The last of any duplicates wins."""

@@ -396,7 +396,7 @@ def _symptom_count(cause: NumberedCause) -> str:
 def _unresponsive_text(state: str, masked_reason: str, entries: Sequence[IncompleteHost]) -> str:
     """Hosts that did not answer for one reason. A single host is shown with its exact reason, and whether others reach it."""
     is_single = len(entries) == 1
-    text = f"{t(f'answer.{state}')}: {hosts(entry['host'] for entry in entries)}"
+    text = f"{t(f'collection_state.{state}')}: {hosts(entry['host'] for entry in entries)}"
     reason = entries[0]["reason"] if is_single else masked_reason
     if reason:
         text += f" ({shorten(plain(reason), 100)})"

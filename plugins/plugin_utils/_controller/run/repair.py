@@ -41,7 +41,7 @@ def find(facts: LoadedFacts, name: str, uuid: str) -> tuple[str, list[Request]]:
 
 def _require_complete_snapshot(record: Record, fleet: FleetFacts) -> None:
     gaps = [one.reason for one in (fleet["topology_coverage"], *fleet["neutron_differences"]) if one and one.reason]
-    gaps += [f"{host} did not answer" for host in record.hosts_in("compute") if record.failed_to_respond(host)]
+    gaps += [f"{host} did not respond" for host in record.hosts_in("compute") if record.failed_to_respond(host)]
     if gaps:
         raise ApiError(f"the fault was not found, but may still exist: {gaps[0]}")
 

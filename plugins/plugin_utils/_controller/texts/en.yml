@@ -89,7 +89,7 @@ source:
   topology.rest: virtual topology
   bgp.routes: BGP table
 status: {error: error, fail: failed, warn: warning, unknown: not checked, info: note, skipped: not applicable, pass: passed}
-answer: {complete: complete answer, partial: partial answer, not_reached: not reached, failed: no usable answer}
+collection_state: {complete: complete output, partial: partial output, not_reached: not reached, failed: no usable output}
 outcome: {faults: faults, incomplete: incomplete, unexplained: unexplained, healthy: healthy}
 role: {compute: MidoNet agent and VMs, gateway: gateway, zookeeper: ZooKeeper, cassandra: Cassandra, api: MidoNet API}
 
@@ -99,7 +99,7 @@ coverage:
   complete: "{n} complete"
   partial: "{n} partial"
   not_reached: "{n} not reached"
-  failed: "{n} gave no usable answer"
+  failed: "{n} gave no usable output"
   not_done: "{n} not checked"
   not_applicable: "{n} not applicable"
   unread: ["the record could not be read completely: {problem} (and {more} more)", "the record could not be read completely: {problem}"]
@@ -120,7 +120,7 @@ progress:
   error: "{n:check} crashed"
   pass: "{n} passed"
   nothing: nothing to check
-  confirming: ["{n:difference} between sources; asking NSDB and {hosts} again", "{n:difference} between sources; asking NSDB again"]
+  confirming: ["{n:difference} between sources; collecting from NSDB and {hosts} again", "{n:difference} between sources; reading NSDB again"]
   inventory: reading the variables of {n:host}
   analysing: analysing {n:host}
   looking_up: looking up {names}
@@ -128,11 +128,11 @@ progress:
   client_stands_in: the topology was read without its past, because ZooKeeper's files could not be used ({why})
   api_stands_in: the topology comes from the API, because no host could read NSDB ({why})
   nsdb_so_far: ["reading NSDB: {arrived} of about {expected} MB after {seconds} s", "reading NSDB: {seconds} s so far"]
-  asking: asking
+  collecting: collecting
   deadline: "{seconds} s per host in each round (midonet_host_deadline)"
   round: collect {n}
   watching: watching {n:host}
-  answered: "{n} of {hosts} answered"
+  responded: "{n} of {hosts} responded"
   waiting: ["waiting for {hosts} and {more} more", "waiting for {hosts}"]
   left: "{n} s left"
   planned: Nothing was run. Each host reads its script from standard input, with its own values filled in.
@@ -202,7 +202,7 @@ message:
   reason: harmless here
 
 table:
-  host: asked
+  host: queried
   files: "wrote matrix.html, matrix.csv and matrix.json to {directory}"
   more: -v shows all the data. A dash means none, and ? means not reported.
 
@@ -304,14 +304,14 @@ function_fix:
   no_servers: add the hosts of the group {group} to the inventory and the run
   unknown: look up the failed command under "Not checked" in the report, correct it and run again
 
-# A server that did not answer our probe, and the evidence that it works.
+# A server that did not respond to our probe, and the evidence that it works.
 probe:
   failed: could not query {service}, because {why}, although {evidence}
   zookeeper: ZooKeeper
   cassandra: Cassandra
   api: the API
-  client: it answers the same request from another host
-  later: it answered a later request
+  client: it responds to the same request from another host
+  later: it responded to a later request
   also_on: it may be serving, like {host}, where the same happened
   topology: the topology was read from it
   session: the live agent on {host} is connected to it
@@ -319,14 +319,14 @@ probe:
   followed: it may be the leader that the others follow
   nodetool: nodetool shows CQL as enabled
   ring: the other nodes see it as up
-  login: the requests with a login were answered
+  login: the requests with a login got a response
   bgpd: could not query bgpd, because vtysh reached a daemon without a BGP router, although NSDB has routes or sessions of the agent's daemon
 
 gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]
   one_not_checked: ["not checked: {what} ({hosts}): {reason}", "not checked: {what}: {reason}"]
   whether: whether {assertion}
-  silent: "{n:host} did not answer: {hosts}"
+  silent: "{n:host} did not respond: {hosts}"
   silent_fix: check that the host is up, and that SSH reaches it at the address and port in the inventory
   ssh_client: "the controller's SSH client is not set up for {n:host}: {hosts}"
   ssh_client_fix: correct on the controller what its error names; an old host may need an older algorithm enabled for it in ssh_config
@@ -383,14 +383,14 @@ next:
   bug: an internal error occurred
   bug_do: please report the lines under tool_errors
   after_fix: after each fix
-  silent: to see why {host} does not answer
+  silent: to see why {host} does not respond
   connectivity: to test the tunnels with real packets
   trace: if one VM can't reach another
 
 screen:
   more_causes: ["and {n:more cause} in the report, explaining {failures:failure}", "and {n:more cause} in the report"]
   more_facts: … and {n} more in the report
-  more_unresponsive: "… and {n:more host} did not answer for other reasons: {hosts}"
+  more_unresponsive: "… and {n:more host} did not respond for other reasons: {hosts}"
   more_unknown: ["… and {checks:check} on {hosts:host}, for {n:other reason}", "… and {checks:check}, for {n:other reason}"]
   more_warnings: … and {n:more warning} in the report
   unexplained: ["unexplained, with {more} more in the report: {title}", "unexplained: {title}"]
@@ -457,7 +457,7 @@ earlier:
 unchecked:
   interrupted: the run was interrupted
   left_out: this run leaves out {hosts}
-  silent: "{hosts} did not answer"
+  silent: "{hosts} did not respond"
   out_of_service: "out of service: {hosts}"
   no_test: needs -e midonet_connectivity=true
   no_check: this run leaves out the check {check}
@@ -497,12 +497,12 @@ connectivity:
   not_removed: "midonet-diagnostics-{run}-… is still in MidoNet ({why}); once it has expired, its timer or the next test removes it"
   neither: "{api_host}; on the controller: {controller}"
   no_agent: no host of this run has an agent
-  no_api_host: no API host answered
+  no_api_host: no API host responded
   no_zone: the host is in no tunnel zone
   no_host_id: the host's ID could not be read
   no_identity: the host has no ID of its own in NSDB
   needs_root: it needs root (--become)
-  silent: the host did not answer
+  silent: the host did not respond
   not_started: Ansible did not start it on this host
   unfinished: the API did not finish in time
   too_long: the list of hosts is too long for a connection without standard input, such as su
@@ -524,7 +524,7 @@ watched:
 
 wait:
   refused: "not waiting for {hosts}, where the login or become was refused"
-  line: "{elapsed} s of {limit} s, asking {hosts} again: {reason}"
+  line: "{elapsed} s of {limit} s, collecting from {hosts} again: {reason}"
   reason: ["{first} (and {more} more)", "{first}"]
   healthy: "healthy after {elapsed} s: {parts}"
   unexplained: "up after {elapsed} s: {parts}"
@@ -600,7 +600,7 @@ picture:
   clocks_note: Number of hosts by offset from the fleet's median, beyond the margin of error.
   not_measured: not measured
 
-host: {cause: at fault, silent: no answer, affected: affected, warning: warning, partial: partly checked, fine: nothing found}
+host: {cause: at fault, silent: no response, affected: affected, warning: warning, partial: partly checked, fine: nothing found}
 tunnel: {lost: lost, narrow: large packets lost, slow: slow or lossy, pinged: only pings tested, fine: tunnel packets arrived,
          tested: tested with real packets, untested: not tested}
 
@@ -783,12 +783,12 @@ trace_fix:
     metadata API.
   only_address: If it does not answer, trace to the VM that gets the packets.
   agent_gone: Start the agent on {x}, and check its log for why it exited or lost its session.
-  unbound: 'Ask Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port on that host:
+  unbound: 'Check in Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port on that host:
     mm-ctl --bind-port {port} TAP.
     troubleshoot finds the host and the tap.'
   guest_idle: Ask its tenant whether it should run.
   guest_broken: Read its log in /var/log/libvirt/qemu on {x}.
-  no_tap: 'Ask Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port there:
+  no_tap: 'Check in Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port there:
     mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
   not_plugged: 'If the agent on {x} is running, and the VM is not starting, stopping or migrating, bind the port again there:
@@ -820,8 +820,8 @@ trace_fix:
   not_announced: Check that the BGP sessions are up, that the edge router announces the network of {address}, and that no filter holds it back.
   never_came: 'Keep traffic running during the trace. If it was: check routes and firewalls outside the cloud, starting at the upstream router.'
   hidden:
-    - Run again while the traffic is running, with {option}, and with --become and any hosts that did not answer.
-    - Run again while the traffic is running, once all hosts of the path answer and have tcpdump.
+    - Run again while the traffic is running, with {option}, and with --become and any hosts that did not respond.
+    - Run again while the traffic is running, once all hosts of the path respond and have tcpdump.
   hidden_outside: Run again with -e midonet_capture=true while the traffic is running, to see whether packets for {b} arrive at the uplink.
     If none do, check routes and firewalls outside the cloud, starting at the upstream router.
   no_reply_from_outside: Check routes and firewalls outside the cloud in both directions, starting at the upstream router, and that the destination answers.
@@ -835,7 +835,7 @@ trace_fix:
   neutron_inbound: If this traffic should pass, add an egress rule to a security group of port {port}.
   neutron_outbound: If this traffic should pass, add an ingress rule to a security group of port {port}.
   neutron_anti_spoof: Give the VM the addresses of its port, or add the others to the allowed address pairs of port {port}.
-  no_replies: Run again to collect the missing data (--become, hosts that did not answer, -e midonet_capture=true) while {b} sends to {a}.
+  no_replies: Run again to collect the missing data (--become, hosts that did not respond, -e midonet_capture=true) while {b} sends to {a}.
   lossy: Look for errors, congestion, a rate limit or one bad path of several between {x} and {y}. With -e midonet_probe=true the hosts also
     test loss and MTU.
   no_handshake: Check the firewall of {b}, and any firewall or router between it and {other_tap} on {y}.
@@ -876,7 +876,7 @@ unseen:
   capture: the capture on {host} is missing or was full
   zone: '{host} has no address in a tunnel zone'
   nat: '{vm} is behind source NAT'
-  silent: '{host} did not answer'
+  silent: '{host} did not respond'
   inventory: '{host} is not among the hosts of this run'
   flows: 'the flows of {host} ({n}) were not read: too many, skipped, or not a trace record'
   other: '{host} did not report this'
@@ -919,12 +919,12 @@ drop:
 confirmation:
   gone: "gone when checked again: {message}"
   refuted: "ruled out by further traffic: {message}"
-  overtaken: "changed after its host was asked: {message}"
+  overtaken: "changed after collection from its host: {message}"
   changing: "not confirmed, because it kept changing: {message}"
   unread: "not confirmed, because it could not be read again: {message}"
   idle: "not confirmed, because its traffic has stopped: {message}"
   new: "not confirmed, because it appeared at the end of the run: {message}"
-  unasked: "not confirmed, because its hosts were too many to ask again, or not in this run: {message}"
+  unasked: "not confirmed, because it involves too many hosts to collect again, or hosts outside this run: {message}"
   fix: run again; if many hosts differ, choose some of them with --limit
   idle_fix: run again while that traffic flows, or test the agent with midonet.diagnostics.connectivity
   again: Leave its port as it is, and check again in a few minutes.
@@ -940,13 +940,13 @@ flows:
   ended: that should be {how} by {device}
 
 lookup:
-  no_states: 'Nova could not be asked what its VMs are doing: {why}'
+  no_states: 'Nova could not be queried for the state of its VMs: {why}'
   no_credentials: the controller has no credentials for Nova
   no_neutron_credentials: the controller has no OS_* or clouds.yaml
-  no_nova: ['Nova could not be asked for names: {why}', 'Nova could not be asked']
+  no_nova: ['Nova could not be queried for names: {why}', 'Nova could not be queried']
   silent: the VMs of {hosts} could not be listed, so they cannot be found by name
   unlisted: the VMs of {n:host} could not be listed
-  limited: hosts outside --limit were not asked
+  limited: nothing was collected from hosts outside --limit
 
 locate:
   port: port {port} in network {network}
@@ -964,7 +964,7 @@ locate:
   ask_for_uuid:
     - ". No VM is known by that name ({gaps}): give the VM's UUID"
     - ". No VM is known by that name: give the VM's UUID"
-  not_in_part: 'this record has only the part of the topology for {names}; for {vm}, ask the cloud or use a record of troubleshoot'
+  not_in_part: 'this record has only the part of the topology for {names}; for {vm}, run against the cloud or use a record of troubleshoot'
   malformed: '{vm} is port {port}, which is cut or malformed in MidoNet; run troubleshoot'
   only_neutron: '{vm} is port {port} in Neutron, but MidoNet has no such port'
   no_vm: '{vm} is port {port} of Neutron, which belongs to no VM ({owner})'
@@ -995,7 +995,7 @@ locate:
   active_in_neutron: The port is active in Neutron but unbound in MidoNet
   no_ports: no ports were read
   no_leases: addresses of VMs are not in this record
-  no_neutron: Neutron, which knows names and floating addresses, was not asked
+  no_neutron: Neutron, which knows names and floating addresses, was not queried
 
 stage_name:
   server: VM
@@ -1039,7 +1039,7 @@ stage_text:
   vm_state: the VM {state}
   no_domain: libvirt shows no VM for this port on the host that it is bound to
   libvirt_unread: 'libvirt''s state could not be read: {reason}'
-  no_host: ['{host} was not queried or did not answer', its host was not queried or did not answer]
+  no_host: ['{host} was not queried or did not respond', its host was not queried or did not respond]
   no_session: the agent on {host} has no session with NSDB
   agent: the agent on {host} runs and has a session with NSDB
   tap: '{tap} is up'
@@ -1056,7 +1056,7 @@ stage_text:
   no_arp: 'the VM does not answer ARP for {address}: it does not have that address, its interface is down, or its system hangs'
   not_reading: 'the VM does not read what is sent into {tap}: its interface is down or has no driver, or its system is not running'
   other_mac: the VM answers ARP for {address} with the MAC address {answered}, but its port has {mac}
-  replies: 'asked on its tap, the VM {results}'
+  replies: 'probed on its tap, the VM {results}'
   gateway_silent: the VM asks for its gateway {address} by ARP, and MidoNet does not answer
   only_local:
     - 'the VM answers its gateway but no outside address, and asks in vain for {arp_targets} by ARP: its default route looks wrong'
@@ -1110,7 +1110,7 @@ stage_fix:
   unbound_server: Run {command}. If the VM is ACTIVE and has no task, the operator must bind its port. If it is shelved, its tenant must unshelve it.
   unbound_port: Run {command} to see what should use it.
   no_carrier: Check whether its VM runs on {host}.
-  probe: Run locate with -e midonet_probe=true, which asks the VM by ARP.
+  probe: Run locate with -e midonet_probe=true, which probes the VM by ARP.
   no_arp: Its owner should log in on the console, and check the state, address and DHCP client of the interface with the MAC address {mac}.
   not_reading: Its owner should look at its console.
   other_mac: Its owner should set the interface's MAC address back to {mac}.
@@ -1183,7 +1183,7 @@ tool:
   debugging: 'the agent logs at DEBUG to /var/log/midolman/midolman.log; to end that early: touch /var/run/midonet-undo.debug/stop'
   debug_ended: 'the log level is already restored: the time was up, or the timer had been killed'
   debug_set: the log level was set to DEBUG
-  no_result: 'no result: the host did not answer, or the 60 s had passed'
+  no_result: 'no result: the host did not respond, or the 60 s had passed'
   failed: 'failed: {why}'
   sent: sent
   undone: done
@@ -1199,14 +1199,14 @@ tool:
 
 guard:
   other_check: '{check} was not run: it belongs to the role {role}'
-  unasked: "Not asked: {hosts}. Nothing shows that the rest of the group {group} works. Add them to the inventory's group, the play's `hosts`
+  uncollected: "Not collected: {hosts}. Nothing shows that the rest of the group {group} works. Add them to the inventory's group, the play's `hosts`
     and any --limit, and use `serial` to go one host at a time. To go ahead without them, set midonet_accept_incomplete=true."
-  add_to_play: "Not asked: {hosts}. If the check needs them, add them to the play's `hosts`, and use `serial` to go one host at a time."
-  add_to_limit: "Not asked: {hosts}. If the check needs them, add them to --limit and the play's `hosts`, and use `serial` to go one host at a time."
+  add_to_play: "Not collected: {hosts}. If the check needs them, add them to the play's `hosts`, and use `serial` to go one host at a time."
+  add_to_limit: "Not collected: {hosts}. If the check needs them, add them to --limit and the play's `hosts`, and use `serial` to go one host at a time."
 
 markdown:
   log: "**Log:** {title}"
-  coverage: "{n:host}, {complete} with a complete answer"
+  coverage: "{n:host}, {complete} with complete output"
   more_causes: "{n:more cause} in report.html."
   prove: "**Prove:** {command}"
   look_for: "**Look for** {what}"
@@ -1253,7 +1253,7 @@ compare:
   more_values: … and {n:more value} in comparison.json
   hosts_added: "only in the later run: {hosts}"
   hosts_removed: "only in the earlier run: {hosts}"
-  answer: ["{state} this time: {hosts}: {reason}", "{state} this time: {hosts}"]
+  collection_state: ["{state} this time: {hosts}: {reason}", "{state} this time: {hosts}"]
   checks_added: "{n:check} only in the later run: {checks}"
   checks_removed: "{n:check} only in the earlier run: {checks}"
   threshold: "threshold changed: {change}"
@@ -1268,7 +1268,7 @@ past:
   reach_at_least: ZooKeeper's files on {host} reach back at least to {oldest}
   perhaps: "perhaps (one of {n} writes to that object): {change}"
   unbound: its port is no longer bound to a host
-  unbound_or_shelved: its port is no longer bound to a host; without an answer from Nova, it is unknown whether it was shelved
+  unbound_or_shelved: its port is no longer bound to a host; without a response from Nova, it is unknown whether it was shelved
   compared: Only the virtual topology was compared, not the hosts. {reach}.
   no_history:
     - "the past is not known: {why}"

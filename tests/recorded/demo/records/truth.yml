@@ -16,7 +16,7 @@ demo-broken:
   causes: [underlay.link.admin_up gw1, topology.port.bound gw1]
   never: [not checked]
 demo-broken-locate:
-  truth: db2 runs on gw1, but its port is bound to compute1; the uplink is down too (locate, with Nova's answer)
+  truth: db2 runs on gw1, but its port is bound to compute1; the uplink is down too (locate, with Nova's response)
   playbook: locate
   vars: {midonet_vm: db2}
   exit: 2

@@ -100,7 +100,7 @@ def test_every_value_is_described(name):
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("name", MODULES)
-def test_what_the_facts_look_for_was_asked(name, monkeypatch):
+def test_what_the_facts_look_for_was_collected(name, monkeypatch):
     query = info.QUERIES[name]
     collected = set()
     replay = task_host.collect_or_replay
@@ -131,7 +131,7 @@ def test_slow_programs_are_started_only_where_they_are_needed(name, programs):
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_a_host_in_no_group_is_asked(name):
+def test_a_host_in_no_group_is_collected(name):
     """`ansible somehost -m …`: the host is in no group of ours, or in another one than has the subsystem."""
     record, host = RECORDS[0], sample_host(name)
     told = run_module(name, variables(record, host))
@@ -145,7 +145,7 @@ def sample_host(name):
     return SAMPLE_HOSTS[name]
 
 
-def test_a_host_that_could_not_be_asked(monkeypatch):
+def test_a_host_that_could_not_be_reached(monkeypatch):
     told = HostOutput("not_reached", "no way")
     monkeypatch.setattr(task_host, "collect_or_replay", lambda *_arguments: told)
     result = run_module("datapath_info", {"inventory_hostname": "a"})
@@ -216,7 +216,7 @@ def some_facts(subset, host, **more):
     return midonet_facts.run_module(ACTION, {"gather_subset": subset}, variables(RECORDS[0], host, **more))["ansible_facts"]["midonet"]
 
 
-def test_named_facts_are_asked_of_any_host_and_at_any_cost(monkeypatch):
+def test_named_facts_are_collected_from_any_host_and_at_any_cost(monkeypatch):
     collected = []
     monkeypatch.setattr(task_host, "collect_or_replay", lambda *arguments: collected.append({one.id for one in arguments[3]}) or HostOutput("complete"))
     some_facts(["agent", "bgp"], "api1")
@@ -254,7 +254,7 @@ def test_packets_leave_with_the_address_and_size_of_the_way_to_the_peer(monkeypa
     assert "no usable route to 172.16.2.44" in pinged(monkeypatch, broken, "compute2", peers=["172.16.2.44"])
 
 
-def test_the_paths_to_a_network_are_asked_for_in_a_second_call(monkeypatch):
+def test_the_paths_to_a_network_are_collected_in_a_second_call(monkeypatch):
     calls = []
 
     def collect(face, task_vars, host, wanted, number, params, options):
@@ -350,21 +350,21 @@ def test_a_subset_that_nobody_knows():
         midonet_facts.run_module(ACTION, {"gather_subset": ["lnks"]}, variables(RECORDS[0], "compute1"))
 
 
-def test_nothing_is_asked_for_a_subset_of_nothing(monkeypatch):
+def test_nothing_is_collected_for_a_subset_of_nothing(monkeypatch):
     monkeypatch.setattr(task_host, "collect_or_replay", lambda *_arguments: pytest.fail("asked"))
     result = midonet_facts.run_module(ACTION, {"gather_subset": ["hardware"]}, variables(RECORDS[0], "compute1"))
     assert result == {"ansible_facts": {"midonet": {"about": {}}}}
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_examples_are_tasks_and_the_first_asks(name):
+def test_examples_are_tasks_and_the_first_calls_the_module(name):
     first, *others = document(name, "EXAMPLES")
     assert f"midonet.diagnostics.{name}" in first
     assert others
     assert all(first["register"] in str(task) for task in others)
 
 
-def test_the_group_holds_all_modules_that_ask():
+def test_the_group_holds_all_modules_that_collect():
     groups = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_text())["action_groups"]
     collecting = {path.stem for path in (ROOT / "plugins" / "modules").glob("*.py") if "attributes.actiongroup_info" in path.read_text()}
     assert set(groups["info"]) == collecting == {*MODULES, "midonet_facts", "reachability_info"}

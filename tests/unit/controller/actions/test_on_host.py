@@ -78,7 +78,7 @@ def test_outputs(monkeypatch):
     assert on_host.read(stream_of(("hello 1 1000000000.5 -", "")), NONCE).generation is None
 
 
-def test_an_answer_of_nothing():
+def test_empty_output():
     assert all(output.state == "not_run" for output in on_host.read(b"", NONCE).outputs)
 
 

@@ -13,14 +13,14 @@ def test_it_names_who_is_missing() -> None:
     counter.stop()
     for number in range(999):
         counter.started(f"compute{number}", 0)
-    assert counter.line(1) == "0 of 1,000 answered, waiting for compute0, compute1, compute2 and 996 more"
+    assert counter.line(1) == "0 of 1,000 responded, waiting for compute0, compute1, compute2 and 996 more"
     for number in range(998):
         counter.done(f"compute{number}", responded=number > 1)
     counter.started("gw1", 100)
-    assert counter.line(109) == "996 of 1,000 answered, waiting for compute998, gw1, 21 s left"
+    assert counter.line(109) == "996 of 1,000 responded, waiting for compute998, gw1, 21 s left"
 
 
-def test_a_watch_is_not_waiting_for_answers() -> None:
+def test_a_watch_is_not_waiting_for_responses() -> None:
     counter = progress.Progress(11, 600, watches=True)
     counter.stop()
     for number in range(11):
@@ -28,7 +28,7 @@ def test_a_watch_is_not_waiting_for_answers() -> None:
     assert counter.line(60) == "watching 11 hosts, 540 s left"
 
 
-@pytest.mark.parametrize(("opened", "expected"), [(os.openpty, b"\r\x1b[K0 of 2 answered"), (os.pipe, b"0 of 2 answered\n")])
+@pytest.mark.parametrize(("opened", "expected"), [(os.openpty, b"\r\x1b[K0 of 2 responded"), (os.pipe, b"0 of 2 responded\n")])
 def test_in_place_only_on_a_terminal(monkeypatch: pytest.MonkeyPatch, opened, expected: bytes) -> None:
     monkeypatch.setattr(progress, "_LOG_S", 0.05)
     monkeypatch.setenv("TERM", "xterm")

@@ -102,7 +102,7 @@ def test_a_failed_attempt_leaves_its_host_complete(run):
     assert run.record.host("a1").state == "complete"
 
 
-def test_hosts_that_did_not_answer_are_not_tried(run):
+def test_hosts_that_did_not_respond_are_not_tried(run):
     run.round_1()
     for host in ("a1", "z1", "z2"):
         run.record.write_host_output(host, groups_of(host), 1, "not_reached", "no route", ())
@@ -110,7 +110,7 @@ def test_hosts_that_did_not_answer_are_not_tried(run):
     assert attempts == [("a2", "nsdb"), ("g1", "nsdb"), ("c1", "nsdb"), ("c2", "nsdb"), ("a2", "api")]
 
 
-def test_without_nsdb_the_first_api_that_listed_is_asked_for_details(run):
+def test_without_nsdb_the_first_api_that_listed_is_queried_for_details(run):
     run.round_1(a1="failed")
     run.fail_nsdb(*HOSTS)
     run.read()
@@ -126,7 +126,7 @@ def test_a_slow_zookeeper_is_not_read_again_from_another_host(run, capsys):
     assert "comes from the API, because no host could read NSDB (a1: time ran out)" in capsys.readouterr().out
 
 
-def test_without_round_1_the_api_is_asked_for_its_lists_too(run):
+def test_without_round_1_the_api_is_queried_for_its_lists_too(run):
     run.fail_nsdb(*HOSTS)
     run.read()
     assert run.calls[-1] == ("a1", {*topology_readers.API_LISTS, *topology_readers.API_DETAILS})
@@ -162,7 +162,7 @@ def test_the_role_of_a_database_needs_no_topology(run):
     assert topology_readers.plan(run.record, HOSTS) == []
 
 
-def test_a_host_that_is_asked_again_keeps_its_snapshot(run):
+def test_a_host_that_is_collected_again_keeps_its_snapshot(run):
     run.round_1()
     run.read()
     run.record.forget_host_output("a1", keep=topology_readers.SNAPSHOT_COMMANDS)

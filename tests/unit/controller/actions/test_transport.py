@@ -110,7 +110,7 @@ def test_arguments_where_input_cannot_be_used(action):
 @pytest.mark.parametrize(
     "how", [reply(1, "", "sudo: sorry, you must have a tty to run sudo\n"), AnsibleError("x\nsudo: sorry, you must have a tty to run sudo")]
 )
-def test_requiretty_is_answered_by_arguments(how):
+def test_requiretty_falls_back_to_arguments(how):
     def call(command, data):
         if data is None:
             return action.shell(command, data)
@@ -260,7 +260,7 @@ def test_the_alarm(monkeypatch):
             return reply()
 
     began = time.monotonic()
-    with pytest.raises(HostSlow, match="no answer within"):
+    with pytest.raises(HostSlow, match="no response within"):
         collect(Action(call), 0.3)
     assert time.monotonic() - began < 10
     assert started[0].poll() is not None, "its process was ended"

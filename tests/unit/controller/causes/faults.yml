@@ -6,7 +6,7 @@ An uplink's port is switched off in the API:
   fail: [topology.port.admin@gw1, bgp.uplink.plugged@gw1, agent.bindings.port_active@gw1, bgp.session@gw1]
   warn: [bgp.redundancy]
   causes: [topology.port.admin@gw1]
-The agent of one host may not ask ZooKeeper:
+The agent of one host may not connect to ZooKeeper:
   fail:
     - "underlay.firewall.ports@compute1#zookeeper"
     - {select: "nsdb.zookeeper.connect@compute1>*", result: timeout}
@@ -20,7 +20,7 @@ A default route to a router that is not there:
     - {select: "nsdb.zookeeper.connect@compute1>zk2", result: unreachable}
     - {select: "nsdb.cassandra.connect@compute1>cas1", result: unreachable}
   causes: ["underlay.neigh.peers@compute1#gateway"]
-a clock that was set while its host was asked:
+a clock that was set during collection:
   fail: [underlay.time.fleet@compute1]
   warn: [meta.evidence.age@compute1]
   causes: [underlay.time.fleet@compute1]

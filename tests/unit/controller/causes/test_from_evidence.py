@@ -195,7 +195,7 @@ def api_says(broken: Broken, text: str) -> None:
     broken.evidence["a1"]["topology.rest", 1] = replace(broken.evidence["a1"]["topology.rest", 1], stdout=text.replace("\r", ""))
 
 
-def test_an_api_that_answers_and_cannot_read_zookeeper(broken: Broken) -> None:
+def test_an_api_that_responds_and_cannot_read_zookeeper(broken: Broken) -> None:
     lose_quorum(broken)
     broken.edit("a1", "api.http", "503 Service Unavailable", "401 Unauthorized")
     api_says(broken, f"### login\nHTTP/1.1 200 OK\n### /hosts\n{recorded('zk-frozen-hosts')}")
@@ -224,7 +224,7 @@ def test_a_host_that_is_down(broken: Broken) -> None:
     broken.switch_off("c2")
     [cause] = causes(broken)
     assert cards([cause]) == [["meta.host.answered@c2"]]
-    assert cause.description == "c2 is down: it does not answer, and c1, c3, g1 and g2 cannot reach it"
+    assert cause.description == "c2 is down: it does not respond, and c1, c3, g1 and g2 cannot reach it"
 
 
 def test_a_host_that_only_the_controller_misses(broken: Broken) -> None:

@@ -267,7 +267,7 @@ def test_one_observer_is_not_enough() -> None:
 def test_two_observers_and_nsdb_make_it_down() -> None:
     findings = [unresponsive(), ping("a", "b"), ping("c", "b"), alive(host="b")]
     [cause] = name(findings, EDGES)
-    assert cause.description == "b is down: it does not answer, and a and c cannot reach it"
+    assert cause.description == "b is down: it does not respond, and a and c cannot reach it"
     assert cause.certainty == "direct evidence"
     [unproven] = name([replace(one, status="unknown") if one.check == "overlay.host.alive" else one for one in findings], EDGES)
     assert unproven.certainty == "inferred"

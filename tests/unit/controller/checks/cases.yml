@@ -20,7 +20,7 @@
 - {check: meta.evidence.age, host: c1, item: underlay.clock, expect: warn, says: c1 was queried 900 s after, text: "1795318147 +0900 JST\n", output: {started: "2026-11-22T03:29:07Z"}}
 - {check: meta.evidence.age, host: c1, item: underlay.clock, expect: warn, says: c1 was queried 1000 s before, text: "1795316247 +0900 JST\n", output: {started: "2026-11-22T02:57:27Z"}}
 - {check: meta.evidence.age, host: c1, item: underlay.clock, clock: {skew_s: 7200.0, skew_error_s: 0.002}, expect: pass, note: its clock is wrong, text: "1795324447 +0900 JST\n", output: {started: "2026-11-22T05:14:07Z"}}
-- {check: meta.evidence.age, host: c1, item: underlay.clock, expect: pass, note: its clock was set while it was asked, replace: ["1795317247 +0900", "1795313647 +0900"]}
+- {check: meta.evidence.age, host: c1, item: underlay.clock, expect: pass, note: its clock was set during collection, replace: ["1795317247 +0900", "1795313647 +0900"]}
 - {check: meta.evidence.age, host: c1, clock: {}, expect: unknown}
 
 - {check: meta.inventory.agent, host: g1, item: agent.files, expect: unknown, says: g1 has no MidoNet agent, text: "1795317247 2026-11-22 03:14:07 +0000\n",
@@ -176,7 +176,7 @@
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: fail, note: the agent's own questions, name: zookeeper, says: "tcp/2181 out",
    and: [{host: c1, item: nsdb.zookeeper_connect, replace: [open, timeout]}],
    replace: ["COMMIT", "-A OUTPUT -p tcp -m tcp --dport 2181 -j DROP\nCOMMIT"]}
-- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: pass, note: to a server that it does not ask, name: zookeeper,
+- {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: pass, note: to a server that it does not use, name: zookeeper,
    replace: ["COMMIT", "-A OUTPUT -d 192.0.2.1/32 -p tcp -m tcp --dport 2181 -j DROP\nCOMMIT"]}
 - {check: underlay.firewall.ports, host: c1, item: underlay.firewall, expect: unknown}
 
@@ -202,7 +202,7 @@
 - {check: underlay.time.fleet, host: c1, clock: {skew_s: 0.5, skew_error_s: 0.002}, expect: warn}
 - {check: underlay.time.fleet, host: c1, clock: {skew_s: 0.5, skew_error_s: 0.4}, expect: pass, note: within the round trip}
 - {check: underlay.time.fleet, host: c1, clock: {}, expect: unknown}
-- {check: underlay.time.fleet, host: c1, item: underlay.clock, expect: fail, note: set while the host was asked, says: "300.00 s behind",
+- {check: underlay.time.fleet, host: c1, item: underlay.clock, expect: fail, note: set during collection, says: "300.00 s behind",
    replace: ["1795317247 +0900", "1795316947 +0900"]}
 
 - {check: underlay.time.timezone, host: c1, item: underlay.clock, expect: warn, replace: ["+0900 JST", "+0000 UTC"]}
@@ -484,7 +484,7 @@
    append: "2026-11-22 12:13:40,279 - WARN  [RecvWorker:1:QuorumCnxManager$RecvWorker@1402] - Connection broken for id 1, my id = 2\njava.io.EOFException\n",
    and: [{host: z1, item: [zookeeper.ruok, zookeeper.srvr, zookeeper.mntr, zookeeper.isro]},
          {host: z1, item: agent.processes, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"]}]}
-- {check: zookeeper.process, host: z1, item: agent.processes, expect: pass, note: something answers, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"]}
+- {check: zookeeper.process, host: z1, item: agent.processes, expect: pass, note: something responds, replace: ["org.apache.zookeeper.server.quorum.QuorumPeerMain", "org.example.Other"]}
 - &sasl {check: zookeeper.access, host: z1, item: zookeeper.config, expect: fail, replace: ["clientPort=", "enforce.auth.enabled=true\nclientPort="],
          and: [{host: z1, item: zookeeper.cons, regex: ['^.*sid=.*\n', '']}]}
 - {<<: *sasl, host: [z1, z2, z3], at: z1, expect: pass, note: the clients have credentials}
@@ -590,7 +590,7 @@
 - {check: zookeeper.disk, host: z1, item: underlay.filesystems, expect: unknown}
 
 - {check: cassandra.process, host: k1, item: agent.processes, expect: fail, replace: ["CassandraDaemon", "Other"], and: [{host: k1, item: cassandra.native_handshake}]}
-- {check: cassandra.process, host: k1, item: agent.processes, expect: pass, note: something answers, replace: ["CassandraDaemon", "Other"]}
+- {check: cassandra.process, host: k1, item: agent.processes, expect: pass, note: something responds, replace: ["CassandraDaemon", "Other"]}
 - {check: cassandra.process, host: k1, item: agent.processes, expect: unknown, and: [{host: k1, item: cassandra.native_handshake}]}
 
 - {check: cassandra.config.files, host: k1, item: agent.files, expect: fail, says: no cassandra.yaml, replace: ["/etc/cassandra/cassandra.yaml", "/etc/cassandra/cassandra.yaml.old"],
@@ -642,7 +642,7 @@
    replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"],
    and: [{host: a1, item: api.http, text: "", output: {exit_code: 0, stderr: "connect: Connection refused\n"}},
          {host: a1, item: api.log, append: "2026.11.22 12:13:42.000 ERROR [Curator-Framework-0] ConnectionState Connection timed out for connection string (127.0.0.1:2181) and timeout (15000) / elapsed (39892)\n2026.11.22 12:13:43.000 WARN [shutdownHook1] minion Failed to stop minion containers\njava.lang.IllegalStateException: instance must be started before calling this method\n"}]}
-- {check: api.process, host: a1, item: agent.processes, expect: pass, note: something answers, replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"]}
+- {check: api.process, host: a1, item: agent.processes, expect: pass, note: something responds, replace: ["org.midonet.cluster.ClusterNode", "org.example.Other"]}
 - {check: api.process, host: a1, item: agent.processes, expect: unknown}
 
 - {check: api.config.files, host: a1, item: agent.files, expect: fail, says: midonet.conf, replace: ["/etc/midonet/midonet.conf", "/etc/midonet/midonet.conf.old"],
@@ -656,7 +656,7 @@
 - {check: api.http, host: a1, item: api.http, expect: fail, note: the web application is not there, says: has not started, text: "HTTP/1.1 404 Not Found\r\nServer: Apache-Coyote/1.1\r\nContent-Length: 0\r\n\r\n"}
 - {check: api.http, host: a1, item: api.http, expect: fail, note: no database, says: cannot read the network state database,
    text: "HTTP/1.1 503 Service Unavailable\r\n\r\n{\"message\":\"Can not access topology information\",\"code\":503}"}
-- {check: api.http, host: a1, item: api.http, expect: fail, note: it hangs, says: accepts requests but does not answer them, text: "", output: {state: failed, exit_code: 1},
+- {check: api.http, host: a1, item: api.http, expect: fail, note: it hangs, says: accepts requests but does not respond to them, text: "", output: {state: failed, exit_code: 1},
    and: [{host: a1, item: topology.rest}]}
 - {check: api.auth, host: a1, item: api.http, expect: warn, note: open to anyone, says: open to anyone, replace: ["401 Unauthorized", "200 OK"]}
 - {check: api.http, host: a1, item: api.http, text: "", output: {exit_code: 1, stderr: "connect: Connection refused\n"}, expect: fail, note: refused,
@@ -816,7 +816,7 @@
 - {check: api.auth, host: a1, item: api.keystone, round: 1, expect: fail, note: no login and no Keystone, says: cannot reach Keystone,
    text: "### token\nHTTP/1.1 401 Unauthorized\n\n{\"message\":\"Connection to Keystone failed\"}",
    and: [&no_login {host: a1, item: [topology.rest, topology.rules, topology.subnets, topology.host_bindings], text: ""}]}
-- {check: api.auth, host: a1, item: api.keystone, round: 1, expect: fail, note: no login and no answer, says: when Keystone hangs, text: "### token\n", and: [*no_login]}
+- {check: api.auth, host: a1, item: api.keystone, round: 1, expect: fail, note: no login and no response, says: when Keystone hangs, text: "### token\n", and: [*no_login]}
 - {check: api.auth, host: a1, item: api.keystone, round: 1, expect: pass, note: the made-up token is refused, text: "### token\nHTTP/1.1 401 Unauthorized\n", and: [*no_login]}
 
 - {check: bgp.uplink.plugged, host: a1, item: topology.nsdb, at: g1, expect: fail, says: "port 203.0.113.14 of router MidoNet Provider Router is bound to eth2 but inactive (namespace bgp-14f2c21)", nodes: [{kind: PortActive, id: 14f2c21f, remove: true}]}
@@ -852,7 +852,7 @@
    and: [{host: c1, item: underlay.ip_link, replace: ["tap11f2c21f-6b: <BROADCAST,MULTICAST,UP,LOWER_UP>", "tap11f2c21f-6b: <NO-CARRIER,BROADCAST,MULTICAST,UP>"]}]}
 - {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: skipped, note: the VM is in a transitional state, nodes: [*bound_to_c2],
    and: [{host: c2, item: underlay.ip_link, replace: ["tap12f2c21f-6b", "tap11f2c21f-6b"]}]}
-- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: unknown, note: nobody knows the other host, says: was not asked, nodes: [{kind: Port, id: 11f2c21f, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99}}]}
+- {check: topology.port.bound, host: a1, item: topology.nsdb, at: c1, expect: unknown, note: nobody knows the other host, says: was not collected, nodes: [{kind: Port, id: 11f2c21f, set: {host_id: 2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a99}}]}
 - {check: topology.port.bound, host: c1, item: underlay.ip_link, expect: unknown}
 - {check: topology.port.bound, host: a1, item: topology.rest, at: "", expect: unknown, says: API}
 
@@ -1368,7 +1368,7 @@
 - {check: underlay.watch.process, host: c1, item: underlay.watch, round: 2, expect: pass,
    text: "start 1790000000.5\nprocess midolman 0 900 9 up\n"}
 - {check: underlay.watch.process, host: c1, item: underlay.watch, round: 2, expect: unknown, text: ""}
-- {check: zookeeper.watch.answers, host: z1, item: underlay.watch, round: 2, expect: fail, says: stops answering,
+- {check: zookeeper.watch.answers, host: z1, item: underlay.watch, round: 2, expect: fail, says: stops responding,
    text: "start 1790000000.5\nzookeeper - 0 400 4 silent\nzookeeper - 400 900 5 up\n"}
 - {check: zookeeper.watch.answers, host: z1, item: underlay.watch, round: 2, expect: pass,
    text: "start 1790000000.5\nzookeeper - 0 100 1 silent\nzookeeper - 100 900 8 up\n"}
@@ -1499,5 +1499,5 @@
    text: "start 1790000000.5\nprocess midolman 0 900 9 up\n"}
 
 - {check: api.neutron, host: a1, item: topology.neutron, at: "", expect: pass, append: "", and: [*neutron]}
-- {check: api.neutron, host: a1, item: topology.neutron, round: 2, at: "", expect: unknown, says: Neutron does not answer, fix: start neutron-server, text: &only_the_copy "### /neutron/networks\nHTTP/1.1 200 OK\n\n[{\"id\": \"n\"}]\n", output: {stderr: Neutron does not answer}}
-- {check: api.neutron, host: a1, item: topology.neutron, round: 2, at: "", expect: skipped, text: *only_the_copy, output: {stderr: Neutron answered HTTP 403}}
+- {check: api.neutron, host: a1, item: topology.neutron, round: 2, at: "", expect: unknown, says: Neutron does not respond, fix: start neutron-server, text: &only_the_copy "### /neutron/networks\nHTTP/1.1 200 OK\n\n[{\"id\": \"n\"}]\n", output: {stderr: Neutron does not respond}}
+- {check: api.neutron, host: a1, item: topology.neutron, round: 2, at: "", expect: skipped, text: *only_the_copy, output: {stderr: Neutron returned HTTP 403}}

@@ -129,7 +129,7 @@ def test_round_two(every: list[dict[str, Any]]) -> None:
     assert fleet_facts(every)["round_two"].get("nobody", {}) == {}
 
 
-def test_what_is_no_address_is_not_asked_for(every: list[dict[str, Any]]) -> None:
+def test_what_is_no_address_is_not_probed(every: list[dict[str, Any]]) -> None:
     mine = copy.deepcopy(next(one for one in every if one["host"]["name"] == "c1"))
     mine["agent"]["config"]["zookeeper_servers"] = ["10.0.0.16:2181;10.0.0.17:2181", "10.0.0.18:2181", "$(reboot)"]
     built = fleet_facts([mine, *(one for one in every if one["host"]["name"] != "c1")])
@@ -188,7 +188,7 @@ def test_slow_logins_elsewhere_do_not_accuse_a_precisely_measured_clock(every: l
     assert apart == {changed[1]["host"]["name"]: 2.89}
 
 
-def test_a_host_without_its_tunnel_address_is_not_asked_to_ping(every: list[dict[str, Any]]) -> None:
+def test_a_host_without_its_tunnel_address_does_not_ping(every: list[dict[str, Any]]) -> None:
     changed = copy.deepcopy(every)
     changed[0]["addresses"] = [row for row in changed[0]["addresses"] if row["address"] != "172.16.0.11"]
     built = fleet_facts(changed)

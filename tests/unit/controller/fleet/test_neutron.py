@@ -38,7 +38,7 @@ def test_differences(release: str, old: str, new: str, expected: list[str]) -> N
     ("output", "reason"),
     [
         ({"state": "not_run", "reason": "no time was left"}, "no time was left"),
-        ({"state": "timeout"}, "Neutron did not answer in time"),
+        ({"state": "timeout"}, "Neutron did not respond in time"),
         ({"stdout": (RECORDED / "neutron-lists.txt").read_text(), "truncated": True}, "too large to compare"),
     ],
     ids=["not run", "timeout", "cut"],

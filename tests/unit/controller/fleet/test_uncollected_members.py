@@ -65,5 +65,5 @@ def test_the_ring_confirms_only_working_nodes(hosts, field, value, monkeypatch):
     [("gw1", {}, True), ("compute1", {}, False), ("gw1", {"fail_on": "never"}, False), ("gw1", {"accept_incomplete": True}, False)],
 )
 def test_only_a_guarded_member_is_refused(host, options, fails):
-    arguments = {"findings": [], "fail_on": "fail", "members": {"gateway": ["gw1"]}, "unasked": {"gateway": "Not asked: gw2."}}
+    arguments = {"findings": [], "fail_on": "fail", "members": {"gateway": ["gw1"]}, "unasked": {"gateway": "Not collected: gw2."}}
     assert _role_verdict(arguments | options, [], host).get("failed", False) == fails

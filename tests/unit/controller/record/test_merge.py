@@ -77,7 +77,7 @@ def test_slices(tmp_path) -> None:
 
 
 @pytest.mark.parametrize("order", [1, -1])
-def test_the_best_answer_counts(tmp_path, order) -> None:
+def test_the_most_complete_output_wins(tmp_path, order) -> None:
     early = {"c1": ("complete", "early"), "c2": ("complete", "early"), "c3": ("not_reached", "")}
     late = {"c1": ("complete", "late"), "c2": ("partial", "late"), "c3": ("partial", "late")}
     made(tmp_path / "a", early)

@@ -154,7 +154,7 @@ def test_host_entry(record: Record) -> None:
     assert entry.clock == {"skew_s": 0.5, "skew_error_s": 0.1}
     other = read.host("compute2")
     assert (other.groups, other.state) == (("compute",), "not_reached")
-    assert "has no answer from it" in other.reason
+    assert "has no output from it" in other.reason
     assert read.outputs("compute2") == {}
     assert read.problems == []
 

@@ -21,7 +21,7 @@ class RecordSummary(TypedDict):
     started: Annotated[str | None, "When the run began."]
     version: Annotated[str, "Version of the collection that checked it."]
     hosts: int
-    complete: Annotated[int, "Hosts that answered in full."]
+    complete: Annotated[int, "Hosts with complete output."]
     causes: int
     checks: int
 
@@ -30,13 +30,13 @@ class ChangedHost(TypedDict):
     host: str
     before: Literal["complete", "partial", "not_reached", "failed"]
     after: Literal["complete", "partial", "not_reached", "failed"]
-    reason: Annotated[str, "Why it does not answer in full now."]
+    reason: Annotated[str, "Why its output is incomplete now."]
 
 
 class HostChanges(TypedDict):
     added: Annotated[list[str], "Hosts of the later record only."]
     removed: Annotated[list[str], "Hosts of the earlier record only."]
-    changed: Annotated[list[ChangedHost], "Hosts that answered differently."]
+    changed: Annotated[list[ChangedHost], "Hosts whose collection state changed."]
 
 
 class CheckChanges(TypedDict):

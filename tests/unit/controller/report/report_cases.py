@@ -50,9 +50,9 @@ ASSERTS = {
     "nsdb.zookeeper.connect": "Each server of the NSDB accepts connections.",
     "agent.process.midolman": "The agent runs.",
     "bgp.session": "Each BGP session is established.",
-    "api.http": "The API answers.",
+    "api.http": "The API responds.",
     "cassandra.ring": "All Cassandra nodes are up.",
-    "meta.host.answered": "The host answered.",
+    "meta.host.answered": "The host responded.",
     "underlay.time.offset": "The clock is right.",
 }
 
@@ -72,7 +72,7 @@ def broken_fleet() -> DiagnosisInput:
     ]
     agents = [finding("agent.process.midolman", host, layer="simulation") for host in ("compute1", "compute2")]
     sessions_bgp = [finding("bgp.session", f"gateway{n}", layer="topology", kind="peer", name=f"203.0.113.{n}") for n in (1, 2)]
-    api = finding("api.http", "api1", layer="topology", message="the API answers 503")
+    api = finding("api.http", "api1", layer="topology", message="the API returns 503")
     mtu = finding(
         "underlay.mtu.consistent", "compute4", message="eth1 has MTU 1400, its 7 peers 1500", kind="link", name="eth1",
         remedy="ip link set eth1 mtu 1500 on compute4, and in its network configuration", values={"mtu": 1400, "wanted_mtu": 1500},
@@ -89,7 +89,7 @@ def broken_fleet() -> DiagnosisInput:
         finding("underlay.ping.peer", "compute2", "pass", kind="pair", peer="compute4"),
     ]
     slow = [
-        finding(check, "cassandra1", "unknown", layer="simulation", reason="nodetool did not answer within 10 s")
+        finding(check, "cassandra1", "unknown", layer="simulation", reason="nodetool did not respond within 10 s")
         for check in ("cassandra.ring", "cassandra.schema", "cassandra.load", "cassandra.compaction")
     ]
     unresponsive = [finding(check, "compute7", "unknown", reason="the host was not reached") for check in ("underlay.link.carrier", "api.http")]
@@ -109,7 +109,7 @@ def broken_fleet() -> DiagnosisInput:
             symptoms=symptoms(path, "underlay.mtu.consistent"),
             remedy=mtu.remedy,
         ),
-        Cause(description="compute7 does not answer", findings=(), certainty="inferred"),
+        Cause(description="compute7 does not respond", findings=(), certainty="inferred"),
     ][:2]
     everything = [
         disk, stopped, quorum, *sessions, *agents, *sessions_bgp, api, mtu, *path, down, *pings, *slow, *unresponsive, *clocks, waived,

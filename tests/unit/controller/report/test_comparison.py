@@ -100,7 +100,7 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
     """Neither a finding, nor the cause that it was."""
     root = finding("a.b", "c1")
     cause = Cause("c1 is broken", (root,))
-    for now in ((), (replace(root, status="unknown", reason="no answer"),)):
+    for now in ((), (replace(root, status="unknown", reason="no response"),)):
         result = compared(of(root, causes=[cause]), of(*now))
         (gone,) = result["causes"]["gone"]
         assert not gone["judged"]

@@ -45,7 +45,7 @@ def test_broken_fleet() -> None:
         "scope": "",
         "not_checked": [
             {
-                "text": "1 host did not answer: compute7",
+                "text": "1 host did not respond: compute7",
                 "hosts": ["compute7"],
                 "fix": "check that the host is up, and that SSH reaches it at the address and port in the inventory",
             }
@@ -60,7 +60,7 @@ def test_broken_fleet() -> None:
     (unresponsive,) = [one for one in made["coverage"]["hosts"]["incomplete"] if one["state"] == "not_reached"]
     assert (unresponsive["missed_by"], unresponsive["reached_by"]) == (["compute2", "zk1"], [])
     assert [(one["reason"], one["count"], one["no_answer"]) for one in made["unknown"]] == [
-        ("nodetool did not answer within 10 s", 4, False),
+        ("nodetool did not respond within 10 s", 4, False),
         ("the host was not reached", 2, True),
     ]
     assert [one["subject"]["host"] for one in made["waived"]] == ["compute8"]
@@ -139,8 +139,8 @@ def test_a_cause_that_only_warns_is_a_warning() -> None:
 
 
 def test_warnings_of_a_check_that_differ_are_told_by_the_first() -> None:
-    found = [finding("a.root", host, "warn", f"{host} answered in part: {host}.log") for host in ("h1", "h2")]
-    assert [one["title"] for one in valid(DiagnosisInput(hosts=[], findings=found))["warnings"]] == ["1 of 2: h1 answered in part: h1.log"]
+    found = [finding("a.root", host, "warn", f"{host} gave partial output: {host}.log") for host in ("h1", "h2")]
+    assert [one["title"] for one in valid(DiagnosisInput(hosts=[], findings=found))["warnings"]] == ["1 of 2: h1 gave partial output: h1.log"]
 
 
 def test_a_symptom_explained_twice_counts_once() -> None:
@@ -164,6 +164,6 @@ def test_a_run_without_any_result_is_not_healthy() -> None:
 
 def test_what_is_unknown_of_the_whole_cloud_comes_first() -> None:
     of_hosts = [finding("underlay.time.offset", host, "unknown", reason="no time daemon") for host in ("compute1", "compute2")]
-    of_cloud = finding("topology.sync", "", "unknown", reason="Neutron does not answer")
+    of_cloud = finding("topology.sync", "", "unknown", reason="Neutron does not respond")
     made = valid(replace(healthy_fleet(), findings=[*of_hosts, of_cloud]))
-    assert [group["reason"] for group in made["unknown"]] == ["Neutron does not answer", "no time daemon"]
+    assert [group["reason"] for group in made["unknown"]] == ["Neutron does not respond", "no time daemon"]

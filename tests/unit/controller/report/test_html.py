@@ -157,7 +157,7 @@ def test_everything_important_is_in_it() -> None:
         "free space on zk2",
         "16 hosts: 14 complete, 1 partial, 1 not reached",
         "compute2 and zk1 cannot reach it either",
-        "nodetool did not answer within 10 s",
+        "nodetool did not respond within 10 s",
         "the clock is 0.8 s off",
         "spare port",
         "No file system is full.",

@@ -41,7 +41,7 @@ def test_a_healthy_cloud_gets_no_request(tmp_path):
 
 def test_nothing_is_repaired_without_neutron(tmp_path):
     record = real_neutron.write_record(real_fixes.cloud("cli-rule-deleted")._replace(neutron={}), tmp_path)
-    with pytest.raises(ApiError, match="Neutron was not asked"):
+    with pytest.raises(ApiError, match="Neutron was not queried"):
         repair.find(LoadedFacts(record), "addresses", "all")
 
 

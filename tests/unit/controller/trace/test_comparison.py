@@ -213,7 +213,7 @@ def test_an_unbound_port_is_one_fault() -> None:
 
 
 @pytest.mark.parametrize("change", [drop_flow, no_traffic])
-def test_the_host_is_asked_why_a_port_is_not_active(change: Callable[[Any], None]) -> None:
+def test_the_hosts_facts_show_why_a_port_is_not_active(change: Callable[[Any], None]) -> None:
     topology = with_port_of_db1(active=False)
     ends = [resolve_endpoint(topology, name) for name in ("web1", "db1")]
     facts = connection(topology, ends, 5432)
@@ -235,7 +235,7 @@ def test_an_assumed_service_is_said_to_be_one() -> None:
     assert "icmp was simulated because" in traced(no_traffic, ANY, names=("db1", "tool1"))["answer"]
 
 
-def test_the_gateways_are_asked_why_their_router_has_no_route() -> None:
+def test_the_gateways_facts_show_why_their_router_has_no_route() -> None:
     bodies = recorded_cloud.listings()
     routes = bodies[f"/routers/{uuid('router:edge')}/routes"]
     routes[:] = [route for route in routes if not route["learned"]]

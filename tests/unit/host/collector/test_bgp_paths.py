@@ -47,6 +47,6 @@ def test_a_network_that_is_not_there_has_none(shell: str) -> None:
     assert (found.state, found.data["routes"]) == ("ok", [])
 
 
-def test_a_daemon_that_does_not_answer_is_no_empty_table(tmp_path: Path) -> None:
+def test_a_daemon_that_does_not_respond_is_no_empty_table(tmp_path: Path) -> None:
     (tmp_path / "said.txt").write_text("vtysh: error: failed to connect to any daemons.\n")
     assert paths(tmp_path / "said.txt", "203.0.113.0/24").state not in ("ok", "empty")

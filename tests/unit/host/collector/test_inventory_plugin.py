@@ -133,7 +133,7 @@ def test_a_wrong_password_and_a_dead_api_are_told(tmp_path):
     dead = run(tmp_path, source)
     assert refused.returncode != 0 and dead.returncode != 0
     assert "refused the login of admin: check password and project" in " ".join(refused.stderr.split())
-    assert "does not answer" in " ".join(dead.stderr.split())
+    assert "does not respond" in " ".join(dead.stderr.split())
     assert len(dead.stderr.splitlines()) == 1 and "openrc" not in dead.stderr
     assert PASSWORD not in refused.stderr and "Traceback" not in refused.stderr + dead.stderr
 
@@ -195,7 +195,7 @@ def test_logins_of_openstack_users(tmp_path, auth, login):
 @pytest.mark.parametrize(
     ("changes", "words"),
     [
-        ({"password": f"{PASSWORD}2"}, "Keystone answered 401: check the user, password and project"),
+        ({"password": f"{PASSWORD}2"}, "Keystone returned 401: check the user, password and project"),
         ({"username": "tenant"}, "refused the token from Keystone: its user needs the admin role"),
         (None, "clouds.yaml has several clouds (a, b), and OS_CLOUD names none"),
     ],

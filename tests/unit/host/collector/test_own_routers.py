@@ -63,8 +63,8 @@ def test_a_table_of_the_internet_is_not_printed(tools: Path, router: str) -> Non
     commands = {"routes": f"bgp_shell {router} 'show ip bgp'", "zebra": f"bgp_shell {router} 'show ip route'"}
     summary = 'case $2 in *summary) echo "RIB entries %s, using 264 MiB of memory" ;; *) echo "$2" ;; esac'
     said = run(tools, commands, vtysh=summary % 1_800_000)
-    assert set(said.values()) == {"not asked for: the table has 1800000 entries\n"}
-    assert "not asked for" not in str(run(tools, commands, vtysh=summary % 40))
+    assert set(said.values()) == {"not queried: the table has 1800000 entries\n"}
+    assert "not queried" not in str(run(tools, commands, vtysh=summary % 40))
 
 
 @pytest.mark.parametrize("shell", available_shells())

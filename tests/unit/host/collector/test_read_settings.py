@@ -85,4 +85,4 @@ def test_without_a_server_it_says_so(tmp_path: Path, monkeypatch: pytest.MonkeyP
         closed.bind(("127.0.0.1", 0))
         monkeypatch.setenv("MIDO_ZOOKEEPER_HOSTS", f"127.0.0.1:{closed.getsockname()[1]}")
         assert read_settings.main(str(tmp_path / "id")) == read_settings.NO_SERVER
-    assert capsys.readouterr().err == "no ZooKeeper server answers\n"
+    assert capsys.readouterr().err == "no ZooKeeper server responds\n"

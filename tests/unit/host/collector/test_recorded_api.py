@@ -106,7 +106,7 @@ def test_a_list_that_stays_refused_is_told(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("curl", [True, False])
-def test_a_login_without_an_answer(tmp_path, curl):
+def test_a_login_without_a_response(tmp_path, curl):
     """As when Keystone hangs."""
     with recorded_api.api("midonet-2015.06", tmp_path) as server:
         server.silent_s = 20
@@ -115,7 +115,7 @@ def test_a_login_without_an_answer(tmp_path, curl):
 
 
 @pytest.mark.slow
-def test_lists_are_asked_for_at_the_same_time(tmp_path):
+def test_lists_are_requested_at_the_same_time(tmp_path):
     """An API that asks Keystone about each request takes a second for the smallest list."""
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         server.meets = dict.fromkeys(("/tunnel_zones", "/ports", "/routers"), threading.Barrier(3))
@@ -130,7 +130,7 @@ def test_lists_are_asked_for_at_the_same_time(tmp_path):
         (503, "Can not access topology information", lambda api: api["reads_database"] is False),
     ],
 )
-def test_an_api_that_cannot_tell_anything_is_asked_once(tmp_path, status, message, fact):
+def test_an_api_that_cannot_tell_anything_is_queried_once(tmp_path, status, message, fact):
     body = json.dumps({"message": message, "code": status}).encode()
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         server.responses["/hosts"] = (status, "application/vnd.org.midonet.Error-v1+json", body)

@@ -95,7 +95,7 @@ def test_what_ends_well(shell):
     assert out["missing"].exit_code == 127 and "no_such_program" in out["missing"].stderr
     assert out["variables"].stdout.startswith("C ") and out["variables"].stdout.endswith("77\n")
     assert out["input"].stdout == "end\n"
-    assert out["killed_first"].stdout == "1000\n", "where memory runs out, the kernel ends what asks before what serves"
+    assert out["killed_first"].stdout == "1000\n", "where memory runs out, the kernel kills the collector before a service"
     assert out["syntax"].state in ("failed", "killed") and out["syntax"].stdout == ""
     assert (out["sets_options"].stdout, out["sets_options"].exit_code) == ("before\n", 1)
     assert out["last"].stdout == "last\n"

@@ -49,7 +49,7 @@ SILENT = Output("api.http", state="failed", exit_code=1)
     ("said", "trouble"),
     [
         ({"api__http": recorded("midonet-5.6.0/errors/ks-root-anonymous.txt")}, None),
-        ({"api__http": recorded("midonet-2015.06/errors/zk-dead-root.http")}, "answers, but cannot read the network state database"),
+        ({"api__http": recorded("midonet-2015.06/errors/zk-dead-root.http")}, "responds, but cannot read the network state database"),
         (
             {
                 "api__http": recorded("midonet-2015.06/errors/application-not-started-root.http"),
@@ -58,7 +58,7 @@ SILENT = Output("api.http", state="failed", exit_code=1)
             "has not started, although its server is running: Error in custom provider, java.lang.UnsupportedOperationException: "
             "Auth provider does not exist: org.midonet.api.auth.keystone.v2_0.Keysto",
         ),
-        ({"api__http": SILENT}, "accepts requests but does not answer them"),
+        ({"api__http": SILENT}, "accepts requests but does not respond to them"),
         *(({"api__http": SILENT, "api__log": log(name)}, "is waiting for ZooKeeper") for name in CLOCKS if "without-zookeeper" in name),
     ],
 )
@@ -104,7 +104,7 @@ def test_a_database_that_cannot_be_read() -> None:
     found = api(
         api__http=recorded("midonet-5.6.0/errors/ks-root-anonymous.txt"), topology__rest=f"### login\nHTTP/1.1 200 OK\n### /hosts\n{hosts}"
     )
-    assert (found["reads_database"], found["trouble"]) == (False, "answers, but cannot read the network state database")
+    assert (found["reads_database"], found["trouble"]) == (False, "responds, but cannot read the network state database")
 
 
 def test_our_own_questions_are_no_errors_of_the_api() -> None:

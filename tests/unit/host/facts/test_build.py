@@ -202,7 +202,7 @@ def test_commands_that_were_not_obtained_are_named() -> None:
     assert build(outputs)["host"]["missing"] == ["overlay.datapath", "underlay.ip_neigh"]
 
 
-def test_a_host_outside_the_groups_is_not_asked() -> None:
+def test_a_host_outside_the_groups_is_not_collected() -> None:
     built = build({("underlay.ip_route", 1): printed("")}, groups=["zookeeper"])
     assert built["about"]["kernel"]["state"] == "not_applicable"
     assert built["routes"] == []
@@ -289,7 +289,7 @@ class TestClock:
         assert self.clock(self.parts(dead, timedatectl=fixture("timedatectl", "systemd_219"))) == (None, False, None)
         assert self.clock(self.parts(), stderr="ntpq: read: Connection refused\n") == (None, False, None)
 
-    def test_the_one_that_answers_counts(self) -> None:
+    def test_the_one_that_responds_counts(self) -> None:
         assert self.clock(self.parts("506 Cannot talk to daemon\n", fixture("ntpq", "guide")))[:2] == ("ntpd", True)
 
     def test_ntpd_that_has_just_started(self) -> None:

@@ -362,12 +362,12 @@ def test_without_privileges_a_namespace_seems_empty_and_is_not() -> None:
     assert (found["about"]["bgp"]["state"], "only root is told" in found["about"]["bgp"]["reason"]) == ("partial", True)
 
 
-def test_no_namespace_is_an_answer() -> None:
+def test_no_namespace_is_a_valid_result() -> None:
     found = built("gateway", bgp__namespaces="")["bgp"]
     assert (found["software"], found["routers"], found["namespaces"]) == (None, [], None)
 
 
-def test_two_namespaces_that_get_one_daemons_answer() -> None:
+def test_two_namespaces_that_get_one_daemons_output() -> None:
     names = ("mbgp1_ns", "mbgp2_ns")
     summary = read(BGP / "idle_admin" / "gw1_show_ip_bgp_summary.txt")
     sessions = read(BGP / "idle_admin" / "gw1_show_ip_bgp_neighbors.txt")

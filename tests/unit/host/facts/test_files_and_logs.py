@@ -351,10 +351,10 @@ def test_details_by_rest() -> None:
         (printed("", "rest_login: /root/.midonetrc cannot be read, which tells where the API is\n", 1), "cannot be read"),
         (printed("### login\n\n", "curl: (7) Failed to connect to 10.0.0.5 port 8181: Connection refused\n", 1), "refused"),
         (printed(LOGIN + '### /ports\nHTTP/1.1 500 Server Error\n\n{"message":"no quorum","code":500}\n'), "500: no quorum"),
-        (printed(LOGIN + "### /ports\n\n"), "no answer"),
+        (printed(LOGIN + "### /ports\n\n"), "no response"),
     ],
 )
-def test_an_api_that_does_not_answer_is_no_empty_topology(said: Any, reason: str) -> None:
+def test_an_api_that_does_not_respond_is_no_empty_topology(said: Any, reason: str) -> None:
     found = built("api", topology__rest=said)
     assert found["topology"] is None
     assert reason in found["about"]["topology"]["reason"]

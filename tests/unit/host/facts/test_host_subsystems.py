@@ -211,7 +211,7 @@ def test_what_iptables_has_told_is_not_told_again() -> None:
     assert firewall["nftables"] == {"chains": [], "rules": []}
 
 
-def test_nftables_not_loaded_and_not_asked() -> None:
+def test_nftables_not_loaded_and_not_queried() -> None:
     assert built("compute", underlay__firewall=NOTHING + "# nf_tables is not loaded\n")["firewall"]["nftables"] == {
         "chains": [],
         "rules": [],

@@ -47,7 +47,7 @@ def test_paths_to_one_network() -> None:
     assert router(paths_2="% BGP instance not found\n")["paths"] is None
 
 
-def test_what_was_not_asked_is_unknown_and_no_gap() -> None:
+def test_what_was_not_collected_is_unknown_and_no_gap() -> None:
     assert (router()["sessions"], router()["routes"], router()["paths"], router()["zebra"]) == (None, None, None, None)
 
 

@@ -36,6 +36,6 @@ def test_an_unresponsive_zookeeper_is_no_lost_quorum() -> None:
     assert (series["zookeeper"]["bad_samples"], series["quorum"]["bad_samples"]) == (5, 0)
 
 
-def test_a_zookeeper_that_answers_without_serving_has_lost_its_quorum() -> None:
+def test_a_zookeeper_that_responds_without_serving_has_lost_its_quorum() -> None:
     series = series_of("zookeeper - 0 500 5 not_serving")
     assert (series["zookeeper"]["bad_samples"], series["quorum"]["bad_samples"]) == (0, 5)

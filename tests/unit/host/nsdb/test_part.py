@@ -69,7 +69,7 @@ def test_a_name_is_found_in_any_case_and_with_any_letters(tree):
     assert port["network_id"] not in printed(tree, "ä")[0]["part"]["opened"]
 
 
-def test_only_what_was_asked_for_is_absent(tree):
+def test_only_what_was_requested_is_absent(tree):
     port, _copy = a_vm(tree)
     del tree[f"{MODELS}/Chain/{port['inbound_filter_id']}"]
     assert printed(tree, port["at"][0])[0]["part"]["absent"] == [port["inbound_filter_id"]]

@@ -88,7 +88,7 @@ def test_a_slow_server_is_spared(tree):
         follower.session_delay_s = 0.11
         assert read(leader, follower).exit_code == 0
         follower.session_delay_s = 0.51
-        assert "was not asked, because its requests take" in read(follower).stderr
+        assert "was not queried, because its requests take" in read(follower).stderr
     assert follower.requests == []
 
 

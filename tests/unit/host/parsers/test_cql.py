@@ -22,20 +22,20 @@ def test_supported() -> None:
     assert parsed.data == {"native_answers": True, "native_versions": [3, 4, 5]}
 
 
-def test_an_older_server_refuses_the_version_and_thereby_answers() -> None:
+def test_an_older_server_refuses_the_version_and_thereby_responds() -> None:
     old, newer = cql.parse_frame(text_of("error_2.0")), cql.parse_frame(text_of("error_2.1"))
     assert (old.state, old.data["native_answers"], old.data["native_versions"]) == ("ok", True, None)
     assert (newer.state, newer.data["native_answers"], newer.data["native_versions"]) == ("ok", True, [1, 2, 3])
 
 
-def test_a_cut_frame_still_answers() -> None:
+def test_a_cut_frame_is_still_a_response() -> None:
     text = text_of("supported_3.11")
     for at in range(9, len(text)):
         parsed = cql.parse_frame(text[:at])
         assert (parsed.state, parsed.data["native_answers"]) == ("partial", True)
 
 
-def test_other_protocols_are_no_answer() -> None:
+def test_other_protocols_are_no_response() -> None:
     for text in ("HTTP/1.1 400 Bad Request\r\n", "SSH-2.0-OpenSSH\r\n", "\x15\x03\x03\x00\x02\x02(", "\ud800\ud800"):
         parsed = cql.parse_frame(text)
         assert (parsed.state, parsed.data["native_answers"]) == ("not_understood", None)

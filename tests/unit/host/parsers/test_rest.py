@@ -17,7 +17,7 @@ def fixture(name: str) -> str:
     return (FIXTURES / name).read_text(encoding="utf-8")
 
 
-def test_errors_are_no_answers() -> None:
+def test_errors_are_not_data() -> None:
     for said in ('{"message":"not found","code":404,"violations":[]}', '{"code":500,"message":"x"}'):
         parsed = rest.parse_rest_hosts(said)
         assert (parsed.state, parsed.data) == ("tool_error", [])

@@ -115,7 +115,7 @@ def test_what_is_neither_output_nor_complaint_is_pointed_at(name: tuple[str, str
 
 
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
-def test_white_space_is_an_empty_answer(name: tuple[str, str]) -> None:
+def test_white_space_is_empty_output(name: tuple[str, str]) -> None:
     for text in ("", "\n", " \n\t\n", "\r\n"):
         parsed = FUNCTIONS[name](text)
         assert (parsed.state, parsed.unparsed, parsed.error) == (EMPTY, [], None)

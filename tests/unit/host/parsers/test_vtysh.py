@@ -112,7 +112,7 @@ def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
         "% No BGP neighbors found in VRF default\n",
     ],
 )
-def test_that_there_is_no_neighbour_is_an_answer(text: str) -> None:
+def test_that_there_is_no_neighbour_is_a_valid_result(text: str) -> None:
     parsed = vtysh.parse_summary(text)
     assert (parsed.state, parsed.unparsed, parsed.data["peers"]) == ("ok", [], [])
 

@@ -84,7 +84,7 @@ bgp_shell() {
     vrf:*:'show ip bgp' | vrf:*:'show ip route')
       c_name=$(bgp_shell "$1" 'show ip bgp summary' | awk "$(include programs/bgp_table_size.awk)")
       if [ "$c_name" -gt 50000 ]; then
-        echo "not asked for: the table has $c_name entries" >&2
+        echo "not queried: the table has $c_name entries" >&2
         return 1
       fi
       ;;

@@ -100,7 +100,7 @@ def build_log_levels(fleet: Fleet) -> Built[Iterable[LogLevel]]:
 def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
     """Trace requests in the API (5.x); null if none were reported."""
     traces = fleet.topology.traces
-    reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} was not asked for traces"
+    reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} was not queried for traces"
     shared = fleet.shared("topology.rest")
     if traces.was_read:
         now = fleet.readers_time_s

@@ -40,7 +40,7 @@ class BgpRouter(HostEntry, kw_only=True):
     uplink_port: Annotated[str | None, "UUID of the virtual port that the daemon speaks from; null unless exactly one is known."] = None
     uplink: Annotated[str | None, "The interface of the host that this port is bound to."] = None
     daemons: Annotated[int | None, "BGP daemons in it."] = None
-    hangs: Annotated[bool, "The daemon does not answer vtysh, and NSDB has neither a session nor a route from it."] = False
+    hangs: Annotated[bool, "The daemon does not respond to vtysh, and NSDB has neither a session nor a route from it."] = False
     links: Annotated[int | None, "Interfaces that the agent made in it: one for the sessions, one for configuring the daemon."] = None
     links_down: Annotated[list[str] | None, "Those of them that are down."] = None
     cut_off: Annotated[bool | None, "The interface that carries its sessions is missing, down or without an address."] = None
@@ -132,7 +132,7 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
 
 def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
     if not host.is_in("gateway"):
-        return "the daemon's answer was incomplete, or it has too many routes to list"
+        return "the daemon's output was incomplete, or it has too many routes to list"
     if not (fleet.topology.ports.was_read and fleet.topology.routers.was_read):
         return fleet.topology.origin.reason
     return None

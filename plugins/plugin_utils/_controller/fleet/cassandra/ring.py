@@ -23,9 +23,9 @@ from ..majority import most_common
 class RingNode(HostEntry, kw_only=True):
     address: Annotated[str | None, "Address of the node."] = None
     key: Annotated[str, "The same, as key."]
-    running: Annotated[bool | None, "Whether Cassandra runs on its host; null if no host that answered has this address."] = None
+    running: Annotated[bool | None, "Whether Cassandra runs on its host; null if no host that responded has this address."] = None
     gossip: Annotated[bool | None, "Whether it says that its gossip is active."] = None
-    same_seeds: Annotated[bool | None, "Whether all nodes that answered list the same seeds."] = None
+    same_seeds: Annotated[bool | None, "Whether all nodes that responded list the same seeds."] = None
     viewers: Annotated[int | None, "Nodes that reported their view."] = None
     up_views: Annotated[int | None, "Views in which it is up."] = None
     down_views: Annotated[int | None, "Views in which it is down."] = None

@@ -28,8 +28,8 @@ class ServerConnection(PairEntry, kw_only=True):
     open: Annotated[int | None, "Servers that it reached."] = None
     accepts_others: Annotated[bool, "Another client reached the server."] = False
     probe_lost: Annotated[bool, "The client's only attempt timed out, but it holds a session with that server."]
-    cut_off: Annotated[bool, "The server answers on its own host, but several remote clients try and none connects."] = False
-    serves_itself: Annotated[bool, "The service answers on the server's own host."]
+    cut_off: Annotated[bool, "The server responds on its own host, but several remote clients try and none connects."] = False
+    serves_itself: Annotated[bool, "The service responds on the server's own host."]
     listens_at: Annotated[str | None, "After a refusal, where the server listens instead; empty if there, null if unknown."] = None
     tls_only: Annotated[bool, "The server accepts only TLS."]
 

@@ -63,7 +63,7 @@ def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalSta
         return None, about("not_applicable", "MidoNet is not known to have objects of Neutron")
     if not responses:
         snapshot_info = fleet.topology.origin.reading
-        return None, about("unknown", "NSDB was not read in full" if snapshot_info and snapshot_info.unread else "Neutron was not asked")
+        return None, about("unknown", "NSDB was not read in full" if snapshot_info and snapshot_info.unread else "Neutron was not queried")
     response = max(responses, key=lambda response: not _why_not_comparable(response))  # the first comparable one, else the first
     evidence = [{"host": response.host, "item": "topology.neutron"}]
     reason = _why_not_comparable(response)

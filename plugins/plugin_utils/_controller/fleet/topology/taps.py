@@ -117,7 +117,7 @@ def _tap(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Tap:
     if not tap.bound or fleet.is_dead(binding.host_id):
         tap.works_there = False
     elif bound_host is None:
-        tap.reason = f"the port is bound to {binding.host_id}, which was not asked"
+        tap.reason = f"the port is bound to {binding.host_id}, which was not collected"
     else:
         tap.works_there = _has_vm_attached(bound_host, link["name"])
         tap.reason = bound_host.why("links") if tap.works_there is None else None

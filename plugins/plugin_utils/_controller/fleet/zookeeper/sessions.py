@@ -181,7 +181,7 @@ def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str 
             return f"{names} did not list clients: {first.why('zookeeper')}"
         return f"{names} did not list clients"
     if connections.servers_outside_inventory:
-        return f"it may be a client of {', '.join(connections.servers_outside_inventory)}, which was not asked"
+        return f"it may be a client of {', '.join(connections.servers_outside_inventory)}, which was not collected"
     return None
 
 

@@ -61,7 +61,7 @@ def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[
         "members": collected,
         "accept_incomplete": record.run.accept_incomplete,
         # The refusal for each group that has members of unknown state.
-        "unasked": {group: t("guard.unasked", group=group, hosts=plain.hosts(hosts)) for group, hosts in unconfirmed.items()},
+        "unasked": {group: t("guard.uncollected", group=group, hosts=plain.hosts(hosts)) for group, hosts in unconfirmed.items()},
         # The members that must not be counted on, whether they were asked or not.
         "out_of_service": {group: list(filter(check_config.is_out_of_service, collected[group] + others)) for group, others in left_out.items()},
     }

@@ -72,7 +72,7 @@ def _call_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
         if response.status_code == HTTPStatus.OK:
             return response.json()
     except Exception as error:  # its text may quote a token
-        raise ApiError(f"Neutron did not answer ({type(error).__name__})") from None
+        raise ApiError(f"Neutron did not respond ({type(error).__name__})") from None
     if response.status_code != HTTPStatus.NOT_FOUND:
-        raise ApiError(f"Neutron answered {response.status_code} for {path}")
+        raise ApiError(f"Neutron returned {response.status_code} for {path}")
     return None

@@ -244,5 +244,5 @@ class NeutronResponse:
     copy: NeutronObjects  # MidoNet's copy at the same moment
     changing: list[str] = field(default_factory=list)  # in older records, the objects that changed while both sides were read
     error: Annotated[str | None, "Why lists are missing: no openstacksdk, no credentials, or an error."] = None
-    is_outage: Annotated[bool, "The error is that Neutron did not answer, or answered with a server error."] = False
+    is_outage: Annotated[bool, "The error is that Neutron did not respond, or returned a server error."] = False
     agents: Annotated[PartialCatalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")

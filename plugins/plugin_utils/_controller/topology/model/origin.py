@@ -35,7 +35,7 @@ class Change:
 class SnapshotInfo:
     """How the topology was read from ZooKeeper."""
 
-    server: Annotated[str | None, "The server that was asked, as address:port."]
+    server: Annotated[str | None, "The server that was queried, as address:port."]
     mode: Annotated[str | None, "Its role, such as follower."]
     nodes: Annotated[int, "Nodes that were to be read (count)."]
     unread: Annotated[int, "Those of them that were not read (count)."]

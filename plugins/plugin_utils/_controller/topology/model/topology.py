@@ -49,7 +49,7 @@ class Topology:
     vteps: Annotated[PartialListing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
     neutron: Annotated[NeutronObjects, "MidoNet's copy of what Neutron sent."] = field(default_factory=NeutronObjects)
     neutron_copy_failed: Annotated[bool, "A request to the API for that copy failed or was cut off."] = False
-    neutron_answers: Annotated[list[NeutronResponse], "What Neutron itself lists; empty if it was not asked."] = field(default_factory=list)
+    neutron_answers: Annotated[list[NeutronResponse], "What Neutron itself lists; empty if it was not queried."] = field(default_factory=list)
     changes: Annotated[list[Change], "The last writes to the newest objects, newest first; empty from the API."] = field(
         default_factory=list
     )

@@ -79,5 +79,5 @@ def _why_nothing_was_read(evidence: Evidence) -> str:
     _note_failure(of_nsdb, nsdb.COMMAND)
     # The anonymous request comes first. If it hangs, no others are sent.
     api_hangs = evidence.output(rest.LISTS) is None and no_response_reason(evidence, "api.http") is not None
-    of_api = "the API does not answer" if api_hangs else evidence.describe_gaps() or "the API returned nothing"
+    of_api = "the API does not respond" if api_hangs else evidence.describe_gaps() or "the API returned nothing"
     return "; ".join(filter(None, (of_nsdb.describe_gaps(), of_api)))

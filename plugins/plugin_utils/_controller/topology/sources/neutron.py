@@ -31,7 +31,8 @@ COPY_COMMAND = "topology.neutron_copy"
 _MAX_ERROR_LENGTH = 400  # characters, for the reasons of the controller and of a host
 _COPY_PATH = "/neutron/"
 # What neutron_lists.py and its callers report when the login has worked and Neutron has not.
-_OUTAGE = re.compile(r"Neutron (does not answer|did not answer|answered HTTP 5)|Neutron's objects got no answer")
+# Older records have the wording with "answer".
+_OUTAGE = re.compile(r"Neutron ((does|did) not (respond|answer)|(returned|answered) HTTP 5)|Neutron's objects got no (response|answer)")
 # By the name of their list in NeutronObjects, in the commands' output and in the API.
 _CLASSES = {name: inner_type(hint) for name, (hint, _description) in declared_fields(NeutronObjects).items()}
 # MidoNet leaves out an empty list, whereas Neutron leaves out one that it does not report.
@@ -102,7 +103,7 @@ def error_of(output: Output) -> str:
     if output.truncated:
         return "Neutron's lists are too large to compare: raise midonet_api_bytes"
     if output.state in ("timeout", "killed"):
-        return "Neutron did not answer in time"
+        return "Neutron did not respond in time"
     # Warnings of openstacksdk come before the program's own line.
     lines = (output.reason if output.state == "not_run" else output.stderr or "").strip().splitlines()
     return lines[-1][:_MAX_ERROR_LENGTH] if lines else ""
