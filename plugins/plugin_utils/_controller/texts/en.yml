@@ -1030,7 +1030,7 @@ action:
   because: 'Reason: {text}'
   see_above: see "{stage}" above
   also: ['Also ({owner}): {text}', 'Also: {text}']
-  summary: ['{move} (stage: {stage})', '{move}']
+  summary: ['{action} (stage: {stage})', '{action}']
 
 stage_text:
   nova: ['Nova shows the VM as {status} ({detail})', 'Nova shows the VM as {status}']

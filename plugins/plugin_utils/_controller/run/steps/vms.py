@@ -16,7 +16,7 @@ from .....module_utils._host.collector.command import is_word
 from ...diagnosis.commands import with_login
 from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import exceeded
-from ...fleet.agent.vms import RunningVms
+from ...fleet.agent.vms import VmLookup
 from ...fleet.underlay.packet_filter import host_rule, link_rule
 from ...inventory.nova_vms import NovaVm
 from ...model import UUID
@@ -268,7 +268,7 @@ def _page(invocation: Invocation) -> TerminalPage:
 def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
     """The evidence about each port of one server. ports: each with the inventory name of its host, if that is known."""
     fleet = LoadedFacts(record).indexed()
-    vms = RunningVms(fleet)
+    vms = VmLookup(fleet)
     bindings = {binding.port: binding for binding in fleet.bindings if binding.host in fleet.by_name}
     gateways = record.hosts_in("gateway")
     evidence = []
