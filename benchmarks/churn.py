@@ -5,7 +5,7 @@
 
     make bench NAME=churn [ARGS="--only healthy --runs 20 --rates 60,10,1 --keep DIRECTORY"]
 
-The real playbook reads a generated cloud on a real ZooKeeper (testbed/moving). Servers boot, stop, migrate and go, and rules and
+The real playbook reads a generated cloud on a real ZooKeeper (testbed/changing_cloud). Servers boot, stop, migrate and go, and rules and
 floating IPs change, at random.
 
 healthy   runs at each rate. Target: no cause, and at most one run in 20 incomplete
@@ -37,9 +37,9 @@ from support.builds import ANSIBLE_PLAYBOOK, ROOT, Build, export_working_tree
 sys.path[:0] = [str(ROOT / ".build"), str(ROOT / "testbed")]
 
 import zookeeper_server  # noqa: E402
-from moving import calls, hosts, planted  # noqa: E402
-from moving.cloud import Cloud  # noqa: E402
-from moving.schedule import Schedule  # noqa: E402
+from changing_cloud import calls, hosts, injected_faults  # noqa: E402
+from changing_cloud.cloud import Cloud  # noqa: E402
+from changing_cloud.schedule import Schedule  # noqa: E402
 from simulator import generate  # noqa: E402
 
 HOST_FAULTS = ("S05", "S09", "S22", "S25", "S29", "S34", "S43", "S50", "S52")  # of testbed/faults
@@ -69,7 +69,7 @@ class Scene(NamedTuple):
 
     cloud: Cloud
     schedule: Schedule
-    fault: planted.Planted
+    fault: injected_faults.InjectedFault
     zookeeper_port: int
 
 
@@ -130,17 +130,17 @@ class Benchmark:
         ):
             yield Scene(cloud, schedule, fault, port)
 
-    def _generate(self, interval_s: float, fault_name: str) -> tuple[Cloud, planted.Planted]:
+    def _generate(self, interval_s: float, fault_name: str) -> tuple[Cloud, injected_faults.InjectedFault]:
         given = self.given
-        is_of_file = bool(fault_name) and fault_name not in planted.FAULTS
+        is_of_file = bool(fault_name) and fault_name not in injected_faults.FAULTS
         wanted = (fault_name,) if is_of_file else ()
         deleted = given.ports // PORTS_PER_DELETED if interval_s and given.leftovers else 0
-        world, expected = generate.fleet(given.hosts, "v5", given.seed, wanted, laid=(), ports=given.ports, nameless=True, deleted=deleted)
-        cloud = Cloud(world, keeps_addresses=given.leftovers)
+        fleet_state, expected = generate.fleet(given.hosts, "v5", given.seed, wanted, laid=(), ports=given.ports, nameless=True, deleted=deleted)
+        cloud = Cloud(fleet_state, keeps_addresses=given.leftovers)
         cloud.rng.seed(f"{given.seed} {interval_s} {fault_name}")
-        if fault_name in planted.FAULTS:
-            return cloud, planted.plant(cloud, fault_name)
-        return cloud, planted.Planted(tuple(root.removesuffix("*") for root in expected.roots))
+        if fault_name in injected_faults.FAULTS:
+            return cloud, injected_faults.inject(cloud, fault_name)
+        return cloud, injected_faults.InjectedFault(tuple(root.removesuffix("*") for root in expected.roots))
 
     def run(self, scene: Scene) -> Run:
         work = Path(tempfile.mkdtemp(dir=self.build.directory))
@@ -184,7 +184,7 @@ def arguments() -> argparse.Namespace:
     add("--hosts", type=int, default=6, help="of 6, three are compute hosts; of 12 or more, all but nine")
     add("--runs", type=int, default=20, help="for each rate")
     add("--rates", type=numbers, default="60,10,1", help="mean seconds between two changes; 0 is none")
-    add("--faults", type=words, default=[*planted.FAULTS, *HOST_FAULTS], help=f"IDs of testbed/faults, or {', '.join(planted.FAULTS)}")
+    add("--faults", type=words, default=[*injected_faults.FAULTS, *HOST_FAULTS], help=f"IDs of testbed/faults, or {', '.join(injected_faults.FAULTS)}")
     add("--seed", type=int, default=1)
     add("--lag", type=float, default=1, help="seconds from a host's list of links to its datapath and its VMs")
     add("--no-leftovers", dest="leftovers", action="store_false", help="unlike in MidoNet, groups forget a deleted port's address")

@@ -35,8 +35,8 @@ from support.resource_usage import Measurement, cpu_seconds, measure
 
 sys.path += [str(ROOT / name) for name in (".build", "testbed", "tools")]
 
-from moving import calls, hosts
-from moving.cloud import Cloud
+from changing_cloud import calls, hosts
+from changing_cloud.cloud import Cloud
 from real_records import unpack_demo
 from simulator import generate
 
@@ -140,8 +140,8 @@ def start_cloud(name: str, parent: Path) -> Iterator[AnyCloud]:
         yield DemoCloud(directory)
         return
     host_count, port_count = SIZES[name]
-    world, _expected = generate.fleet(host_count, "v5", 1, FAULTS, laid=(), ports=port_count)
-    cloud = Cloud(world, keeps_addresses=False)
+    fleet_state, _expected = generate.fleet(host_count, "v5", 1, FAULTS, laid=(), ports=port_count)
+    cloud = Cloud(fleet_state, keeps_addresses=False)
     with cloud.tree.served(directory / "zookeeper") as port:
         yield GeneratedCloud(directory, cloud, port, directory / "zookeeper/zoo.cfg")
 

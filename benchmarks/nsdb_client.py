@@ -58,8 +58,8 @@ sys.exit(code)
 
 
 def cloud(hosts: int, ports: int) -> dict[str, nsdb.Node]:
-    world, _expected = generate.fleet(hosts, "v5", seed=1, laid=(), ports=ports)
-    return nsdb.nodes(topology.api(world).things)
+    fleet_state, _expected = generate.fleet(hosts, "v5", seed=1, laid=(), ports=ports)
+    return nsdb.nodes(topology.api(fleet_state).objects)
 
 
 def requests_so_far(port: int) -> int:

@@ -28,7 +28,7 @@ class Step(Strict):
     run: Text
 
 
-class Sign(Strict):
+class Indicator(Strict):
     on: Text
     item: Annotated[str, Meta(pattern=f"^{_ID}$", description="the id of an item")] = ""
     run: Text = ""
@@ -46,7 +46,7 @@ class Lab(Strict):
     parts: OneOrMore[Text] = []
     inject: OneOrMore[Step] = []
     undo: OneOrMore[Step] = []
-    evidence: OneOrMore[Sign] = []
+    evidence: OneOrMore[Indicator] = []
     proof_shows: Text = ""
     within_seconds: Annotated[float, Meta(ge=1, le=600)] | UnsetType = UNSET
     settle_seconds: Annotated[float, Meta(ge=0, le=600)] | UnsetType = UNSET

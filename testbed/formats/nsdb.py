@@ -119,12 +119,12 @@ class Node(NamedTuple):
     is_ephemeral: bool = False
 
 
-def nodes(things):
+def nodes(objects):
     """Every node by its path. A parent comes before its children."""
-    cloud = _Cloud(things)
+    cloud = _Cloud(objects)
     tree = {}
     for kind, row in (*cloud.hosts(), *cloud.devices(), *cloud.filters(), *cloud.services(), *cloud.neutron()):
-        writer = BY_API if kind in ("Host", "TunnelZone") or "neutron" not in things else BY_NEUTRON
+        writer = BY_API if kind in ("Host", "TunnelZone") or "neutron" not in objects else BY_NEUTRON
         add(tree, f"{ROOT}/models/{kind}/{row['id']}", Node(text(kind, row).encode()))
         add(tree, f"{ROOT}/objects/{kind}/{row['id']}", Node(provenance(writer)))
     for path, node in (*cloud.tables(), *cloud.states()):
@@ -247,15 +247,15 @@ def _neutron_port(row):
     return row | {"device_owner": service if service == "compute" else purpose or None, "host_id": row.get("binding:host_id")}
 
 
-class Things:
+class ObjectIndex:
     """The things by kind, and by the value of a field. Neutron's kinds are called neutron.KIND."""
 
-    def __init__(self, things):
-        self.things = {**things, **{f"neutron.{kind}": rows for kind, rows in things.get("neutron", {}).items()}}
+    def __init__(self, objects):
+        self.objects = {**objects, **{f"neutron.{kind}": rows for kind, rows in objects.get("neutron", {}).items()}}
         self._indexes = {}
 
     def all(self, kind):
-        return self.things.get(kind, ())
+        return self.objects.get(kind, ())
 
     def having(self, kind, field, value):
         if (kind, field) not in self._indexes:
@@ -265,12 +265,12 @@ class Things:
         return self._indexes[kind, field].get(value, [])
 
 
-class _Cloud(Things):
+class _Cloud(ObjectIndex):
     """The things, with the lists of references that MidoNet keeps at the other end of each relation."""
 
-    def __init__(self, things):
-        super().__init__(things)
-        self.things["static_routes"] = [route for route in self.all("routes") if not route.get("learned")]
+    def __init__(self, objects):
+        super().__init__(objects)
+        self.objects["static_routes"] = [route for route in self.all("routes") if not route.get("learned")]
 
     def hosts(self):
         for host in self.all("hosts"):

@@ -9,7 +9,7 @@ import base64
 import ipaddress
 import json
 
-from formats.nsdb import NEXT_HOPS, Node, Things, add
+from formats.nsdb import NEXT_HOPS, Node, ObjectIndex, add
 
 ROOT = "/midonet/v1"
 NO_GATEWAY = "255.255.255.255"
@@ -28,9 +28,9 @@ _FILTERS = "inboundFilter=inboundFilterId outboundFilter=outboundFilterId"
 _NEUTRON = ("networks", "subnets", "routers", "ports", "floating_ips", "security_groups")
 
 
-def nodes(things):
+def nodes(objects):
     """Every node by its path. A parent comes before its children."""
-    cloud = _Cloud(things)
+    cloud = _Cloud(objects)
     tree = {}
     for part in (cloud.hosts, cloud.bridges, cloud.routers, cloud.ports, cloud.port_groups, cloud.bgp, cloud.filters, cloud.neutron):
         for path, node in part():
@@ -126,7 +126,7 @@ def _rule(row):
     return {"type": "ForwardNat", **stored, "natTargets": targets}
 
 
-class _Cloud(Things):
+class _Cloud(ObjectIndex):
     def hosts(self):
         for host in self.all("hosts"):
             own = f"hosts/{host['id']}"

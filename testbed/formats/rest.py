@@ -157,15 +157,15 @@ FORMS = {
 class Api:
     """Answers GET requests; see the module docstring. `base` is the API's root URL without a trailing slash."""
 
-    def __init__(self, generation, things, base="http://127.0.0.1/midonet-api"):
-        self.generation, self.things, self.base = generation, things, base
+    def __init__(self, generation, objects, base="http://127.0.0.1/midonet-api"):
+        self.generation, self.objects, self.base = generation, objects, base
         self._indexes = {}
 
     def respond(self, path, accept="*/*"):
         """(status, media type, body) for a path such as "hosts/ID/ports"."""
         parts = [part for part in path.split("/") if part]
-        if len(parts) == 2 and parts[0] == "neutron" and parts[1] in self.things.get("neutron", ()):
-            return 200, media_type(f"neutron.{parts[1].title().replace('_', '')}", 1), _write(self.things["neutron"][parts[1]])
+        if len(parts) == 2 and parts[0] == "neutron" and parts[1] in self.objects.get("neutron", ()):
+            return 200, media_type(f"neutron.{parts[1].title().replace('_', '')}", 1), _write(self.objects["neutron"][parts[1]])
         found = self._find(parts)
         if found is None:
             return error(404, "The requested resource was not found.")
@@ -185,7 +185,7 @@ class Api:
         index = self._indexes.get((kind, field))
         if index is None:
             index = self._indexes[kind, field] = {}
-            for row in self.things.get(kind, ()):
+            for row in self.objects.get(kind, ()):
                 index.setdefault(row.get(field), []).append(row)
         return index
 
@@ -194,12 +194,12 @@ class Api:
         if not parts:
             return "Application", CONSTANTS[self.generation]["Application"]
         if parts == ["system_state"]:
-            return "SystemState", CONSTANTS[self.generation]["SystemState"] | self.things.get("system_state", {})
+            return "SystemState", CONSTANTS[self.generation]["SystemState"] | self.objects.get("system_state", {})
         kind = parts[0]
         if kind not in ROOTS and (kind not in SINGLE or len(parts) == 1):
             return None
         if len(parts) == 1:
-            return KINDS[kind], list(self.things.get(kind, ()))
+            return KINDS[kind], list(self.objects.get(kind, ()))
         own = self._by(kind, "id").get(parts[1])
         if own is None or len(parts) == 2:
             return None if own is None else (KINDS[kind], own[0])

@@ -40,7 +40,7 @@ class Fix(NamedTuple):
 
 
 @dataclass
-class Advice:
+class AdviceResult:
     """What was printed for one cause, and what came of it.
 
     proved  "shows", "DOES NOT SHOW", or "not run: …"
@@ -72,12 +72,12 @@ def why_not_here(command: str) -> str:
     return next((f"not run: {why}" for pattern, why in _NOT_HERE.items() if pattern.search(command)), "")
 
 
-def printed_for(cause: Mapping[str, Any]) -> Advice:
+def printed_for(cause: Mapping[str, Any]) -> AdviceResult:
     """The proof and the remedy that the screen shows for a cause of diagnosis.json."""
-    return Advice(cause["findings"][0]["check"], next(iter(cause["prove"]), ""), cause["remedy"])
+    return AdviceResult(cause["findings"][0]["check"], next(iter(cause["prove"]), ""), cause["remedy"])
 
 
-def run_proof(advice: Advice, state: str) -> None:
+def run_proof(advice: AdviceResult, state: str) -> None:
     """Keep the proof's output on the lab as it is now: "faulty" or "healthy"."""
     advice.proved = why_not_here(advice.proof) if advice.proof else "not run: none is printed"
     if not advice.proved:
@@ -85,7 +85,7 @@ def run_proof(advice: Advice, state: str) -> None:
         advice.output[state] = ran.stdout.replace("\r", "")
 
 
-def check_proof(advice: Advice, patterns: tuple[str, ...]) -> None:
+def check_proof(advice: AdviceResult, patterns: tuple[str, ...]) -> None:
     """A proof shows the fault if one of the fault's patterns is in its output on the faulty lab, and not on the healthy one."""
     if advice.proved:
         return
@@ -122,7 +122,7 @@ def try_fixes(fleet: Fleet, cause: Mapping[str, Any], records: Path) -> str:
     return "NOT CURED: troubleshoot does not report it as fixed"
 
 
-def confirm_cures(advice: Sequence[Advice], whole_run: Callable[[], str]) -> None:
+def confirm_cures(advice: Sequence[AdviceResult], whole_run: Callable[[], str]) -> None:
     """Withdraw the cures unless a whole run is clean: a fix may break something else.
 
     whole_run  returns what troubleshoot still objects to; empty if nothing

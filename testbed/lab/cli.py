@@ -19,7 +19,7 @@ from lab.commands import LabError
 from lab.fleet import KINDS, Fleet, known, load
 from lab.names import CONTROLLER, LAB
 from lab.processes import enter
-from lab.traces import traces
+from lab.leftovers import leftovers
 
 DESCRIPTION = """\
 A small MidoNet cloud on one Linux machine: every host a set of namespaces with its own root, SSH and services.
@@ -73,7 +73,7 @@ def parser() -> argparse.ArgumentParser:
         "words", nargs=argparse.REMAINDER, metavar="COMMAND …"
     )
     add("inventory", "print the Ansible inventory")
-    add("traces", "count what the lab has on the machine; nothing when it is down")
+    add("leftovers", "count what the lab has on the machine; nothing when it is down")
     add("faults", "the faults that can be injected, those of the directory FAULTS_DIR too")
     fault = {"metavar": "FAULT", "help": "the id of a fault, or the path of a file"}
     add("inject", "make something break; shows the evidence of it, and tells how to undo it").add_argument("faults", nargs="+", **fault)
@@ -128,8 +128,8 @@ def dispatch(arguments: argparse.Namespace) -> int:
         build(load(arguments.fleet, arguments.generation, kinds(arguments.without)), words(arguments.only), arguments.wait)
     elif arguments.command == "prepare":
         lifecycle.prepare(load(arguments.fleet, without=kinds(arguments.without)))
-    elif arguments.command == "traces":
-        print("".join(f"{len(things):5} {kind}\n" for kind, things in traces().items() if things), end="")
+    elif arguments.command == "leftovers":
+        print("".join(f"{len(found):5} {kind}\n" for kind, found in leftovers().items() if found), end="")
     elif arguments.command == "run":
         return subprocess.run(["ip", "netns", "exec", CONTROLLER, *arguments.words], check=False).returncode
     elif arguments.command == "try":

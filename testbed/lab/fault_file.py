@@ -28,7 +28,7 @@ class Step:
 
 
 @dataclass(frozen=True)
-class Sign:
+class Indicator:
     """A text and two patterns (re.search, MULTILINE) that distinguish a healthy lab from a broken one.
 
     The text is that of an item of evidence or of a command, run on the host. At least one pattern is given. Healthy means that the
@@ -56,7 +56,7 @@ class Sign:
 
 
 @dataclass(frozen=True)
-class Named:
+class ExpectedFinding:
     """A finding that a diagnosis names: a check, and as much of its subject as is given."""
 
     check: str
@@ -65,7 +65,7 @@ class Named:
     peer: str = ""
 
     @classmethod
-    def parse(cls, text: str, hosts: Mapping[str, str]) -> Named:
+    def parse(cls, text: str, hosts: Mapping[str, str]) -> ExpectedFinding:
         """Read "check@host>peer#name"; letters stand for the hosts of the lab."""
         rest, _hash, name = text.partition("#")
         rest, _arrow, peer = rest.partition(">")
@@ -91,9 +91,9 @@ class Fault:
     path: Path
     inject: tuple[Step, ...]
     undo: tuple[Step, ...]
-    evidence: tuple[Sign, ...]
-    causes: tuple[Named, ...]
-    warnings: tuple[Named, ...] = ()
+    evidence: tuple[Indicator, ...]
+    causes: tuple[ExpectedFinding, ...]
+    warnings: tuple[ExpectedFinding, ...] = ()
     never: tuple[str, ...] = ()
     generation: str = ""
     tunnels: str = ""
@@ -152,8 +152,8 @@ def _fault(path: Path, raw: Mapping[str, Any], above: tuple[str, ...]) -> Fault:
     expect = {**raw["expect"], **lab.get("expect", {})}
     # A compound that names no causes of its own has those of its parts.
     inherits = parts if not expect.keys() & {"causes", "warnings"} else []
-    causes = (*_all(inherits, "causes"), *(Named.parse(one, lab.get("hosts", {})) for one in expect.get("causes", ())))
-    warnings = (*_all(inherits, "warnings"), *(Named.parse(one, lab.get("hosts", {})) for one in expect.get("warnings", ())))
+    causes = (*_all(inherits, "causes"), *(ExpectedFinding.parse(one, lab.get("hosts", {})) for one in expect.get("causes", ())))
+    warnings = (*_all(inherits, "warnings"), *(ExpectedFinding.parse(one, lab.get("hosts", {})) for one in expect.get("warnings", ())))
     generation = lab.get("generation") or raw.get("generation") or next((part.generation for part in parts if part.generation), "")
     return Fault(
         id=raw["id"],
@@ -162,7 +162,7 @@ def _fault(path: Path, raw: Mapping[str, Any], above: tuple[str, ...]) -> Fault:
         inject=(*_all(parts, "inject"), *_steps(lab, "inject")),
         # What was done last is undone first.
         undo=(*_steps(lab, "undo"), *_all(reversed(parts), "undo")),
-        evidence=(*_all(parts, "evidence"), *_signs(path, lab)),
+        evidence=(*_all(parts, "evidence"), *_indicators(path, lab)),
         causes=causes,
         warnings=warnings,
         never=(*_all(inherits, "never"), *expect.get("never", ())),
@@ -194,8 +194,8 @@ def _steps(raw: Mapping[str, Any], key: str) -> list[Step]:
     return [Step(**one) for one in raw.get(key, ())]
 
 
-def _signs(path: Path, raw: Mapping[str, Any]) -> list[Sign]:
-    signs = []
+def _indicators(path: Path, raw: Mapping[str, Any]) -> list[Indicator]:
+    indicators = []
     for number, one in enumerate(raw.get("evidence", ()), 1):
         where = f"{path}: lab.evidence[{number}]"
         if ("item" in one) == ("run" in one):
@@ -211,8 +211,8 @@ def _signs(path: Path, raw: Mapping[str, Any]) -> list[Sign]:
                 re.compile(one.get(key, ""))
             except re.error as error:
                 raise FaultError(f"{where}.{key}: is not a regular expression: {error}") from error
-        signs.append(Sign(**one))
-    return signs
+        indicators.append(Indicator(**one))
+    return indicators
 
 
 @cache

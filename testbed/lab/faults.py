@@ -14,11 +14,11 @@ from faults import OURS, FaultError
 
 from lab.collection import did_you_mean
 from lab.commands import LabError, run
-from lab.fault_file import Fault, Sign, Step, every, collection_commands, load
+from lab.fault_file import Fault, Indicator, Step, every, collection_commands, load
 from lab.fleet import AGENT_KINDS, GROUPS, Fleet
 from lab.lifecycle import running
 from lab.names import STATE
-from lab.observe import Seen, health, into, look, look_at, wait
+from lab.observe import Observation, health, into, look, look_at, wait
 from lab.processes import enter, pid_of
 
 STEP_SECONDS = 120
@@ -28,11 +28,11 @@ HEALTHY_WITHIN_SECONDS = 180.0
 INJECTED = STATE / "injected"
 
 
-class NotShown(LabError):
-    """A fault's evidence does not match its file. The message has one line per sign."""
+class EvidenceMismatch(LabError):
+    """A fault's evidence does not match its file. The message has one line per indicator."""
 
-    def __init__(self, when: str, seen: Iterable[Seen]) -> None:
-        super().__init__("\n".join(f"{when}: {one}" for one in seen))
+    def __init__(self, when: str, observed: Iterable[Observation]) -> None:
+        super().__init__("\n".join(f"{when}: {one}" for one in observed))
 
 
 def fleet_up() -> Fleet:
@@ -103,14 +103,14 @@ def inject(fleet: Fleet, fault: Fault) -> None:
         raise LabError(f"{fault.id}: is injected already; make lab ARGS='undo {fault.id}' undoes it")
     others = wait(fleet, fault.evidence, "healthy", BEFORE_SECONDS)
     if others:
-        raise NotShown("before the injection", others)
+        raise EvidenceMismatch("before the injection", others)
     _remember(fault)
     try:
         for step in fault.inject:
             take(fleet, step)
         others = wait(fleet, fault.evidence, "broken", fault.within_s)
         if others:
-            raise NotShown(f"{fault.within_s:.0f} s after the injection", others)
+            raise EvidenceMismatch(f"{fault.within_s:.0f} s after the injection", others)
     except BaseException as error:
         for line in undo(fleet, fault):
             error.add_note(f"undo {line}")
@@ -141,13 +141,13 @@ def recover(fleet: Fleet, faults: Iterable[Fault], seconds: float = HEALTHY_WITH
     Raises NotShown when they do not in time.
     """
     end = time.monotonic() + seconds
-    evidence = [sign for fault in faults for sign in fault.evidence]
+    evidence = [indicator for fault in faults for indicator in fault.evidence]
     # Agents may end once more before all is well: only then are their logs of the past.
-    for signs in (health(fleet), [*evidence, *health(fleet)]):
+    for indicators in (health(fleet), [*evidence, *health(fleet)]):
         forget(fleet)
-        others = wait(fleet, signs, "healthy", max(0.0, end - time.monotonic()))
+        others = wait(fleet, indicators, "healthy", max(0.0, end - time.monotonic()))
         if others:
-            raise NotShown(f"{seconds:.0f} s after the undo", others)
+            raise EvidenceMismatch(f"{seconds:.0f} s after the undo", others)
     forget(fleet)
 
 
@@ -171,8 +171,8 @@ def injected() -> list[Fault]:
 
 def _remembered(told: dict[str, Any]) -> Fault:
     steps = {key: tuple(Step(**one) for one in told[key]) for key in ("inject", "undo")}
-    signs = tuple(Sign(**one) for one in told["evidence"])
-    return Fault(told["id"], told["title"], Path(told["path"]), steps["inject"], steps["undo"], signs, causes=())
+    indicators = tuple(Indicator(**one) for one in told["evidence"])
+    return Fault(told["id"], told["title"], Path(told["path"]), steps["inject"], steps["undo"], indicators, causes=())
 
 
 # ---- what the command line offers
@@ -195,8 +195,8 @@ def cmd_inject(names: list[str]) -> None:
     for fault in [fits(load(name), fleet) for name in names]:
         print(f"{fault.id}: {fault.title}")
         inject(fleet, fault)
-        for seen in look_at(fleet, fault.evidence):
-            print(f"  {seen}")
+        for observed in look_at(fleet, fault.evidence):
+            print(f"  {observed}")
         time.sleep(fault.settle_s)
         print(f"  undo it with: make lab ARGS='undo {fault.id}'")
 
@@ -219,16 +219,16 @@ def cmd_undo(names: list[str]) -> None:
 
 def cmd_look(place: str, command: str) -> None:
     """Print the output of a collector or shell command on a host."""
-    sign = Sign(on=place, item=command) if command in collection_commands() else Sign(on=place, run=command)
-    if sign.item and place == "fabric":
+    indicator = Indicator(on=place, item=command) if command in collection_commands() else Indicator(on=place, run=command)
+    if indicator.item and place == "fabric":
         raise LabError("command IDs work only on hosts; on fabric, give a shell command")
-    print(look(fleet_up(), sign).text, end="")
+    print(look(fleet_up(), indicator).text, end="")
 
 
 def cmd_health() -> None:
     """Raises NotShown if the lab does not match health.yml."""
     fleet = fleet_up()
-    others = [seen for seen in look_at(fleet, health(fleet)) if seen.state != "healthy"]
+    others = [observed for observed in look_at(fleet, health(fleet)) if observed.state != "healthy"]
     if others:
-        raise NotShown("now", others)
+        raise EvidenceMismatch("now", others)
     print("the lab is healthy")

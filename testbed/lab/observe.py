@@ -1,4 +1,4 @@
-"""Check whether the signs in a fault file or health.yml look healthy, broken or neither.
+"""Check whether the indicators in a fault file or health.yml look healthy, broken or neither.
 
 What an item of evidence says is asked exactly as a run asks it: by the collector's own script, on the host, as root.
 """
@@ -18,7 +18,7 @@ from faults import FaultError
 
 from lab.collection import Params, compile_script, decode
 from lab.commands import LabError
-from lab.fault_file import Sign, collection_commands
+from lab.fault_file import Indicator, collection_commands
 from lab.fleet import AGENT_KINDS, Fleet
 from lab.names import FABRIC, HERE
 from lab.processes import enter, pid_of
@@ -30,20 +30,20 @@ AT_ONCE = 4
 
 
 @dataclass(frozen=True)
-class Seen:
-    """One sign's state ("healthy", "broken" or "neither") and text."""
+class Observation:
+    """One indicator's state ("healthy", "broken" or "neither") and text."""
 
-    sign: Sign
+    indicator: Indicator
     state: str
     text: str
 
     def __str__(self) -> str:
         """Explain the state: where each pattern matches, or the start of the text if neither does."""
-        found = {name: self._where(getattr(self.sign, name)) for name in ("healthy", "broken") if getattr(self.sign, name)}
+        found = {name: self._where(getattr(self.indicator, name)) for name in ("healthy", "broken") if getattr(self.indicator, name)}
         told = ", ".join(f"{name} matches {where!r}" if where else f"{name} matches nothing" for name, where in found.items())
         lines = [line.strip() for line in self.text.splitlines() if line.strip()]
         text = "" if any(found.values()) else f" of: {' | '.join(lines[:3])[:300]}"
-        return f"{self.sign} is {self.state}: {told}{text}"
+        return f"{self.indicator} is {self.state}: {told}{text}"
 
     def _where(self, pattern: str) -> str:
         """The line in which a pattern begins to match."""
@@ -65,16 +65,16 @@ def into(fleet: Fleet, place: str) -> list[str]:
     return enter(fleet.hosts[place])
 
 
-def look(fleet: Fleet, sign: Sign) -> Seen:
-    """One sign, now."""
-    text = _of_command_id(fleet, sign) if sign.item else _of_command(fleet, sign)
-    return Seen(sign, sign.shows(text), text)
+def look(fleet: Fleet, indicator: Indicator) -> Observation:
+    """One indicator, now."""
+    text = _of_command_id(fleet, indicator) if indicator.item else _of_command(fleet, indicator)
+    return Observation(indicator, indicator.shows(text), text)
 
 
-def _of_command(fleet: Fleet, sign: Sign) -> str:
+def _of_command(fleet: Fleet, indicator: Indicator) -> str:
     try:
         ran = subprocess.run(
-            [*into(fleet, sign.on), "/bin/bash", "-c", sign.run],
+            [*into(fleet, indicator.on), "/bin/bash", "-c", indicator.run],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=COMMAND_SECONDS, check=False,
         )  # fmt: skip
     except subprocess.TimeoutExpired as error:
@@ -82,10 +82,10 @@ def _of_command(fleet: Fleet, sign: Sign) -> str:
     return f"{ran.stdout.decode('utf-8', 'replace')}\nexit code {ran.returncode}\n"
 
 
-def _of_command_id(fleet: Fleet, sign: Sign) -> str:
-    definition, nonce = collection_commands()[sign.item], secrets.token_hex(16)
-    command = [*into(fleet, sign.on), "/bin/sh", "-s"]
-    script = compile_script([definition], nonce, definition.timeout_s + 5, parameters(fleet, sign.on))
+def _of_command_id(fleet: Fleet, indicator: Indicator) -> str:
+    definition, nonce = collection_commands()[indicator.item], secrets.token_hex(16)
+    command = [*into(fleet, indicator.on), "/bin/sh", "-s"]
+    script = compile_script([definition], nonce, definition.timeout_s + 5, parameters(fleet, indicator.on))
     try:
         ran = subprocess.run(command, input=script.encode(), capture_output=True, timeout=definition.timeout_s + COMMAND_SECONDS, check=False)
     except subprocess.TimeoutExpired:
@@ -110,37 +110,37 @@ def parameters(fleet: Fleet, name: str) -> Params:
     }
 
 
-def look_at(fleet: Fleet, signs: Iterable[Sign]) -> list[Seen]:
-    """Several signs, some at a time."""
+def look_at(fleet: Fleet, indicators: Iterable[Indicator]) -> list[Observation]:
+    """Several indicators, some at a time."""
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        return list(pool.map(lambda sign: look(fleet, sign), signs))
+        return list(pool.map(lambda indicator: look(fleet, indicator), indicators))
 
 
-def wait(fleet: Fleet, signs: Sequence[Sign], state: str, seconds: float) -> list[Seen]:
-    """Poll until every sign is in this state. Returns the signs that still are not at the timeout."""
+def wait(fleet: Fleet, indicators: Sequence[Indicator], state: str, seconds: float) -> list[Observation]:
+    """Poll until every indicator is in this state. Returns the indicators that still are not at the timeout."""
     end = time.monotonic() + seconds
-    waiting: Sequence[Sign] = signs
+    waiting: Sequence[Indicator] = indicators
     while True:
-        others = [seen for seen in look_at(fleet, waiting) if seen.state != state]
-        if not others and len(waiting) == len(signs):
+        others = [observed for observed in look_at(fleet, waiting) if observed.state != state]
+        if not others and len(waiting) == len(indicators):
             return []
         if time.monotonic() > end:
             return others
         # All are looked at once more at the end: one may go while another comes.
-        waiting = [seen.sign for seen in others] or signs
+        waiting = [observed.indicator for observed in others] or indicators
         if others:
             time.sleep(PAUSE_SECONDS)
 
 
-def health(fleet: Fleet) -> list[Sign]:
-    """This fleet's health signs, from health.yml."""
-    signs = []
+def health(fleet: Fleet) -> list[Indicator]:
+    """This fleet's health indicators, from health.yml."""
+    indicators = []
     for number, one in enumerate(yaml.safe_load(HEALTH.read_text("utf-8")), 1):
         roles = one.pop("each")
         try:
-            sign = Sign(on="", **one)
+            indicator = Indicator(on="", **one)
         except TypeError as error:
             raise FaultError(f"{HEALTH}: entry {number}: {error}") from error
         hosts = [host for host in fleet.of_role(*([roles] if isinstance(roles, str) else roles)) if pid_of(host)]
-        signs += [replace(sign, on=host.name) for host in hosts]
-    return signs
+        indicators += [replace(indicator, on=host.name) for host in hosts]
+    return indicators

@@ -29,11 +29,11 @@ from xml.etree import ElementTree
 
 from faults import FaultError
 
-from lab.advice import Advice, confirm_cures, firewalls_restored, check_proof, printed_for, run_proof, try_fixes
+from lab.advice import AdviceResult, confirm_cures, firewalls_restored, check_proof, printed_for, run_proof, try_fixes
 from lab.commands import LabError
 from lab.controller import on_controller
-from lab.fault_file import Fault, Named, checks, every, load
-from lab.faults import NotShown, fits, fleet_up, inject, injected, recover, undo
+from lab.fault_file import Fault, ExpectedFinding, checks, every, load
+from lab.faults import EvidenceMismatch, fits, fleet_up, inject, injected, recover, undo
 from lab.fleet import Fleet
 from lab.names import INVENTORY
 
@@ -65,7 +65,7 @@ class Result:
     warned: list[str] = field(default_factory=list)
     waits_for: list[str] = field(default_factory=list)
     seconds: dict[str, float] = field(default_factory=dict)
-    advice: list[Advice] = field(default_factory=list)
+    advice: list[AdviceResult] = field(default_factory=list)
 
     def __str__(self) -> str:
         spent = " + ".join(f"{phase} {seconds:.0f}" for phase, seconds in self.seconds.items() if round(seconds))
@@ -97,7 +97,7 @@ def cards(diagnosis: dict[str, Any]) -> int:
 
 def label(finding: dict[str, Any]) -> str:
     subject = finding["subject"]
-    return str(Named(finding["check"], subject["host"], subject["name"], subject["peer"]))
+    return str(ExpectedFinding(finding["check"], subject["host"], subject["name"], subject["peer"]))
 
 
 def check_diagnosis(fault: Fault, diagnosis: dict[str, Any]) -> tuple[str, str]:
@@ -259,7 +259,7 @@ def _spoil(result: Result, error: Exception) -> None:
     """Record an error. It takes precedence over the verdict, but keeps it visible."""
     said = f"{result.verdict} {result.why}".strip()
     before = f" (before that: {said})" if result.why or result.verdict in GOOD else ""
-    result.verdict = "NO PROOF" if isinstance(error, NotShown) else "FAILED"
+    result.verdict = "NO PROOF" if isinstance(error, EvidenceMismatch) else "FAILED"
     result.why = "; ".join([*str(error).splitlines(), *getattr(error, "__notes__", ())]) + before
 
 

@@ -24,7 +24,7 @@ sys.path[0] = str(HERE.parent)
 
 from lab.names import CACHE, LAB  # noqa: E402
 from lab.processes import namespaces  # noqa: E402
-from lab.traces import traces  # noqa: E402
+from lab.leftovers import leftovers  # noqa: E402
 
 # When the killing comes, in seconds after the beginning.
 KILL_UP = (0.1, 0.3, 0.6, 1.0, 1.5, 2.5, 5.0)
@@ -40,7 +40,7 @@ def lab(*words: str, **environment: str) -> subprocess.Popen[str]:
 
 def left() -> str:
     """Counts of the lab's leftovers; "" if there are none."""
-    return ", ".join(f"{len(things)} {kind}" for kind, things in traces().items() if things)
+    return ", ".join(f"{len(found)} {kind}" for kind, found in leftovers().items() if found)
 
 
 class Trial:
@@ -107,7 +107,7 @@ class Trial:
                 return "the other lab went, too"
         finally:
             problem = self.must("down", **other)
-        traces_left, _ = lab("traces", **other).communicate()
+        traces_left, _ = lab("leftovers", **other).communicate()
         return problem or traces_left
 
     def killed_prepare(self, after: float) -> str:

@@ -3,7 +3,7 @@
 """Fleets that never were: records of any number of hosts, healthy or with a fault, the same for the same seed.
 
     layout     how many hosts of which kind there are, where they stand, what runs on them    → model.Fleet
-    traps      what looks broken and is not
+    decoys      what looks broken and is not
     inject     what a fault of ../faults changes in it
     simulate   what follows from the state of the model: who reaches whom, who serves, which agent restarts
     connections   on request, TCP through the gateways, packet by packet

@@ -19,9 +19,9 @@ if __name__ == "__main__":
     # As a script, from the tree: the package's parent, and the link farm that `make setup` builds.
     sys.path[:0] = [str(_HERE.parent), str(_HERE.parents[1] / ".build")]
 
-from simulator import inject, layout, peculiar, tenants, traps  # noqa: E402
+from simulator import inject, layout, healthy_variants, tenants, decoys  # noqa: E402
 from simulator.model import Fleet, Generation  # noqa: E402
-from simulator.simulate import World, world  # noqa: E402
+from simulator.simulate import FleetState, fleet_state  # noqa: E402
 from simulator.write import write, write_flows  # noqa: E402
 
 
@@ -31,24 +31,24 @@ def fleet(
     seed: int,
     wanted: tuple[str | inject.Fault, ...] = (),
     laid: tuple[str, ...] | None = None,
-    oddity: str = "",
+    variant: str = "",
     *,
     ports: int = 0,
     nameless: bool = False,
     deleted: int = 0,
-) -> tuple[World, inject.Expected]:
-    """Build a fleet with traps and faults. Returns its simulated state and the expected diagnosis."""
+) -> tuple[FleetState, inject.Expected]:
+    """Build a fleet with decoys and faults. Returns its simulated state and the expected diagnosis."""
     built: Fleet = layout.build(hosts, generation, seed)
     if ports:
         tenants.populate(built, ports)
         tenants.delete_vms(built, deleted)
         if nameless:
             tenants.drop_port_names(built)
-    traps.lay(built, traps.TRAPS if laid is None else laid)
-    if oddity:
-        peculiar.lay(built, oddity)
+    decoys.lay(built, decoys.DECOYS if laid is None else laid)
+    if variant:
+        healthy_variants.lay(built, variant)
     expected = inject.inject(built, [inject.load(one) if isinstance(one, str) else one for one in wanted])
-    return world(built), expected
+    return fleet_state(built), expected
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -66,31 +66,31 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--deleted", type=int, default=0, help="with --ports: so many VMs were deleted, and their groups keep the addresses")
     parser.add_argument("--seed", type=int, default=1, help="the same seed makes the same fleet")
     parser.add_argument("--fault", action="append", default=[], metavar="ID", help="a fault of testbed/faults; may be repeated")
-    parser.add_argument("--traps", default="all", help="all, none, or names with commas between them")
-    parser.add_argument("--peculiar", choices=list(peculiar.every()), default="", metavar="NAME", help="one of peculiar.yml")
+    parser.add_argument("--decoys", default="all", help="all, none, or names with commas between them")
+    parser.add_argument("--variant", choices=list(healthy_variants.every()), default="", metavar="NAME", help="one of healthy_variants.yml")
     parser.add_argument("--lose", type=float, default=0.0, help="the share of the evidence that is lost to time-outs (0 to 1)")
     parser.add_argument(
         "--heavy", action="store_true", help="also what a run over a fleet leaves out: Neutron's lists, every rule and lease"
     )
     parser.add_argument("--flows", type=Path, metavar="DIRECTORY", help="write there what mm-dpctl would dump of every agent's flows")
     parser.add_argument("--out", type=Path, help="the directory of the record: new or empty")
-    parser.add_argument("--list", action="store_true", help="list faults, traps and peculiar fleets")
+    parser.add_argument("--list", action="store_true", help="list faults, decoys and healthy variants")
     given = parser.parse_args(arguments)
     if given.list:
         waiting = {fault.id: "; waits: " + ", ".join(fault.waits.values()) for fault in inject.every() if fault.waits}
         print("\n".join(f"{fault.id}  {fault.title}{waiting.get(fault.id, '')}" for fault in inject.every()))
-        print("\n".join(f"trap {name}: {(trap.__doc__ or '').strip()}" for name, trap in traps.TRAPS.items()))
-        print("\n".join(f"peculiar {name}: {one['title']}" for name, one in peculiar.every().items()))
+        print("\n".join(f"decoy {name}: {(decoy.__doc__ or '').strip()}" for name, decoy in decoys.DECOYS.items()))
+        print("\n".join(f"variant {name}: {one['title']}" for name, one in healthy_variants.every().items()))
         return 0
     if given.out is None:
         parser.error("--out is missing")
-    laid = {"all": tuple(traps.TRAPS), "none": ()}.get(given.traps, tuple(given.traps.split(",")))
-    unknown = set(laid) - set(traps.TRAPS)
+    laid = {"all": tuple(decoys.DECOYS), "none": ()}.get(given.decoys, tuple(given.decoys.split(",")))
+    unknown = set(laid) - set(decoys.DECOYS)
     if unknown:
-        parser.error(f"no such trap: {', '.join(sorted(unknown))}")
+        parser.error(f"no such decoy: {', '.join(sorted(unknown))}")
     try:
         of_tenants = {"ports": given.ports, "nameless": given.nameless, "deleted": given.deleted}
-        made, expected = fleet(given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.peculiar, **of_tenants)
+        made, expected = fleet(given.hosts, given.generation, given.seed, tuple(given.fault), laid, given.variant, **of_tenants)
         write(made, given.out, given.lose, given.heavy)
         if given.flows:
             write_flows(made.fleet, given.flows)

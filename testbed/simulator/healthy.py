@@ -71,12 +71,12 @@ def _host_outputs(tries_nsdb: bool) -> dict[str, tuple[list[write.Output], list[
                 one.neighbours[peer.address] = (peer.underlay, peer.links[peer.underlay].mac, "STALE")
         if one.zookeeper:
             one.zookeeper.latency_ms = (0, 1, 120)
-    world = simulate.world(built)
-    world.leader = "z2"
+    fleet_state = simulate.fleet_state(built)
+    fleet_state.leader = "z2"
     for one in built.agents:
         peers = [peer.address for peer in built.agents if peer is not one]
         one.conversations = [model.Conversation(peer, sent, 300, 300, 1400) for peer in peers for sent in (True, False)]
-    return dict(write.host_outputs(world, tries_nsdb=tries_nsdb))
+    return dict(write.host_outputs(fleet_state, tries_nsdb=tries_nsdb))
 
 
 def _counters(packets: int) -> model.Counters:

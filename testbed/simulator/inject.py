@@ -5,7 +5,7 @@
     hosts       the hosts it falls on, by letter: a group, "agent" (compute or gateway), or "compute near A" (in A's rack)
     simulator   what changes, in this order: {host: LETTER, set: PATH, to: VALUE}, {host: LETTER, append: PATH, value: VALUE}, one of the
                 words of FLEET_WORDS, or {fault: ID, with: {letter there: letter here}}; letters left out are chosen again.
-                {host: LETTER, item: ID, …} changes what the host prints, as in peculiar.py.
+                {host: LETTER, item: ID, …} changes what the host prints, as in healthy_variants.py.
                 A path leads through attributes, keys and numbers; "links.underlay" and "links.uplink" are the host's own.
                 A text that begins with "$" is looked up: "$B.address"
     expect      "check@LETTER"; "check@*" is on any host, "check@LETTER.rack" on every host of that rack. Of #NAME only interfaces count; >PEER is for the lab
@@ -330,7 +330,7 @@ def _traffic(fleet: Fleet, _host: Host, settings: Any, _rng: random.Random) -> N
     if not fleet.neutron:
         tenants.populate(fleet, 20 + 8 * len(fleet.of("compute")))
     fleet.traffic = Traffic(**settings)
-    fleet.more_bindings.clear()  # the trap shared_device would leave open which port gets an uplink's packets
+    fleet.more_bindings.clear()  # the decoy shared_device would leave open which port gets an uplink's packets
 
 
 def _take_vms(fleet: Fleet, host: Host, count: Any, _rng: random.Random) -> None:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The data model of a fleet. layout builds it, traps and faults change it, and simulate and the printers read it.
+"""The data model of a fleet. layout builds it, decoys and faults change it, and simulate and the printers read it.
 
 Sizes are bytes, times seconds; addresses are text, those of interfaces with their prefix length ("172.16.0.11/24").
 """
@@ -468,7 +468,7 @@ class Host:
     missing_tools: set[str] = field(default_factory=set)
     missing_files: list[str] = field(default_factory=list)
     filtered_ports: list[int] = field(default_factory=list)  # of TCP: what the network lets nobody else reach
-    edits: list[dict[str, Any]] = field(default_factory=list)  # of what it prints: peculiar.py
+    edits: list[dict[str, Any]] = field(default_factory=list)  # of what it prints: healthy_variants.py
 
     @property
     def is_agent(self) -> bool:

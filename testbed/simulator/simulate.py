@@ -26,10 +26,10 @@ _SESSION_AFTER = 10  # seconds from the start of an agent to its session
 
 
 @dataclass(frozen=True)
-class Way:
+class PacketPath:
     """A packet's path to an address. `fate` is "arrives", "lost", "no_route" or "no_neighbour"."""
 
-    fate: str
+    disposition: str
     link: str = ""
     next_hop: str = ""
     mtu: int = 9216  # the smallest on the way, the sender's own left out
@@ -39,8 +39,8 @@ class Way:
 
 
 @dataclass
-class World:
-    """A fleet and its derived state. Build it once, after traps and faults."""
+class FleetState:
+    """A fleet and its derived state. Build it once, after decoys and faults."""
 
     fleet: Fleet
     holders: dict[str, list[tuple[Host, Link]]] = field(default_factory=dict)
@@ -48,11 +48,11 @@ class World:
     leader: str = ""
     sessions: dict[str, str] = field(default_factory=dict)  # client host: the server that it holds a session with
     refused_ids: set[str] = field(default_factory=set)  # agents whose identity another one holds
-    _ways: dict[tuple[str, str, str], Way] = field(default_factory=dict)
+    _ways: dict[tuple[str, str, str], PacketPath] = field(default_factory=dict)
 
     # ---- packets
 
-    def way(self, host: Host, address: str) -> Way:
+    def way(self, host: Host, address: str) -> PacketPath:
         """Follow a packet from `host` to `address` in the underlay."""
         key = (host.name, address, "")
         found = self._ways.get(key)
@@ -60,57 +60,57 @@ class World:
             found = self._ways[key] = self._find_way(host, address)
         return found
 
-    def _find_way(self, host: Host, address: str) -> Way:
+    def _find_way(self, host: Host, address: str) -> PacketPath:
         if host.link_of(address) is not None:
-            return Way("arrives", "lo", address, to=host.name)
+            return PacketPath("arrives", "lo", address, to=host.name)
         route = lookup(host.table(), address)
         if route is None or route.type != "unicast":
-            return Way("no_route")
+            return PacketPath("no_route")
         link = host.links.get(route.link)
         if link is None or not link.works:
-            return Way("no_neighbour", route.link, route.via or address)
+            return PacketPath("no_neighbour", route.link, route.via or address)
         hop = route.via or address
         rack = self.fleet.racks[host.rack]
         on_link = not route.via and route.destination in map(network_of, link.addresses)
         if (route.link != host.underlay and not on_link) or hop in host.dead_hops:
-            return Way("lost", route.link, hop)
+            return PacketPath("lost", route.link, hop)
         here = [(owner, on) for owner, on in self.holders.get(address, ()) if owner.powered and on.works]
         if not route.via:
             near = [(owner, on) for owner, on in here if owner.rack == host.rack]
             if not near:
-                return Way("no_neighbour", route.link, hop)
-            return Way("arrives", route.link, hop, min(near[0][1].mtu, 9216), link.mtu, to=near[0][0].name)
+                return PacketPath("no_neighbour", route.link, hop)
+            return PacketPath("arrives", route.link, hop, min(near[0][1].mtu, 9216), link.mtu, to=near[0][0].name)
         if route.via != rack.gateway:
-            return Way("no_neighbour", route.link, hop)
+            return PacketPath("no_neighbour", route.link, hop)
         if not here:
-            return Way("lost", route.link, hop)
+            return PacketPath("lost", route.link, hop)
         owner, on = here[0]
         far = self.fleet.racks[owner.rack]
         if not (rack.uplink and far.uplink):
-            return Way("lost", route.link, hop)
+            return PacketPath("lost", route.link, hop)
         smallest = min(rack.path_mtu, far.path_mtu)
-        return Way("arrives", route.link, hop, min(smallest, on.mtu), link.mtu, rack.gateway if smallest < min(on.mtu, link.mtu) else "", owner.name)
+        return PacketPath("arrives", route.link, hop, min(smallest, on.mtu), link.mtu, rack.gateway if smallest < min(on.mtu, link.mtu) else "", owner.name)
 
-    def pings(self, host: Host, source: str, address: str, size: int) -> Way:
+    def pings(self, host: Host, source: str, address: str, size: int) -> PacketPath:
         """The way of an echo request of `size` bytes; "lost" too when the answer does not come back."""
         there = self.way(host, address)
-        if there.fate == "no_neighbour" and there.next_hop == address:
+        if there.disposition == "no_neighbour" and there.next_hop == address:
             # Nobody else sends there, and before the kernel gives up after three seconds ping has ended.
-            return Way("unanswered", there.link, there.next_hop)
-        if there.fate != "arrives" or there.link == "lo":
+            return PacketPath("unanswered", there.link, there.next_hop)
+        if there.disposition != "arrives" or there.link == "lo":
             return there
         far = self.fleet.hosts[there.to]
         if self.stopped(far, "icmp", 0) or (self.fleet.routers_drop_pings and far.rack != host.rack):
-            return Way("lost", there.link, there.next_hop)
+            return PacketPath("lost", there.link, there.next_hop)
         back = self.way(far, source)
-        if back.fate != "arrives" or back.to != host.name:
-            return Way("lost", there.link, there.next_hop)
+        if back.disposition != "arrives" or back.to != host.name:
+            return PacketPath("lost", there.link, there.next_hop)
         if size > there.own_mtu:
-            return Way("too_long", there.link, there.next_hop, there.own_mtu)
+            return PacketPath("too_long", there.link, there.next_hop, there.own_mtu)
         if size > there.mtu:
-            return Way("frag_needed" if there.limited_by else "lost", there.link, there.next_hop, there.mtu, limited_by=there.limited_by)
+            return PacketPath("frag_needed" if there.limited_by else "lost", there.link, there.next_hop, there.mtu, limited_by=there.limited_by)
         if size > back.mtu or size > back.own_mtu:
-            return Way("lost", there.link, there.next_hop)
+            return PacketPath("lost", there.link, there.next_hop)
         return there
 
     @staticmethod
@@ -124,15 +124,15 @@ class World:
     def connects(self, host: Host, address: str, port: int) -> tuple[Outcome, str]:
         """A TCP connection from `host`; the second is the error's text."""
         there = self.way(host, address)
-        if there.fate == "no_route":
+        if there.disposition == "no_route":
             return "unreachable", "Network is unreachable"
-        if there.fate == "no_neighbour":
+        if there.disposition == "no_neighbour":
             return "unreachable", "No route to host"
-        if there.fate != "arrives":
+        if there.disposition != "arrives":
             return "timeout", ""
         far = self.fleet.hosts[there.to]
         back = self.way(far, host.address)
-        if there.link != "lo" and (back.fate != "arrives" or back.to != host.name):
+        if there.link != "lo" and (back.disposition != "arrives" or back.to != host.name):
             return "timeout", ""
         stopped = self.stopped(far, "tcp", port) if there.link != "lo" else ""
         if port in far.filtered_ports and there.link != "lo":
@@ -168,7 +168,7 @@ class World:
     def gossips(self, host: Host, other: Host) -> bool:
         """Whether a Cassandra node has another one for up."""
         there = other.cassandra is not None and other.powered and other.cassandra.running
-        return there and (other is host or self.way(host, other.address).fate == "arrives")
+        return there and (other is host or self.way(host, other.address).disposition == "arrives")
 
     def alive(self, host: Host) -> bool:
         """Whether NSDB has the ephemeral node of this host's agent."""
@@ -208,9 +208,9 @@ def lookup(table: list[Route], address: str) -> Route | None:
     return found
 
 
-def world(fleet: Fleet) -> World:
+def fleet_state(fleet: Fleet) -> FleetState:
     """Apply the consequences to the fleet: agents restart and log, ports are unplugged, and sessions end."""
-    found = World(fleet)
+    found = FleetState(fleet)
     for host in fleet.agents:
         _without_module(host)
     for host in fleet.hosts.values():
@@ -242,7 +242,7 @@ _TALKS = (1, 2, 3, 5, 8)
 _HEADERS_OF_TUNNEL = 50
 
 
-def _converse(found: World) -> None:
+def _converse(found: FleetState) -> None:
     """Every agent host has machines that talk to some on other hosts, in both directions."""
     fleet = found.fleet
     if fleet.quiet_tunnels:
@@ -258,21 +258,21 @@ def _converse(found: World) -> None:
             _talk(found, other, host)
 
 
-def _talk(found: World, host: Host, other: Host) -> None:
+def _talk(found: FleetState, host: Host, other: Host) -> None:
     """Send small and large packets between two hosts, and count the ones that arrive at the receiver."""
     fleet = found.fleet
     ends = [(_member(zone.members, host), _member(zone.members, other)) for zone in fleet.zones]
     source, target = next((pair for pair in ends if all(pair)), ("", ""))
     if not target or not host.base_ports or any(one.sent and one.peer == target for one in host.conversations):
         return
-    way = found.way(host, target)
-    to = fleet.hosts.get(fleet.misled_tunnels.get((host.name, other.name), way.to))
+    packet_path = found.way(host, target)
+    to = fleet.hosts.get(fleet.misled_tunnels.get((host.name, other.name), packet_path.to))
     if to is not other and (host.name, other.name) in fleet.misled_tunnels and to is not None:
         target = to.address
-    for size in (90, way.own_mtu - _HEADERS_OF_TUNNEL):
+    for size in (90, packet_path.own_mtu - _HEADERS_OF_TUNNEL):
         packets, more = (drawn_between(low, high, "talk", host.name, other.name, size) for low, high in ((20, 9000), (5, 400)))
         host.conversations.append(Conversation(target, True, packets, more, size))
-        if way.fate == "arrives" and to is not None and _accepts(found, host, to, size) and size + _HEADERS_OF_TUNNEL <= way.mtu:
+        if packet_path.disposition == "arrives" and to is not None and _accepts(found, host, to, size) and size + _HEADERS_OF_TUNNEL <= packet_path.mtu:
             to.conversations.append(Conversation(source, False, packets, more, size, dropped=to is not other))
 
 
@@ -281,7 +281,7 @@ def _member(members: list[tuple[str, str]], host: Host) -> str:
     return next((address for identity, address in members if host.agent and identity == host.agent.host_id), "")
 
 
-def _accepts(found: World, host: Host, to: Host, size: int) -> bool:
+def _accepts(found: FleetState, host: Host, to: Host, size: int) -> bool:
     """Whether tunnel packets of one host get through to the datapath of another."""
     if size >= found.fleet.dropped_tunnels.get((host.name, to.name), math.inf) or not (host.agent and to.agent and to.agent.running):
         return False
@@ -290,8 +290,8 @@ def _accepts(found: World, host: Host, to: Host, size: int) -> bool:
     return ready and not stopped and host.agent.overlay_port == to.agent.overlay_port
 
 
-def _delivers(found: World, host: Host, to: Host, size: int) -> bool:
-    return found.way(host, to.address).fate == "arrives" and _accepts(found, host, to, size)
+def _delivers(found: FleetState, host: Host, to: Host, size: int) -> bool:
+    return found.way(host, to.address).disposition == "arrives" and _accepts(found, host, to, size)
 
 
 def _without_module(host: Host) -> None:
@@ -300,7 +300,7 @@ def _without_module(host: Host) -> None:
         host.agent.running = host.agent.watchdog = host.datapath.exists = False
 
 
-def _ensemble(found: World) -> None:
+def _ensemble(found: FleetState) -> None:
     """Which servers serve: a majority of the voters of a list that reach each other, one of them leading."""
     fleet = found.fleet
     servers = [host for host in fleet.of("zookeeper") if host.zookeeper and host.powered and host.zookeeper.running and host.zookeeper.can_write]
@@ -331,15 +331,15 @@ def _ensemble(found: World) -> None:
     found.serving.update(host.name for host in members if host not in voters)
 
 
-def _elects(found: World, one: Host, other: Host) -> bool:
+def _elects(found: FleetState, one: Host, other: Host) -> bool:
     if one is other:
         return True
-    reach = found.way(one, other.address).fate == "arrives" and found.way(other, one.address).fate == "arrives"
+    reach = found.way(one, other.address).disposition == "arrives" and found.way(other, one.address).disposition == "arrives"
     closed = any(found.stopped(host, "tcp", port) or port in host.filtered_ports for host in (one, other) for port in (2888, 3888))
     return reach and not closed
 
 
-def _refuse_duplicate_ids(found: World) -> None:
+def _refuse_duplicate_ids(found: FleetState) -> None:
     """When agents share an identity, its original owner keeps it."""
     seen: set[str] = set()
     for host in sorted(found.fleet.agents, key=lambda host: bool(host.agent and host.agent.listed_id)):
@@ -349,7 +349,7 @@ def _refuse_duplicate_ids(found: World) -> None:
             seen.add(host.agent.host_id)
 
 
-def _client(found: World, host: Host) -> None:
+def _client(found: FleetState, host: Host) -> None:
     """Give a client a session when it can have one: a server that accepts it and serves in the ensemble."""
     if not host.powered or not (host.agent or host.api):
         return
@@ -376,7 +376,7 @@ def _is_starting(agent: Agent) -> bool:
     return bool(agent.restarts) and agent.uptime_s < _SESSION_AFTER
 
 
-def _in_ensemble(found: World, server: str) -> bool:
+def _in_ensemble(found: FleetState, server: str) -> bool:
     """A standalone server does not have the ensemble's data."""
     told = found.fleet.hosts[server].zookeeper
     return bool(told and told.servers) or not found.leader
@@ -389,7 +389,7 @@ def client_servers(fleet: Fleet, host: Host) -> list[str]:
     return [f"{server.address}:2181" for server in fleet.of("zookeeper")]
 
 
-def _consequences(found: World, host: Host) -> None:
+def _consequences(found: FleetState, host: Host) -> None:
     """An agent without a session logs errors, exits and is restarted, and BGP goes down with it."""
     agent, age = host.agent, found.fleet.age_s
     if agent is None or not host.powered:
@@ -410,7 +410,7 @@ def _consequences(found: World, host: Host) -> None:
             speaker.daemon = False
 
 
-def _logs(found: World, host: Host) -> None:
+def _logs(found: FleetState, host: Host) -> None:
     """Add the messages that servers and routing daemons log about unreachable peers."""
     age = found.fleet.age_s
     server, node = host.zookeeper, host.cassandra
@@ -433,7 +433,7 @@ def _logs(found: World, host: Host) -> None:
                 speaker.log += [(ago, said) for ago in range(age, 0, -120)]
 
 
-def _elected_by(found: World, host: Host, address: str) -> bool:
+def _elected_by(found: FleetState, host: Host, address: str) -> bool:
     """Whether the server at an address takes connections of elections from here."""
     there = found.fleet.hosts.get(found.way(host, address).to)
     closed = there is not None and (found.stopped(there, "tcp", 3888) or 3888 in there.filtered_ports)
@@ -462,7 +462,7 @@ def _restart_loop(host: Host, status: int, logger: str, message: str, age: int) 
         agent.log.append((1, "WARN", "ClientCnxn", _NEVER_CONNECTED))
 
 
-def _unresolved(found: World, host: Host) -> None:
+def _unresolved(found: FleetState, host: Host) -> None:
     """Mark the neighbour entries of unresponsive addresses as FAILED."""
     for address, (link, mac, _state) in list(host.neighbours.items()):
         if link != host.underlay:
@@ -481,7 +481,7 @@ def _unresolved(found: World, host: Host) -> None:
 # ---- the plan of the second round
 
 
-def probe_peers(found: World) -> dict[str, tuple[str, list[str], int]]:
+def probe_peers(found: FleetState) -> dict[str, tuple[str, list[str], int]]:
     """By host: its tunnel address, the addresses it pings, and the full packet size. Empty if the topology is unavailable."""
     if not found.topology_told:
         return {}

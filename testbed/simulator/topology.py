@@ -12,20 +12,20 @@ from formats import rest
 from simulator import devices, translator
 from simulator.model import Fleet, Host, Link, Speaker, Vm, drawn_between
 from simulator.printers import bgp
-from simulator.simulate import World
+from simulator.simulate import FleetState
 
 Row = dict[str, object]
 _PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17}
 
 
-def api(world: World) -> rest.Api:
+def api(fleet_state: FleetState) -> rest.Api:
     """The REST API of a fleet; all its servers answer the same."""
-    fleet = world.fleet
-    links = {host.agent.host_id: list(_interfaces(host)) for host in _registered(fleet) if host.agent and world.alive(host)}
+    fleet = fleet_state.fleet
+    links = {host.agent.host_id: list(_interfaces(host)) for host in _registered(fleet) if host.agent and fleet_state.alive(host)}
     subnet = {"bridgeId": fleet.bridge_id, "subnetPrefix": "10.9.0.0", "subnetLength": 16}
     vms = [vm for _host, vm in _vms(fleet)]
-    things: dict[str, list[Row]] = {
-        "hosts": list(_hosts(world, links)),
+    objects: dict[str, list[Row]] = {
+        "hosts": list(_hosts(fleet_state, links)),
         "interfaces": [row for rows in links.values() for row in rows],
         "bindings": list(_bindings(fleet)),
         "tunnel_zones": [{"id": zone.id, "name": zone.name, "type": zone.type} for zone in fleet.zones],
@@ -34,40 +34,40 @@ def api(world: World) -> rest.Api:
             {"id": fleet.router_id, "name": fleet.router_name, "asNumber": fleet.asn},
             {"id": fleet.tenant_router_id, "name": "tenant-router", "tenantId": fleet.tenant_id, "asNumber": 0},
         ],
-        "ports": [*_uplinks(world), *_inner(fleet), *_taps(world), *_others(world)],
-        "routes": [*_routes(world), _route(fleet.tenant_router_id, "10.9.0.1/32", fleet.tenant_port_id)],
+        "ports": [*_uplinks(fleet_state), *_inner(fleet), *_taps(fleet_state), *_others(fleet_state)],
+        "routes": [*_routes(fleet_state), _route(fleet.tenant_router_id, "10.9.0.1/32", fleet.tenant_port_id)],
         "bridges": [{"id": fleet.bridge_id, "name": "tenant-net", "tenantId": fleet.tenant_id}],
         "subnets": [{
             **subnet, "defaultGateway": "10.9.0.1", "serverAddr": "10.9.0.2", "dnsServerAddrs": ["10.64.0.1"],
             **({"interfaceMTU": fleet.dhcp_mtu} if fleet.dhcp_mtu else {}),
         }],
         "dhcp_hosts": [{**subnet, "macAddr": vm.mac, "ipAddr": vm.address} for vm in vms],
-        "mac_ports": [{"bridgeId": fleet.bridge_id, "macAddr": vm.mac, "portId": vm.port} for host, vm in _vms(fleet) if _is_learned(world, host, vm)],
+        "mac_ports": [{"bridgeId": fleet.bridge_id, "macAddr": vm.mac, "portId": vm.port} for host, vm in _vms(fleet) if _is_learned(fleet_state, host, vm)],
         "ip_macs": [{"bridgeId": fleet.bridge_id, "ip": vm.address, "mac": vm.mac, "macAddr": vm.mac} for vm in vms],
         "chains": list(_chains(fleet)),
         "rules": list(_rules(fleet)),
     }  # fmt: skip
-    things |= _bgp_of_ports(world) if fleet.generation == "legacy" else _bgp_of_router(fleet)
-    things |= _port_group(fleet)
+    objects |= _bgp_of_ports(fleet_state) if fleet.generation == "legacy" else _bgp_of_router(fleet)
+    objects |= _port_group(fleet)
     if fleet.source_nat:
-        things |= {kind: _merged(things[kind], rows) for kind, rows in _source_nat(fleet).items()}
-    return rest.Api(fleet.generation, _with_tenants(world, things) if fleet.neutron else things)
+        objects |= {kind: _merged(objects[kind], rows) for kind, rows in _source_nat(fleet).items()}
+    return rest.Api(fleet.generation, _with_tenants(fleet_state, objects) if fleet.neutron else objects)
 
 
-def _with_tenants(world: World, things: dict[str, list[Row]]) -> Mapping[str, object]:
+def _with_tenants(fleet_state: FleetState, objects: dict[str, list[Row]]) -> Mapping[str, object]:
     """Add the public cloud. The fleet decides where its VMs run, and has the edge router's uplinks and BGP."""
-    neutron = world.fleet.neutron
-    vms = [(host, vm) for host, vm in _all_vms(world.fleet) if vm.is_of_tenant]
+    neutron = fleet_state.fleet.neutron
+    vms = [(host, vm) for host, vm in _all_vms(fleet_state.fleet) if vm.is_of_tenant]
     vms.sort(key=lambda placed: placed[1].bound)  # a migrating VM is on two hosts, and the last one counts
     bindings: list[Row] = [{"id": vm.port, "binding:host_id": host.name, "admin_state_up": vm.port_admin_up} for host, vm in vms]
     translated = translator.translate(neutron)
-    translated["ports"] = _merged(translated["ports"], [_tap(world, host, vm) for host, vm in vms])
-    translated["ip_addrs"] += [{"ipAddrGroupId": group, "addr": address} for group, address in world.fleet.left_addresses]
+    translated["ports"] = _merged(translated["ports"], [_tap(fleet_state, host, vm) for host, vm in vms])
+    translated["ip_addrs"] += [{"ipAddrGroupId": group, "addr": address} for group, address in fleet_state.fleet.left_addresses]
     return {
-        **things,
-        **{kind: things.get(kind, []) + rows for kind, rows in translated.items()},
-        "routers": _merged(translated["routers"], things["routers"]),
-        "port_groups": _merged(things["port_groups"], translated["port_groups"]),
+        **objects,
+        **{kind: objects.get(kind, []) + rows for kind, rows in translated.items()},
+        "routers": _merged(translated["routers"], objects["routers"]),
+        "port_groups": _merged(objects["port_groups"], translated["port_groups"]),
         "neutron": {**neutron, "ports": _merged(neutron["ports"], bindings)},
     }
 
@@ -107,15 +107,15 @@ def _long(address: str) -> str:
     return str(parsed) if parsed.version == 4 else ":".join(f"{int(group, 16):x}" for group in parsed.exploded.split(":"))
 
 
-def _hosts(world: World, links: dict[str, list[Row]]) -> Iterator[Row]:
+def _hosts(fleet_state: FleetState, links: dict[str, list[Row]]) -> Iterator[Row]:
     """Up to 2015.06 a host's addresses outlive its agent; later they come from its interfaces."""
-    old = world.fleet.generation == "legacy"
-    for host in _registered(world.fleet):
+    old = fleet_state.fleet.generation == "legacy"
+    for host in _registered(fleet_state.fleet):
         assert host.agent is not None
         told = [row["addresses"] for row in (list(_interfaces(host)) if old else links.get(host.agent.host_id, []))]
         addresses = [address for some in told if isinstance(some, list) for address in some]
-        yield {"id": host.agent.host_id, "name": host.name, "addresses": addresses, "alive": world.alive(host)}
-    for one in world.fleet.stale:
+        yield {"id": host.agent.host_id, "name": host.name, "addresses": addresses, "alive": fleet_state.alive(host)}
+    for one in fleet_state.fleet.stale:
         yield {"id": one.id, "name": one.name, "addresses": one.addresses if old else [], "alive": False}
 
 
@@ -156,9 +156,9 @@ def carried(host: Host, speaker: Speaker) -> bool:
     return host.links[speaker.interface].works and speaker.bound
 
 
-def _status(world: World, host: Host, speaker: Speaker) -> str | None:
+def _status(fleet_state: FleetState, host: Host, speaker: Speaker) -> str | None:
     """The BGP status that the agent reports while it has a session."""
-    told = speaker.bound and speaker.daemon and world.alive(host)
+    told = speaker.bound and speaker.daemon and fleet_state.alive(host)
     return bgp.sessions(speaker, carried(host, speaker)) if told else None
 
 
@@ -171,12 +171,12 @@ def _router_port(identity: str, router: str, address: str, mac: str) -> Row:
     }  # fmt: skip
 
 
-def _uplinks(world: World) -> Iterator[Row]:
-    for number, (host, one) in enumerate(_speakers(world.fleet)):
-        row = _router_port(one.port, world.fleet.router_id, one.address, f"ac:ca:ba:00:{host.number & 255:02x}:{number & 255:02x}")
+def _uplinks(fleet_state: FleetState) -> Iterator[Row]:
+    for number, (host, one) in enumerate(_speakers(fleet_state.fleet)):
+        row = _router_port(one.port, fleet_state.fleet.router_id, one.address, f"ac:ca:ba:00:{host.number & 255:02x}:{number & 255:02x}")
         if one.bound and host.agent:
             row |= {"hostId": host.agent.listed_id or host.agent.host_id, "interfaceName": one.interface}
-        yield row | {"active": one.plugged and world.alive(host), "bgpStatus": _status(world, host, one)}
+        yield row | {"active": one.plugged and fleet_state.alive(host), "bgpStatus": _status(fleet_state, host, one)}
 
 
 def _port_group(fleet: Fleet) -> dict[str, list[Row]]:
@@ -222,38 +222,38 @@ def _inner(fleet: Fleet) -> list[Row]:
     return [_router_port(fleet.tenant_port_id, fleet.tenant_router_id, "10.9.0.1/16", "ac:ca:ba:ff:00:01")]
 
 
-def _taps(world: World) -> Iterator[Row]:
-    for host, vm in _vms(world.fleet):
+def _taps(fleet_state: FleetState) -> Iterator[Row]:
+    for host, vm in _vms(fleet_state.fleet):
         key = drawn_between(100_000, 999_999, "tunnel key", vm.port)
         filters = {"inboundFilterId": _chain_id(vm, "1"), "outboundFilterId": _chain_id(vm, "2")}
-        yield {**_tap(world, host, vm), "type": "Bridge", "deviceId": world.fleet.bridge_id, **filters, "vifId": vm.port, "tunnelKey": key}
+        yield {**_tap(fleet_state, host, vm), "type": "Bridge", "deviceId": fleet_state.fleet.bridge_id, **filters, "vifId": vm.port, "tunnelKey": key}
 
 
-def _tap(world: World, host: Host, vm: Vm) -> Row:
+def _tap(fleet_state: FleetState, host: Host, vm: Vm) -> Row:
     """The binding and the state of a VM's port."""
     assert host.agent is not None
     own = host.agent.listed_id or host.agent.host_id
     binding = {"hostId": vm.bound_to or own, "interfaceName": vm.tap} if vm.bound else {}
     is_reported = vm.is_plugged if vm.active is None else vm.active
-    is_active = world.alive(host) and is_reported and vm.bound_to in ("", own)
+    is_active = fleet_state.alive(host) and is_reported and vm.bound_to in ("", own)
     return {"id": vm.port, **binding, "adminStateUp": vm.port_admin_up, "active": is_active}
 
 
-def _is_learned(world: World, host: Host, vm: Vm) -> bool:
+def _is_learned(fleet_state: FleetState, host: Host, vm: Vm) -> bool:
     """Whether the MAC table has a VM. The bridge forgets one that it has not heard from for about half a minute."""
     is_sending = vm.rx.more_packets > 0
-    reaches_bridge = world.alive(host) and vm.is_plugged and vm.port_admin_up
+    reaches_bridge = fleet_state.alive(host) and vm.is_plugged and vm.port_admin_up
     return is_sending and reaches_bridge
 
 
-def _others(world: World) -> Iterator[Row]:
+def _others(fleet_state: FleetState) -> Iterator[Row]:
     """Ports that appear only in bindings, and share a plugged device."""
-    known = {vm.port for _host, vm in _all_vms(world.fleet)}
-    alive = {host.agent.host_id for host in world.fleet.agents if host.agent and world.alive(host)}
-    for identity, interface, port in _more_bindings(world.fleet):
+    known = {vm.port for _host, vm in _all_vms(fleet_state.fleet)}
+    alive = {host.agent.host_id for host in fleet_state.fleet.agents if host.agent and fleet_state.alive(host)}
+    for identity, interface, port in _more_bindings(fleet_state.fleet):
         if port not in known:
             yield {
-                "id": port, "type": "Bridge", "deviceId": world.fleet.bridge_id, "hostId": identity, "interfaceName": interface, "active": identity in alive,
+                "id": port, "type": "Bridge", "deviceId": fleet_state.fleet.bridge_id, "hostId": identity, "interfaceName": interface, "active": identity in alive,
             }  # fmt: skip
 
 
@@ -272,8 +272,8 @@ def _group_chain(fleet: Fleet) -> str:
 def _chains(fleet: Fleet) -> Iterator[Row]:
     yield {"id": _group_chain(fleet), "name": f"OS_SG_{fleet.group_id}_INGRESS", "tenantId": fleet.tenant_id}
     for _host, vm in _vms(fleet):
-        for place, way in (("1", "INBOUND"), ("2", "OUTBOUND")):
-            yield {"id": _chain_id(vm, place), "name": f"OS_PORT_{vm.port}_{way}", "tenantId": fleet.tenant_id}
+        for place, packet_path in (("1", "INBOUND"), ("2", "OUTBOUND")):
+            yield {"id": _chain_id(vm, place), "name": f"OS_PORT_{vm.port}_{packet_path}", "tenantId": fleet.tenant_id}
 
 
 def _rules(fleet: Fleet) -> Iterator[Row]:
@@ -303,10 +303,10 @@ def _route(router: str, destination: str, port: str, gateway: str | None = None)
     }  # fmt: skip
 
 
-def _routes(world: World) -> Iterator[Row]:
+def _routes(fleet_state: FleetState) -> Iterator[Row]:
     """The edge router's routes, learnt by all its gateways."""
-    router = world.fleet.router_id
-    for host, one in _speakers(world.fleet):
+    router = fleet_state.fleet.router_id
+    for host, one in _speakers(fleet_state.fleet):
         yield _route(router, f"{one.address.split('/')[0]}/32", one.port)
         if one.bound and one.daemon and one.plugged:
             up = (peer for peer in one.peers if not bgp.state(one, peer, carried(host, one)) and peer.advertises)
@@ -332,15 +332,15 @@ def _bgp_of_router(fleet: Fleet) -> dict[str, list[Row]]:
     return {"bgp_peers": peers, "bgp_networks": networks}
 
 
-def _bgp_of_ports(world: World) -> dict[str, list[Row]]:
+def _bgp_of_ports(fleet_state: FleetState) -> dict[str, list[Row]]:
     """Legacy BGP: each port has its peers, and each peer its advertised networks."""
     peers: list[Row] = [
         {"id": _peer_id(one, place), "portId": one.port, "localAS": one.asn, "peerAS": peer.listed_as or peer.remote_as, "peerAddr": peer.address,
-         "status": _status(world, host, one) or "bgpd daemon is not ready"}
-        for host, one in _speakers(world.fleet) for place, peer in enumerate(one.peers)
+         "status": _status(fleet_state, host, one) or "bgpd daemon is not ready"}
+        for host, one in _speakers(fleet_state.fleet) for place, peer in enumerate(one.peers)
     ]  # fmt: skip
     networks: list[Row] = [
         {"id": f"{str(peer['id'])[:24]}{place:012x}", "bgpId": peer["id"], "nwPrefix": network.split("/")[0], "prefixLength": int(network.split("/")[1])}
-        for peer in peers for place, network in enumerate(world.fleet.announced)
+        for peer in peers for place, network in enumerate(fleet_state.fleet.announced)
     ]  # fmt: skip
     return {"bgps": peers, "ad_routes": networks}

@@ -13,7 +13,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any
 
-from formats.nsdb import Things
+from formats.nsdb import ObjectIndex
 
 from simulator.tenants import VM_OWNER, address_of
 
@@ -31,7 +31,7 @@ _REVERSE_SNAT = {"type": "rev_snat", "flowAction": "accept"}
 
 def translate(neutron: Mapping[str, list[Row]]) -> dict[str, list[Row]]:
     """From Neutron's objects by kind to the things of a formats.rest.Api. No port is bound to a host."""
-    translator = _Translator(Things(neutron))
+    translator = _Translator(ObjectIndex(neutron))
     for network in neutron["networks"]:
         translator.add_network(network)
     for port in neutron["ports"]:
@@ -43,7 +43,7 @@ def translate(neutron: Mapping[str, list[Row]]) -> dict[str, list[Row]]:
         translator.add_router(router)
     for firewall in neutron["firewalls"]:
         translator.add_firewall(firewall)
-    return dict(translator.things)
+    return dict(translator.objects)
 
 
 def _derived_id(*words: object) -> str:
@@ -183,8 +183,8 @@ class _RouterChains:
 
 
 class _Translator:
-    def __init__(self, neutron: Things) -> None:
-        self.things: dict[str, list[Row]] = defaultdict(list)
+    def __init__(self, neutron: ObjectIndex) -> None:
+        self.objects: dict[str, list[Row]] = defaultdict(list)
         self._neutron = neutron
         self._subnets: dict[str, Row] = {subnet["id"]: subnet for subnet in neutron.all("subnets")}
         self._firewalls_by_router = {router: firewall for firewall in neutron.all("firewalls") for router in firewall["add_router_ids"]}
@@ -199,23 +199,23 @@ class _Translator:
     def _add_chain(self, name: str, rules: list[Row], revision: int = 0, **fields: object) -> str:
         """A rule keeps its ID while others come and go. A new revision replaces the rules, as the update of a port does."""
         chain = _derived_id(name)
-        self.things["chains"].append({"id": chain, "name": name, **fields})
+        self.objects["chains"].append({"id": chain, "name": name, **fields})
         for position, rule in enumerate(rules, start=1):
-            self.things["rules"].append({"id": _derived_id(name, revision, rule), "chainId": chain, "position": position, "fragmentPolicy": None, **rule})
+            self.objects["rules"].append({"id": _derived_id(name, revision, rule), "chainId": chain, "position": position, "fragmentPolicy": None, **rule})
         return chain
 
     def add_network(self, network: Row) -> None:
-        self.things["bridges"].append({"id": network["id"], "name": network["name"], "tenantId": network["tenant_id"]})
+        self.objects["bridges"].append({"id": network["id"], "name": network["name"], "tenantId": network["tenant_id"]})
         for subnet in self._neutron.having("subnets", "network_id", network["id"]):
             gateway = subnet["gateway_ip"]
-            self.things["subnets"].append({**_dhcp_key(subnet), "defaultGateway": gateway, "serverAddr": gateway, "enabled": subnet["enable_dhcp"]})
+            self.objects["subnets"].append({**_dhcp_key(subnet), "defaultGateway": gateway, "serverAddr": gateway, "enabled": subnet["enable_dhcp"]})
 
     def _add_bridge_port(self, port: Row, **fields: object) -> None:
         bridge, mac = port["network_id"], port["mac_address"]
-        tunnel_key = len(self.things["ports"]) + 1
-        self.things["ports"].append({"id": port["id"], "type": "Bridge", "deviceId": bridge, "tunnelKey": tunnel_key, **fields})
-        self.things["mac_ports"].append({"bridgeId": bridge, "macAddr": mac, "portId": port["id"], "vlanId": 0})
-        self.things["ip_macs"].append({"bridgeId": bridge, "ip": address_of(port), "mac": mac})
+        tunnel_key = len(self.objects["ports"]) + 1
+        self.objects["ports"].append({"id": port["id"], "type": "Bridge", "deviceId": bridge, "tunnelKey": tunnel_key, **fields})
+        self.objects["mac_ports"].append({"bridgeId": bridge, "macAddr": mac, "portId": port["id"], "vlanId": 0})
+        self.objects["ip_macs"].append({"bridgeId": bridge, "ip": address_of(port), "mac": mac})
 
     def add_vm(self, port: Row) -> None:
         name = f"OS_PORT_{port['id']}"
@@ -228,7 +228,7 @@ class _Translator:
         inbound = self._add_chain(f"{name}_INBOUND", [anti_spoof, _ACCEPT_REPLIES, *egress, _DROP_BUT_ARP], revision)
         outbound = self._add_chain(f"{name}_OUTBOUND", [_ACCEPT_REPLIES, *ingress, _DROP_BUT_ARP], revision)
         self._add_bridge_port(port, inboundFilterId=inbound, outboundFilterId=outbound)
-        self.things["dhcp_hosts"].append({**_dhcp_key(self._subnet_of(port)), "macAddr": port["mac_address"], "ipAddr": address_of(port)})
+        self.objects["dhcp_hosts"].append({**_dhcp_key(self._subnet_of(port)), "macAddr": port["mac_address"], "ipAddr": address_of(port)})
 
     def add_group(self, group: Row) -> None:
         identity = group["id"]
@@ -236,8 +236,8 @@ class _Translator:
         for rule in group["security_group_rules"]:
             rules[rule["direction"]] += _group_rules(rule)
         members = [{"ipAddress": address_of(port), "portIds": [port["id"]]} for port in self._ports_by_group[identity]]
-        self.things["ip_addrs"] += [{"ipAddrGroupId": identity, "addr": member["ipAddress"]} for member in members]
-        self.things["ip_addr_groups"].append({
+        self.objects["ip_addrs"] += [{"ipAddrGroupId": identity, "addr": member["ipAddress"]} for member in members]
+        self.objects["ip_addr_groups"].append({
             "id": identity, "name": group["name"], "ipAddrPorts": members,
             "inboundChainId": self._add_chain(f"OS_SG_{identity}_EGRESS", rules["egress"]),
             "outboundChainId": self._add_chain(f"OS_SG_{identity}_INGRESS", rules["ingress"]),
@@ -259,7 +259,7 @@ class _Translator:
         if identity in self._firewalls_by_router:
             chains.add_firewall(self._firewalls_by_router[identity], interface_group)
         chain_ids = {kind: self._add_chain(chains.name(kind), rules) for kind, rules in chains.rules.items()}
-        self.things["routers"].append({
+        self.objects["routers"].append({
             "id": identity, "name": router["name"], "tenantId": router["tenant_id"], "asNumber": -1,
             "inboundFilterId": chain_ids["PRE_ROUTING"], "outboundFilterId": chain_ids["POST_ROUTING"], "forwardChainId": chain_ids["FORWARD"],
         })  # fmt: skip
@@ -267,7 +267,7 @@ class _Translator:
     def _add_port_groups(self, router: Row) -> str:
         """One for the router's uplinks, and one for its interfaces, whose ID is returned."""
         interfaces = _derived_id(router["id"], "interfaces")
-        self.things["port_groups"] += [
+        self.objects["port_groups"] += [
             uplink_group(router["id"], router["tenant_id"]),
             {"id": interfaces, "name": f"OS_PORT_GROUP_ROUTER_INTF_{router['id']}", "tenantId": router["tenant_id"], "stateful": False},
         ]
@@ -281,12 +281,12 @@ class _Translator:
         chains.add_snat(gateway)
         for floating in self._neutron.having("floating_ips", "router_id", port["device_id"]):
             chains.add_floating_ip(gateway, floating)
-            self.things["ip_macs"].append({"bridgeId": port["network_id"], "ip": floating["floating_ip_address"], "mac": port["mac_address"]})
+            self.objects["ip_macs"].append({"bridgeId": port["network_id"], "ip": floating["floating_ip_address"], "mac": port["mac_address"]})
 
     def _add_interface(self, port: Row, chains: _RouterChains, group: str) -> None:
         interface = self._link_router(port, dhcp_id=self._subnet_of(port)["id"])
         self._add_route(interface, interface["portSubnet"][0])
-        self.things["group_ports"].append({"portGroupId": group, "portId": interface["id"]})
+        self.objects["group_ports"].append({"portGroupId": group, "portId": interface["id"]})
         chains.add_hairpin(interface)
 
     def _link_router(self, port: Row, **fields: object) -> Row:
@@ -298,14 +298,14 @@ class _Translator:
             "portAddress": address, "portMac": port["mac_address"], "portSubnet": [f"{address}/{length}"],
             "networkAddress": network, "networkLength": length, **fields,
         }  # fmt: skip
-        self.things["ports"].append(peer)
+        self.objects["ports"].append(peer)
         self._add_bridge_port(port, peerId=peer["id"])
         self._add_route(peer, address, type="Local")
         return peer
 
     def _add_route(self, port: Row, destination: str, **fields: object) -> None:
         address, length = _split(destination)
-        self.things["routes"].append({
+        self.objects["routes"].append({
             "id": _derived_id(port["id"], destination), "routerId": port["deviceId"], "type": "Normal", "srcNetworkAddr": "0.0.0.0",
             "dstNetworkAddr": address, "dstNetworkLength": length, "nextHopPort": port["id"], "weight": 100, "learned": False, **fields,
         })  # fmt: skip

@@ -23,7 +23,7 @@ from formats.rest import Api
 
 from simulator import devices, topology
 from simulator.model import BETWEEN_ROUNDS, STARTED, Agent, Datapath, Fleet, Host, Speaker, drawn, drawn_between
-from simulator.peculiar import edited
+from simulator.healthy_variants import edited
 from simulator.printers import (
     bgp,
     ethtool,
@@ -44,7 +44,7 @@ from simulator.printers import (
     sockets,
     system,
 )
-from simulator.simulate import Way, World, client_servers, probe_peers
+from simulator.simulate import PacketPath, FleetState, client_servers, probe_peers
 from simulator.topology import carried
 
 Said = tuple[str, str, int]
@@ -66,16 +66,16 @@ _API_IN_FULL = {
 NOT_REACHED = "ssh: connect to host {address} port 22: Connection timed out"
 
 
-def write(world: World, path: Path, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True) -> Record:
+def write(fleet_state: FleetState, path: Path, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True) -> Record:
     """Write the record into an empty or new directory.
 
     lose    the share of items that their time-out ends, drawn by the seed
     heavy   also items that a run over a fleet leaves out, as if the modules that ask for them had been run
     tries_nsdb   see answers()
     """
-    fleet = world.fleet
+    fleet = fleet_state.fleet
     record = Record.create(path, manifest(fleet))
-    for name, (first, second) in host_outputs(world, lose, heavy, tries_nsdb):
+    for name, (first, second) in host_outputs(fleet_state, lose, heavy, tries_nsdb):
         host = fleet.hosts[name]
         if not host.powered:
             record.write_host_output(name, host.groups, 1, "not_reached", NOT_REACHED.format(address=host.management), [])
@@ -115,24 +115,24 @@ def _instant(seconds: float, zone: str) -> str:
 
 
 def host_outputs(
-    world: World, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True
+    fleet_state: FleetState, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True
 ) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
     """By host: the outputs of both rounds. Without `tries_nsdb`, those of a run with midonet_skip_evidence=topology.nsdb."""
-    fleet = world.fleet
-    of_topology = _topology(world, lose, heavy, tries_nsdb)
-    peers, pinged = probe_peers(world), _pinged_servers(fleet)
-    clients, visits = _clients(world), _visits(fleet)
+    fleet = fleet_state.fleet
+    of_topology = _topology(fleet_state, lose, heavy, tries_nsdb)
+    peers, pinged = probe_peers(fleet_state), _pinged_servers(fleet)
+    clients, visits = _clients(fleet_state), _visits(fleet)
     for name in sorted(fleet.hosts):
         host = fleet.hosts[name]
         rng = random.Random(f"answers {fleet.seed} {name}")
         if not host.powered:
             yield name, ([], [])
             continue
-        first = _first(world, host, clients.get(name, []), visits.get(host.address, []), of_topology.get(name, []))
-        first += _heavy(world, host) if heavy else []
-        second = _second(world, host, peers.get(name), pinged.get(name, []), rng)
+        first = _first(fleet_state, host, clients.get(name, []), visits.get(host.address, []), of_topology.get(name, []))
+        first += _heavy(fleet_state, host) if heavy else []
+        second = _second(fleet_state, host, peers.get(name), pinged.get(name, []), rng)
         # The server's queue is looked at twice.
-        second += [one for one in _zookeeper(world, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
+        second += [one for one in _zookeeper(fleet_state, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
         first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
         first, second = (
             [(command_id, edited(command_id, said, host.edits, round)) for command_id, said in one] for round, one in enumerate((first, second), 1)
@@ -140,29 +140,29 @@ def host_outputs(
         yield name, (_outputs(first, 1, fleet, name, lose), _outputs(second, 2, fleet, name, lose))
 
 
-def state_of(world: World, host: Host) -> dict[str, Said]:
+def state_of(fleet_state: FleetState, host: Host) -> dict[str, Said]:
     """By command, what a host prints in round 1, without the topology."""
-    clients = _clients(world).get(host.name, [])
-    visits = _visits(world.fleet).get(host.address, [])
-    return dict(_first(world, host, clients, visits, []) + _examples(host, 1, heavy=False))
+    clients = _clients(fleet_state).get(host.name, [])
+    visits = _visits(fleet_state.fleet).get(host.address, [])
+    return dict(_first(fleet_state, host, clients, visits, []) + _examples(host, 1, heavy=False))
 
 
-def sample_of(world: World, host: Host, number: int) -> dict[str, Said]:
+def sample_of(fleet_state: FleetState, host: Host, number: int) -> dict[str, Said]:
     """By command, what a host prints in round 2, but with the counters of this sample."""
-    rng = random.Random(f"answers {world.fleet.seed} {host.name}")
-    peers = probe_peers(world).get(host.name)
-    pinged = _pinged_servers(world.fleet).get(host.name, [])
-    said = _second(world, host, peers, pinged, rng, number)
-    said += [one for one in _zookeeper(world, host, _clients(world).get(host.name, []), number) if one[0] == "zookeeper.srvr"]
+    rng = random.Random(f"answers {fleet_state.fleet.seed} {host.name}")
+    peers = probe_peers(fleet_state).get(host.name)
+    pinged = _pinged_servers(fleet_state.fleet).get(host.name, [])
+    said = _second(fleet_state, host, peers, pinged, rng, number)
+    said += [one for one in _zookeeper(fleet_state, host, _clients(fleet_state).get(host.name, []), number) if one[0] == "zookeeper.srvr"]
     return dict(said + _examples(host, 2, heavy=False))
 
 
-def _clients(world: World) -> dict[str, list[Host]]:
+def _clients(fleet_state: FleetState) -> dict[str, list[Host]]:
     """By ZooKeeper server, the hosts that have a session with it."""
     clients: dict[str, list[Host]] = {}
-    for name, server in world.sessions.items():
-        client = world.fleet.hosts[name]
-        clients.setdefault(world.way(client, server.rpartition(":")[0]).to, []).append(client)
+    for name, server in fleet_state.sessions.items():
+        client = fleet_state.fleet.hosts[name]
+        clients.setdefault(fleet_state.way(client, server.rpartition(":")[0]).to, []).append(client)
     return clients
 
 
@@ -175,25 +175,25 @@ def _visits(fleet: Fleet) -> dict[str, list[str]]:
     return visits
 
 
-def _first(world: World, host: Host, clients: list[Host], visits: list[str], of_topology: CommandOutputs) -> CommandOutputs:
+def _first(fleet_state: FleetState, host: Host, clients: list[Host], visits: list[str], of_topology: CommandOutputs) -> CommandOutputs:
     pids: dict[str, int] = {}
     return [
-        *_agent(world, host, pids),
-        *_underlay(world, host, pids, 1),
-        *_sessions(world, host, pids, visits),
-        *_overlay(world, host),
+        *_agent(fleet_state, host, pids),
+        *_underlay(fleet_state, host, pids, 1),
+        *_sessions(fleet_state, host, pids, visits),
+        *_overlay(fleet_state, host),
         *of_topology,
-        *_bgp(world, host),
-        *_zookeeper(world, host, clients),
-        *_cassandra(world, host),
-        *_api(world, host),
+        *_bgp(fleet_state, host),
+        *_zookeeper(fleet_state, host, clients),
+        *_cassandra(fleet_state, host),
+        *_api(fleet_state, host),
     ]
 
 
-def pings(world: World, name: str, source: str, peers: list[str], size: int) -> list[Output]:
+def pings(fleet_state: FleetState, name: str, source: str, peers: list[str], size: int) -> list[Output]:
     """A host's tunnel pings for a given plan; `size` is in bytes on the wire."""
-    rng = random.Random(f"answers {world.fleet.seed} {name}")
-    return _outputs(_pings(world, world.fleet.hosts[name], (source, peers, size), rng), 2, world.fleet, name, 0.0)
+    rng = random.Random(f"answers {fleet_state.fleet.seed} {name}")
+    return _outputs(_pings(fleet_state, fleet_state.fleet.hosts[name], (source, peers, size), rng), 2, fleet_state.fleet, name, 0.0)
 
 
 @cache
@@ -213,20 +213,20 @@ def _examples(host: Host, round: int, heavy: bool) -> CommandOutputs:
     ]
 
 
-def _heavy(world: World, host: Host) -> CommandOutputs:
+def _heavy(fleet_state: FleetState, host: Host) -> CommandOutputs:
     """The commands that only modules run."""
     found: CommandOutputs = []
     if host.agent:
         found += [
             ("agent.tracers", midonet.tracers(host.agent)),
-            ("agent.meters", midonet.meters(world.fleet, host, host.agent)),
+            ("agent.meters", midonet.meters(fleet_state.fleet, host, host.agent)),
         ]
     if "gateway" in host.groups:
         found.append(("bgp.files", _ok(bgp.files(host))))
     if host.cassandra:
         found.append(("cassandra.compactions", servers.compactions(host.cassandra)))
     if host.zookeeper:
-        found.append(("zookeeper.tree", servers.tree(host.zookeeper, _mode(world, host), host.generation)))
+        found.append(("zookeeper.tree", servers.tree(host.zookeeper, _mode(fleet_state, host), host.generation)))
     return found
 
 
@@ -262,7 +262,7 @@ def _ok(text: str) -> Said:
     return text, "", 0
 
 
-def _underlay(world: World, host: Host, pids: dict[str, int], round: int) -> CommandOutputs:
+def _underlay(fleet_state: FleetState, host: Host, pids: dict[str, int], round: int) -> CommandOutputs:
     links = devices.links(host)
     modules = system.kernel_modules(host.kernel)
     found: CommandOutputs = [
@@ -277,10 +277,10 @@ def _underlay(world: World, host: Host, pids: dict[str, int], round: int) -> Com
         ("underlay.firewall", _ok(system.firewall(host.firewall))),
         ("underlay.link_settings", ethtool.settings(host)),
         ("underlay.security", _ok(security.security(host))),
-        ("underlay.sockets", _ok(sockets.listening(host, pids, _namespaces(host), host.name == world.leader))),
+        ("underlay.sockets", _ok(sockets.listening(host, pids, _namespaces(host), host.name == fleet_state.leader))),
         ("underlay.resources", _ok(kernel.resources(host, links, pids))),
         ("underlay.activity", _ok(kernel.activity(host, links, round))),
-        ("underlay.kernel_log", kernel.log(host, world.fleet.age_s)),
+        ("underlay.kernel_log", kernel.log(host, fleet_state.fleet.age_s)),
         ("underlay.names", _ok(kernel.names(host))),
     ]
     if host.is_agent:
@@ -293,14 +293,14 @@ def _namespaces(host: Host) -> list[Speaker]:
     return [speaker for speaker in host.speakers if speaker.bound]
 
 
-def _agent(world: World, host: Host, pids: dict[str, int]) -> CommandOutputs:
+def _agent(fleet_state: FleetState, host: Host, pids: dict[str, int]) -> CommandOutputs:
     found = servers.processes(host, pids)
     said: CommandOutputs = [("agent.processes", _ok(found)), ("agent.packages", midonet.packages(host)), ("agent.files", _ok(files.files(host)))]
     agent = host.agent
     if agent:
         said += [
             ("agent.config", _ok(_configuration(host, agent))),
-            ("agent.settings", _settings(world, host)),
+            ("agent.settings", _settings(fleet_state, host)),
             ("agent.host_id", _ok(midonet.host_id(agent))),
             ("agent.watchdog_log", _ok(midonet.watchdog_log(agent, host.clock, host.generation))),
             ("agent.log", _ok(logs.agent(host))),
@@ -317,39 +317,39 @@ def _configuration(host: Host, agent: Agent) -> str:
     return main + midonet.environment(agent)
 
 
-def _settings(world: World, host: Host) -> Said:
+def _settings(fleet_state: FleetState, host: Host) -> Said:
     """mn-conf reads the settings from the NSDB servers in the host's configuration."""
-    servers_ = client_servers(world.fleet, host)
-    if not any(world.serves(host, server) for server in servers_):
+    servers_ = client_servers(fleet_state.fleet, host)
+    if not any(fleet_state.serves(host, server) for server in servers_):
         return f"### {'local' if host.agent else 'default'}\n", mm_tools.no_zookeeper(servers_), 0
-    cassandra = host.agent.cassandra if host.agent else [node.address for node in world.fleet.of("cassandra")]
+    cassandra = host.agent.cassandra if host.agent else [node.address for node in fleet_state.fleet.of("cassandra")]
     return _ok(midonet.settings("local" if host.agent else "default", host.agent, servers_, cassandra, host.generation))
 
 
-def _sessions(world: World, host: Host, pids: dict[str, int], visits: list[str]) -> CommandOutputs:
+def _sessions(fleet_state: FleetState, host: Host, pids: dict[str, int], visits: list[str]) -> CommandOutputs:
     """visits: servers that hold a connection of another program of this host."""
     if not (host.agent or host.api):
         return []
     said: CommandOutputs = []
     if host.agent is None:
         root_key = "/midonet/v1" if host.generation == "legacy" else "/midonet"
-        said.append(("agent.config", _ok(midonet.config(client_servers(world.fleet, host), [], root_key, "/etc/midonet/midonet.conf"))))
-        said.append(("agent.settings", _settings(world, host)))
+        said.append(("agent.config", _ok(midonet.config(client_servers(fleet_state.fleet, host), [], root_key, "/etc/midonet/midonet.conf"))))
+        said.append(("agent.settings", _settings(fleet_state, host)))
     mine = []
-    server = world.sessions.get(host.name)
+    server = fleet_state.sessions.get(host.name)
     if server:
         mine = [(server, "java", pids[program]) for program in ("agent", "api") if program in pids]
     mine += [(visited, "python", 30_000 + place) for place, visited in enumerate(visits)]
     return [*said, ("nsdb.sessions", _ok(servers.sessions(host.address, mine)))]
 
 
-def _overlay(world: World, host: Host) -> CommandOutputs:
+def _overlay(fleet_state: FleetState, host: Host) -> CommandOutputs:
     found: CommandOutputs = []
     if host.datapath:
         found.append(("overlay.datapath", _datapath(host, host.datapath, 1)))
         found.append(("overlay.upcalls", _ok(_datapath_features(host, host.datapath))))
     if host.segments is not None:
-        found.append(("overlay.flow_sample", _ok(sampled_flows.flow_sample(host, sampled_flows.size_for(len(world.fleet.hosts))))))
+        found.append(("overlay.flow_sample", _ok(sampled_flows.flow_sample(host, sampled_flows.size_for(len(fleet_state.fleet.hosts))))))
     return found
 
 
@@ -367,29 +367,29 @@ def _datapath_features(host: Host, datapath: Datapath) -> str:
     return f"datapath midonet features {datapath.user_features} masks_cache yes\n"
 
 
-def _listens(world: World, host: Host) -> bool:
+def _listens(fleet_state: FleetState, host: Host) -> bool:
     """Whether the API takes connections: that of 5.x ends when it has lost ZooKeeper, and waits for it when it is started again."""
-    return host.api is not None and host.api.running and (host.generation == "legacy" or world.api_works(host))
+    return host.api is not None and host.api.running and (host.generation == "legacy" or fleet_state.api_works(host))
 
 
-def _api_failure(world: World, host: Host) -> Said | None:
+def _api_failure(fleet_state: FleetState, host: Host) -> Said | None:
     """What topology.rest prints if the API does not work. No further request follows then."""
     assert host.api is not None
-    if not _listens(world, host):
+    if not _listens(fleet_state, host):
         return rest.unreachable(servers.api_port(host.generation))
     if not host.api.accepts_login:
         return rest.refused(host.generation)
-    return None if world.api_works(host) else rest.no_database()
+    return None if fleet_state.api_works(host) else rest.no_database()
 
 
-def _topology(world: World, lose: float, heavy: bool, tries_nsdb: bool) -> dict[str, CommandOutputs]:
+def _topology(fleet_state: FleetState, lose: float, heavy: bool, tries_nsdb: bool) -> dict[str, CommandOutputs]:
     """By host, in the order of run/topology_readers.py: a few hosts try NSDB, and only if all fail is an API host asked for everything."""
-    fleet = world.fleet
-    api = topology.api(world)
+    fleet = fleet_state.fleet
+    api = topology.api(fleet_state)
     found: dict[str, CommandOutputs] = defaultdict(list)
     is_read = False
     for host in _nsdb_readers(fleet) if tries_nsdb else ():
-        text, complaint, code = _nsdb(world, host, api)
+        text, complaint, code = _nsdb(fleet_state, host, api)
         found[host.name].append(("topology.nsdb", (text, complaint, code)))
         is_read = code == 0 and not _is_lost(fleet, host.name, "topology.nsdb", 1, lose)
         if is_read:
@@ -399,7 +399,7 @@ def _topology(world: World, lose: float, heavy: bool, tries_nsdb: bool) -> dict[
         if heavy:
             printers = {**_API_IN_FULL, "topology.rest_details": rest.details}
             found[host.name].append(("topology.neutron", _ok(neutron.lists(fleet))))
-        failure = _api_failure(world, host)
+        failure = _api_failure(fleet_state, host)
         if failure:
             found[host.name].append(("topology.rest", failure))
         else:
@@ -415,18 +415,18 @@ def _nsdb_readers(fleet: Fleet) -> list[Host]:
     return [fleet.hosts[name] for name in in_turn][:_NSDB_READERS]
 
 
-def _nsdb(world: World, host: Host, api: Api) -> Said:
-    fleet = world.fleet
+def _nsdb(fleet_state: FleetState, host: Host, api: Api) -> Said:
+    fleet = fleet_state.fleet
     known = client_servers(fleet, host) if host.agent or host.api else [f"{host.address}:2181"]
-    owners = {server: world.way(host, server.rpartition(":")[0]).to for server in known if world.serves(host, server)}
+    owners = {server: fleet_state.way(host, server.rpartition(":")[0]).to for server in known if fleet_state.serves(host, server)}
     if not owners:
         return nsdb.unreachable(known)
-    server = min(owners, key=lambda server: owners[server] == world.leader)
-    mode = _mode(world, fleet.hosts[owners[server]])
-    return nsdb.snapshot(nsdb.tree(api.things, fleet.generation), server, mode)
+    server = min(owners, key=lambda server: owners[server] == fleet_state.leader)
+    mode = _mode(fleet_state, fleet.hosts[owners[server]])
+    return nsdb.snapshot(nsdb.tree(api.objects, fleet.generation), server, mode)
 
 
-def _bgp(world: World, host: Host) -> CommandOutputs:
+def _bgp(fleet_state: FleetState, host: Host) -> CommandOutputs:
     if "gateway" not in host.groups:
         return []
     up = _namespaces(host)
@@ -452,25 +452,25 @@ def _bgp(world: World, host: Host) -> CommandOutputs:
     ]
 
 
-def _mode(world: World, host: Host) -> str:
+def _mode(fleet_state: FleetState, host: Host) -> str:
     """A ZooKeeper server's mode; "" if it is not serving."""
     server = host.zookeeper
-    if server is None or host.name not in world.serving:
+    if server is None or host.name not in fleet_state.serving:
         return ""
     observer = any(one[0] == server.my_id and one[2] for one in server.servers)
-    return "standalone" if not server.servers else "leader" if host.name == world.leader else "observer" if observer else "follower"
+    return "standalone" if not server.servers else "leader" if host.name == fleet_state.leader else "observer" if observer else "follower"
 
 
-def _zookeeper(world: World, host: Host, clients: list[Host], round: int = 1) -> CommandOutputs:
+def _zookeeper(fleet_state: FleetState, host: Host, clients: list[Host], round: int = 1) -> CommandOutputs:
     server = host.zookeeper
     if server is None:
         return []
-    mode = _mode(world, host) if world.takes_clients(host.name) else ""
+    mode = _mode(fleet_state, host) if fleet_state.takes_clients(host.name) else ""
     connections = len(clients) + len(server.more_connections)
     sessions = [(one.address, 39000 + one.number % 20000, one.agent.uptime_s if one.agent else one.uptime_s - 60) for one in clients]
     sessions += [(address, 41000 + place, 900 + place) for place, address in enumerate(server.more_connections)]
-    observers = {name for name in world.serving if _mode(world, world.fleet.hosts[name]) == "observer"}
-    followers = (len(world.serving - {world.leader}), len(world.serving - {world.leader} - observers))
+    observers = {name for name in fleet_state.serving if _mode(fleet_state, fleet_state.fleet.hosts[name]) == "observer"}
+    followers = (len(fleet_state.serving - {fleet_state.leader}), len(fleet_state.serving - {fleet_state.leader} - observers))
     return [
         ("zookeeper.config", _ok(servers.zoo_cfg(server))),
         ("zookeeper.ruok", servers.ruok(server)),
@@ -484,11 +484,11 @@ def _zookeeper(world: World, host: Host, clients: list[Host], round: int = 1) ->
     ]
 
 
-def _cassandra(world: World, host: Host) -> CommandOutputs:
+def _cassandra(fleet_state: FleetState, host: Host) -> CommandOutputs:
     node = host.cassandra
     if node is None:
         return []
-    ring = [(one.cassandra, world.gossips(host, one)) for one in world.fleet.of("cassandra") if one.cassandra]
+    ring = [(one.cassandra, fleet_state.gossips(host, one)) for one in fleet_state.fleet.of("cassandra") if one.cassandra]
     return [
         ("cassandra.config", _ok(servers.cassandra_yaml(node))),
         ("cassandra.native_handshake", servers.handshake(node)),
@@ -498,18 +498,18 @@ def _cassandra(world: World, host: Host) -> CommandOutputs:
     ]
 
 
-def _api(world: World, host: Host) -> CommandOutputs:
+def _api(fleet_state: FleetState, host: Host) -> CommandOutputs:
     if host.api is None:
         return []
     return [
-        ("api.http", servers.api_http(_listens(world, host), host.generation)),
-        ("api.config", _ok(midonet.api_config(host.generation, client_servers(world.fleet, host)))),
+        ("api.http", servers.api_http(_listens(fleet_state, host), host.generation)),
+        ("api.config", _ok(midonet.api_config(host.generation, client_servers(fleet_state.fleet, host)))),
         ("api.log", _ok(logs.api(host))),
     ]
 
 
 def _second(
-    world: World, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], rng: random.Random, sample: int = 2
+    fleet_state: FleetState, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], rng: random.Random, sample: int = 2
 ) -> CommandOutputs:
     links = devices.links(host)
     found: CommandOutputs = [
@@ -520,30 +520,30 @@ def _second(
     if host.datapath:
         found.append(("overlay.datapath", _datapath(host, host.datapath, sample)))
     if probes and host.is_agent:
-        found += _pings(world, host, probes, rng)
+        found += _pings(fleet_state, host, probes, rng)
     if servers_:
-        found.append(("underlay.ping_servers", _ok("".join(_server(world, host, address, rng) for address in servers_))))
+        found.append(("underlay.ping_servers", _ok("".join(_server(fleet_state, host, address, rng) for address in servers_))))
     if host.zookeeper:
         voters = [
             f"{address}:3888" for number, address, observer in host.zookeeper.servers if number != host.zookeeper.my_id and not observer
         ]
-        found += [("zookeeper.peers", _ok("".join(_connect(world, host, server) for server in voters)))] if voters else []
+        found += [("zookeeper.peers", _ok("".join(_connect(fleet_state, host, server) for server in voters)))] if voters else []
     if host.agent or host.api:
         found.append(
-            ("nsdb.zookeeper_connect", _ok("".join(_connect(world, host, server) for server in client_servers(world.fleet, host))))
+            ("nsdb.zookeeper_connect", _ok("".join(_connect(fleet_state, host, server) for server in client_servers(fleet_state.fleet, host))))
         )
     if host.agent:
         wanted = [f"{address}:9042" for address in host.agent.cassandra]
         if wanted:
-            found.append(("nsdb.cassandra_connect", _ok("".join(_connect(world, host, server) for server in wanted))))
+            found.append(("nsdb.cassandra_connect", _ok("".join(_connect(fleet_state, host, server) for server in wanted))))
     return found
 
 
-def _pings(world: World, host: Host, probes: tuple[str, list[str], int], rng: random.Random) -> CommandOutputs:
+def _pings(fleet_state: FleetState, host: Host, probes: tuple[str, list[str], int], rng: random.Random) -> CommandOutputs:
     source, peers, usual = probes
     return [
-        ("underlay.ping", _ok("".join(_small(world, host, source, peer, rng) for peer in peers))),
-        ("underlay.ping_full_size", _ok(_all_full(world, host, source, peers, usual, rng))),
+        ("underlay.ping", _ok("".join(_small(fleet_state, host, source, peer, rng) for peer in peers))),
+        ("underlay.ping_full_size", _ok(_all_full(fleet_state, host, source, peers, usual, rng))),
     ]
 
 
@@ -553,29 +553,29 @@ def _pinged_servers(fleet: Fleet) -> dict[str, list[str]]:
     return {host.name: [one.address for one in pinged if one is not host] for host in [*fleet.agents, *pinged][:8]}
 
 
-def _server(world: World, host: Host, address: str, rng: random.Random) -> str:
+def _server(fleet_state: FleetState, host: Host, address: str, rng: random.Random) -> str:
     """Full-size packets to a server; small ones, where none is answered."""
     size = min(1500, host.links[host.underlay].mtu)
     text = ""
     for number, bytes_ in enumerate((size, 84)):
-        way = world.pings(host, host.address, address, bytes_)
-        share = world.fleet.loss_to.get(way.to, world.fleet.loss_to.get(host.name, 0.0))
+        packet_path = fleet_state.pings(host, host.address, address, bytes_)
+        share = fleet_state.fleet.loss_to.get(packet_path.to, fleet_state.fleet.loss_to.get(host.name, 0.0))
         lost = sum(rng.random() < share for _ in range(_SMALL_PACKETS)) if share else 0
-        received = 0 if way.fate != "arrives" else _SMALL_PACKETS - lost
-        said = ping.ping(host.address, address, bytes_ - 28, _SMALL_PACKETS, received, way, rng.uniform(0.1, 0.9))
+        received = 0 if packet_path.disposition != "arrives" else _SMALL_PACKETS - lost
+        said = ping.ping(host.address, address, bytes_ - 28, _SMALL_PACKETS, received, packet_path, rng.uniform(0.1, 0.9))
         text += said.replace(f"### {address}", f"### {address} small", 1) if number else said
         if received:
             break
     return text
 
 
-def _small(world: World, host: Host, source: str, peer: str, rng: random.Random) -> str:
-    way = world.pings(host, source, peer, 84)
+def _small(fleet_state: FleetState, host: Host, source: str, peer: str, rng: random.Random) -> str:
+    packet_path = fleet_state.pings(host, source, peer, 84)
     # The dice are thrown for every pair, so that one that is lossy changes no other.
     dice = rng.random()
-    lost = _lost(dice) if _is_lossy(world, host, way) else int((host.name, peer) in world.fleet.lone_lost)
-    received = 0 if way.fate != "arrives" else _SMALL_PACKETS - lost
-    return ping.ping(source, peer, 56, _SMALL_PACKETS, received, way, rng.uniform(0.1, 0.9))
+    lost = _lost(dice) if _is_lossy(fleet_state, host, packet_path) else int((host.name, peer) in fleet_state.fleet.lone_lost)
+    received = 0 if packet_path.disposition != "arrives" else _SMALL_PACKETS - lost
+    return ping.ping(source, peer, 56, _SMALL_PACKETS, received, packet_path, rng.uniform(0.1, 0.9))
 
 
 def _lost(dice: float) -> int:
@@ -589,20 +589,20 @@ def _lost(dice: float) -> int:
     return number
 
 
-def _is_lossy(world: World, host: Host, way: Way) -> bool:
-    return host.lossy or (way.to in world.fleet.hosts and world.fleet.hosts[way.to].lossy)
+def _is_lossy(fleet_state: FleetState, host: Host, packet_path: PacketPath) -> bool:
+    return host.lossy or (packet_path.to in fleet_state.fleet.hosts and fleet_state.fleet.hosts[packet_path.to].lossy)
 
 
-def _all_full(world: World, host: Host, source: str, peers: list[str], usual: int, rng: random.Random) -> str:
+def _all_full(fleet_state: FleetState, host: Host, source: str, peers: list[str], usual: int, rng: random.Random) -> str:
     """Full-size pings to all peers, then tracepath to each one that did not answer."""
-    ways = {peer: world.pings(host, source, peer, usual) for peer in peers}
+    ways = {peer: fleet_state.pings(host, source, peer, usual) for peer in peers}
     text = "".join(
-        ping.ping(source, peer, usual - 28, 2, 2 if way.fate == "arrives" else 0, way, rng.uniform(0.1, 0.9), quiet=False)
-        for peer, way in ways.items()
+        ping.ping(source, peer, usual - 28, 2, 2 if packet_path.disposition == "arrives" else 0, packet_path, rng.uniform(0.1, 0.9), quiet=False)
+        for peer, packet_path in ways.items()
     )
-    return text + "".join(ping.tracepath(source, peer, usual, way) for peer, way in ways.items() if way.fate != "arrives")
+    return text + "".join(ping.tracepath(source, peer, usual, packet_path) for peer, packet_path in ways.items() if packet_path.disposition != "arrives")
 
 
-def _connect(world: World, host: Host, server: str) -> str:
+def _connect(fleet_state: FleetState, host: Host, server: str) -> str:
     address, _unused, port = server.rpartition(":")
-    return ping.connect(address, int(port), *world.connects(host, address, int(port)))
+    return ping.connect(address, int(port), *fleet_state.connects(host, address, int(port)))

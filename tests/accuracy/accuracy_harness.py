@@ -24,7 +24,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from simulator import inject, layout  # noqa: E402
 from simulator.generate import fleet  # noqa: E402
 from simulator.model import Generation  # noqa: E402
-from simulator.simulate import World  # noqa: E402
+from simulator.simulate import FleetState  # noqa: E402
 from simulator.write import write  # noqa: E402
 
 # What is said of a run's own gaps when evidence was taken away on purpose.
@@ -34,18 +34,18 @@ GRADES = ("named", "listed", "host", "missed")
 
 @dataclass(frozen=True)
 class Case:
-    """One fleet. faults: ids, none for a healthy fleet; lose: the share of evidence that is lost; peculiar: a name of peculiar.yml."""
+    """One fleet. faults: ids, none for a healthy fleet; lose: the share of evidence that is lost; variant: a name of healthy_variants.yml."""
 
     faults: tuple[str, ...]
     generation: Generation
     hosts: int
     seed: int = 1
     lose: float = 0.0
-    peculiar: str = ""
+    variant: str = ""
 
     def __str__(self) -> str:
         lost = f"-lose{self.lose:g}" if self.lose else ""
-        return f"{'+'.join(self.faults) or self.peculiar or 'healthy'}-{self.generation}-{self.hosts}-{self.seed}{lost}"
+        return f"{'+'.join(self.faults) or self.variant or 'healthy'}-{self.generation}-{self.hosts}-{self.seed}{lost}"
 
 
 @dataclass(frozen=True)
@@ -136,13 +136,13 @@ def smallest(faults: tuple[str, ...], generation: Generation, seed: int = 1) -> 
     raise AssertionError(f"no fleet is large enough for {faults}")
 
 
-def _needs_another_sample(made: World, path: Path) -> bool:
+def _needs_another_sample(made: FleetState, path: Path) -> bool:
     """Tell whether a live run would confirm what the simulated connections show."""
     has_connections = any(host.segments is not None for host in made.fleet.agents)
     return has_connections and pipeline.diagnose(Record.open(path))["verdict"]["outcome"] == "incomplete"
 
 
-def _diagnosed(made: World, lose: float, twice: bool = False) -> tuple[dict[str, Any], float]:
+def _diagnosed(made: FleetState, lose: float, twice: bool = False) -> tuple[dict[str, Any], float]:
     with tempfile.TemporaryDirectory(prefix="accuracy-") as directory:
         path = Path(directory) / "record"
         write(made, path, lose)
@@ -159,7 +159,7 @@ def _diagnosed(made: World, lose: float, twice: bool = False) -> tuple[dict[str,
 
 def examine(case: Case, twice: bool = False) -> Verdict:
     """Generate the fleet, write its record, judge it as a run would, take the causes. twice: also with every quiet subject kept."""
-    made, expected = fleet(case.hosts, case.generation, case.seed, case.faults, oddity=case.peculiar)
+    made, expected = fleet(case.hosts, case.generation, case.seed, case.faults, variant=case.variant)
     told, seconds = _diagnosed(made, case.lose, twice)
     named: dict[bool, set[str]] = {True: set(), False: set()}
     cards = 0

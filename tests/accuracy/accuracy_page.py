@@ -12,7 +12,7 @@ from concurrent.futures import ProcessPoolExecutor
 
 import yaml
 from accuracy_harness import GRADES, ROOT, Case, Verdict, examine, grade, reported
-from simulator import inject, peculiar
+from simulator import inject, healthy_variants
 from simulator.generate import fleet
 from simulator.model import Generation
 
@@ -34,8 +34,8 @@ def cases() -> Iterator[Case]:
             if hosts == 14 and number % 3 == 0:
                 yield _with_room(fault.id, _generation(number, fault.generation), hosts, _SEED + number, lose=0.1)
         if hosts == 14:
-            for number, (name, one) in enumerate(peculiar.every().items()):
-                yield Case((), _generation(number, one.get("generation", "")), hosts, _SEED + number, peculiar=name)
+            for number, (name, one) in enumerate(healthy_variants.every().items()):
+                yield Case((), _generation(number, one.get("generation", "")), hosts, _SEED + number, variant=name)
         else:
             yield from (Case((), _generation(number), hosts, _SEED + number) for number in range(max(1, 300 // hosts)))
         if hosts == 14:

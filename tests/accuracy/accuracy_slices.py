@@ -12,7 +12,7 @@ from accuracy_harness import Record, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import SERVERS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.slices import slice_of
-from simulator.simulate import World
+from simulator.simulate import FleetState
 from simulator.write import pings
 
 # How hosts are dealt out: (the manifest's hosts, the slice's index, the number of slices) → names.
@@ -23,7 +23,7 @@ WAYS = {
 }
 
 
-def merged(world: World, whole: Record, way: str, count: int, with_plan: bool = True) -> tuple[dict[str, Any], list[str]]:
+def merged(fleet_state: FleetState, whole: Record, way: str, count: int, with_plan: bool = True) -> tuple[dict[str, Any], list[str]]:
     """The diagnosis of the merged slices, and the notes of the merge."""
     directory, hosts = whole.path.with_name(f"{way}-{count}"), whole.run.hosts
     server_names = [name for name in hosts if SERVERS.intersection(hosts[name].groups)]
@@ -37,7 +37,7 @@ def merged(world: World, whole: Record, way: str, count: int, with_plan: bool = 
             host_params, outputs = params.get(name, {}), whole.outputs(name).values()
             second = [one for one in outputs if one.round == 2 and one.command_id not in ("underlay.ping", "underlay.ping_full_size")]
             if second and "tunnel_payload" in host_params:
-                second += pings(world, name, host_params["tunnel_address"], host_params["tunnel_peers"], int(host_params["tunnel_payload"]) + 28)
+                second += pings(fleet_state, name, host_params["tunnel_address"], host_params["tunnel_peers"], int(host_params["tunnel_payload"]) + 28)
             if second:
                 record.write_host_output(name, hosts[name].groups, 2, "complete", "", second)
     record, notes = merge(slices, directory / "merged")

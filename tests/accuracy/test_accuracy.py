@@ -13,7 +13,7 @@ from collections.abc import Iterator
 import pytest
 from accuracy_cases import GENERATIONS, HEALTHY_SEEDS, LOSSES, SIZES, known_reason
 from accuracy_harness import Case, examine, faults_of, smallest
-from simulator import peculiar
+from simulator import healthy_variants
 
 
 def _cases() -> Iterator[object]:
@@ -30,22 +30,22 @@ def _cases() -> Iterator[object]:
         yield _param(Case((), generation, 300), "", "300")
 
 
-def _peculiar() -> Iterator[object]:
+def _variants() -> Iterator[object]:
     for generation in GENERATIONS:
-        for name in peculiar.names(generation):
+        for name in healthy_variants.names(generation):
             for hosts in (14, 60):
-                case = Case((), generation, hosts, peculiar=name)
+                case = Case((), generation, hosts, variant=name)
                 yield _param(case, known_reason(name, generation, ""), "" if hosts == 14 else "300")
 
 
 def _param(case: Case, reason: str, size: str) -> object:
     marks = [pytest.mark.slow] if size == "300" else []
-    marks += [pytest.mark.peculiar] if case.peculiar else []
+    marks += [pytest.mark.variant] if case.variant else []
     if reason:
         marks.append(pytest.mark.xfail(reason=reason, strict=True))
     return pytest.param(case, id=str(case), marks=marks)
 
 
-@pytest.mark.parametrize("case", [*_cases(), *_peculiar()])
+@pytest.mark.parametrize("case", [*_cases(), *_variants()])
 def test_the_cause_is_named(case: Case) -> None:
     assert examine(case, twice=True).problems() == []

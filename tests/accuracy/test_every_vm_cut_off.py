@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import cut_off
+import vm_outages
 import pytest
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("number", range(len(cut_off.vms_of(cut_off.cloud()))))
-@pytest.mark.parametrize("way", cut_off.WAYS)
+@pytest.mark.parametrize("number", range(len(vm_outages.vms_of(vm_outages.cloud()))))
+@pytest.mark.parametrize("way", vm_outages.WAYS)
 def test_only_that_vm_is_affected(way: str, number: int, tmp_path: Path) -> None:
-    cut_off.assert_found_alone(way, number, tmp_path)
+    vm_outages.assert_found_alone(way, number, tmp_path)

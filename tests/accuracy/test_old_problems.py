@@ -87,7 +87,7 @@ def _live_compute(fleet: Fleet) -> Host:
 
 
 def _troubleshoot(fleet: Fleet, directory: Path, started: datetime) -> Record:
-    record = write.write(simulate.world(fleet), directory / started.strftime("%Y-%m-%dT%H-%M-%S"))
+    record = write.write(simulate.fleet_state(fleet), directory / started.strftime("%Y-%m-%dT%H-%M-%S"))
     record.update_manifest({"started": started.isoformat(), "finished": (started + timedelta(minutes=1)).isoformat()})
     return record
 
@@ -96,7 +96,7 @@ def _smoke(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
     """A record with the first round alone, as smoke collects it."""
     waivers = [{"check": "*", "host": host.name, "reason": "Waits for a new mainboard.", "until": "2999-01-01"} for host in waived]
     record = Record.create(directory / "smoke", {**write.manifest(fleet), "kind": "smoke", "waivers": waivers})
-    for name, (outputs, _second_round) in write.host_outputs(simulate.world(fleet)):
+    for name, (outputs, _second_round) in write.host_outputs(simulate.fleet_state(fleet)):
         host = fleet.hosts[name]
         if host.powered:
             clock = {"skew_s": host.clock.skew_s, "skew_error_s": host.clock.skew_error_s}

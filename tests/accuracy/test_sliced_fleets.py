@@ -18,9 +18,9 @@ FAULTS = ("S01", "S03", "S05", "S09", "S10", "S11", "S12", "S13", "S21", "S26", 
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_same_causes(tmp_path: Path, fault: str, hosts: int) -> None:
     turn = FAULTS.index(fault)
-    world = fleet(hosts, ("v5", "legacy")[turn % 2], 1, (fault,))[0]
-    whole = write(world, tmp_path / "whole")
+    fleet_state = fleet(hosts, ("v5", "legacy")[turn % 2], 1, (fault,))[0]
+    whole = write(fleet_state, tmp_path / "whole")
     expected = gist(pipeline.diagnose(whole))
     for number, way in enumerate(WAYS, turn):
         count = (2, 3, 7)[number % 3]
-        assert gist(merged(world, whole, way, count)[0]) == expected, (way, count)
+        assert gist(merged(fleet_state, whole, way, count)[0]) == expected, (way, count)

@@ -31,7 +31,7 @@ def snapshot(midonet: Listings) -> list[Output]:
     gone = {path.split("/")[2] for path, body in midonet.items() if body == recorded_cloud.NOT_FOUND}
     found = {path: body for path, body in midonet.items() if body != recorded_cloud.NOT_FOUND}
     found["/ip_addr_groups"] = [group for group in found["/ip_addr_groups"] if group["id"] not in gone]
-    return recorded_cloud.snapshot_of(nsdb.tree(nsdb.things_of(found)))
+    return recorded_cloud.snapshot_of(nsdb.tree(nsdb.objects_of(found)))
 
 
 def listings(case: Mapping[str, Any]) -> Listings:

@@ -115,7 +115,7 @@ def _simulate(path: Path, changes: list[dict[str, Any]]) -> None:
     rng = random.Random(1)
     for change in changes:
         inject.apply(fleet, change, fleet.hosts, rng)
-    write.write(simulate.world(fleet), path)
+    write.write(simulate.fleet_state(fleet), path)
 
 
 def write_record(directory: Path, case: dict[str, Any], record: Path, fleets: Fleets) -> list[str]:

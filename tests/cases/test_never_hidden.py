@@ -4,7 +4,7 @@
 
 import pytest
 from accuracy_harness import faults_of
-from never_hidden import assert_nothing_hides
+from suppression_invariants import assert_nothing_hides
 
 
 @pytest.mark.sweep

@@ -9,16 +9,16 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import cut_off
+import vm_outages
 import pytest
 
 
 def test_the_untouched_cloud_is_green(tmp_path: Path) -> None:
-    assert cut_off.run(cut_off.cloud(), tmp_path) == (True, set())
+    assert vm_outages.run(vm_outages.cloud(), tmp_path) == (True, set())
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("way", cut_off.WAYS)
+@pytest.mark.parametrize("way", vm_outages.WAYS)
 def test_only_that_vm_is_affected(way: str, tmp_path: Path) -> None:
-    vm_count = len(cut_off.vms_of(cut_off.cloud()))
-    cut_off.assert_found_alone(way, cut_off.WAYS.index(way) * vm_count // len(cut_off.WAYS), tmp_path)
+    vm_count = len(vm_outages.vms_of(vm_outages.cloud()))
+    vm_outages.assert_found_alone(way, vm_outages.WAYS.index(way) * vm_count // len(vm_outages.WAYS), tmp_path)

@@ -122,11 +122,11 @@ def first_problem(topology, vm: str, service: str):
     ],
 )
 def test_silence_is_the_vms_matter_only_if_it_runs(state, probe, code, action, words, in_process):
-    world, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
-    for host in world.fleet.of("compute"):
+    fleet_state, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
+    for host in fleet_state.fleet.of("compute"):
         for simulated in host.vms:
             simulated.guest = state
-    generate.write(simulate.world(world.fleet), in_process.path / "record")
+    generate.write(simulate.fleet_state(fleet_state.fleet), in_process.path / "record")
     record = Record.open(in_process.path / "record")
     vm = resolve_endpoint(topology_of(record), "t0/web1")
     printed = f"{vm['interface']} 0.0.0.0 {vm['addresses'][0]} arp {probe.format_map(vm)}\n"

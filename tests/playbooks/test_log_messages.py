@@ -57,10 +57,10 @@ class Logged:
 
 @cache
 def generated(fault: str) -> tuple[Any, Any, dict[str, str]]:
-    world, expected = generate.fleet(14, "v5", 1, (fault,) if fault else ())
+    fleet_state, expected = generate.fleet(14, "v5", 1, (fault,) if fault else ())
     faulty = next((root.partition("@")[2] for root in expected.roots), "")
-    healthy = next(host.name for host in world.fleet.hosts.values() if "compute" in host.groups and host.name != faulty)
-    return world.fleet, list(write.host_outputs(world)), {"FAULTY": faulty, "HEALTHY": healthy}
+    healthy = next(host.name for host in fleet_state.fleet.hosts.values() if "compute" in host.groups and host.name != faulty)
+    return fleet_state.fleet, list(write.host_outputs(fleet_state)), {"FAULTY": faulty, "HEALTHY": healthy}
 
 
 def record_of(directory: Path, *logged: Logged, fault: str = "", release: str = "") -> Record:

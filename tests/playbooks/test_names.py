@@ -46,18 +46,18 @@ class Cloud:
 
 @pytest.fixture(scope="module")
 def generated():
-    world, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
-    stopped = next(host for host in world.fleet.hosts.values() if host.name == "compute02").vms[0]
+    fleet_state, _expected = generate.fleet(10, "v5", 1, laid=(), ports=20, nameless=True)
+    stopped = next(host for host in fleet_state.fleet.hosts.values() if host.name == "compute02").vms[0]
     stopped.guest, stopped.exists, stopped.carrier = "stopped", False, False
-    with served(nsdb.tree(topology.api(world).things)) as zookeeper:
-        yield world, zookeeper.address
+    with served(nsdb.tree(topology.api(fleet_state).objects)) as zookeeper:
+        yield fleet_state, zookeeper.address
 
 
 @pytest.fixture
 def cloud(in_process, generated) -> Cloud:
-    world, zookeeper = generated
+    fleet_state, zookeeper = generated
     source = in_process.path / "source"
-    generate.write(world, source)
+    generate.write(fleet_state, source)
     inventory = f"[zookeeper]\nzk1\n[compute]\ncompute0[1:3] midonet_replay={source}\n[all:vars]\nansible_connection=local\n"
     (in_process.path / "hosts.ini").write_text(inventory)
     record = Record.open(source)

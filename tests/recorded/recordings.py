@@ -153,7 +153,7 @@ _META = re.compile(r"# host=\S* cmd=(.*)")
 _MARKED = re.compile(r"\$ (.*)\n((?:(?!\[rc=-?[0-9]+\]\n).*\n)*)(?:\[rc=-?[0-9]+\]\n)?")
 
 
-class Piece(NamedTuple):
+class RecordedOutput(NamedTuple):
     """One command's output, with its key in truth.json and its parser."""
 
     path: Path
@@ -182,7 +182,7 @@ def command_of(path: Path) -> str:
     return words if kind(words).parse is not None or not underline else rest.replace("_", " ")
 
 
-def pieces(path: Path) -> Iterator[Piece]:
+def pieces(path: Path) -> Iterator[RecordedOutput]:
     """Every piece of a text that something here reads."""
     text = path.read_text(encoding="utf-8", errors="surrogateescape")
     command = command_of(path)
@@ -193,7 +193,7 @@ def pieces(path: Path) -> Iterator[Piece]:
     for one, words in said:
         parse = kind(one).parse
         if parse is not None:
-            yield Piece(path, path.stem if one == command else f"{path.stem}: {one}", one, words, parse)
+            yield RecordedOutput(path, path.stem if one == command else f"{path.stem}: {one}", one, words, parse)
 
 
 def _in_a_row(commands: list[str], text: str) -> Iterator[tuple[str, str]]:

@@ -215,7 +215,7 @@ def put(vm, state, exists=True, carrier=False):
 
 
 def record_of(fleet, path):
-    return write.write(simulate.world(fleet), path)
+    return write.write(simulate.fleet_state(fleet), path)
 
 
 def causes_in(record):

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from parser_cases import agrees
-from recordings import Piece, pieces
+from recordings import RecordedOutput, pieces
 
 RECORDED = Path(os.environ.get("RECORDED_DIR") or Path(__file__).parent / "data")
 OTHERS = "RECORDED_DIR" in os.environ
@@ -32,7 +32,7 @@ def test_there_is_something_to_read() -> None:
 
 
 @pytest.mark.parametrize("piece", PIECES, ids=str)
-def test_recorded_text(piece: Piece) -> None:
+def test_recorded_text(piece: RecordedOutput) -> None:
     parsed = piece.parse(piece.text)
     assert parsed.unparsed == []
     assert parsed.state in ("ok", "empty", "tool_error")
@@ -57,7 +57,7 @@ def test_every_state_of_the_repository_has_a_truth() -> None:
 
 
 @pytest.mark.parametrize("piece", PIECES, ids=str)
-def test_a_cut_recording_keeps_what_stands_before_the_cut(piece: Piece) -> None:
+def test_a_cut_recording_keeps_what_stands_before_the_cut(piece: RecordedOutput) -> None:
     """Truncation at eight offsets never raises, and only removes records from the end of a list."""
     whole = piece.parse(piece.text).data
     for eighth in range(1, 8):

@@ -35,7 +35,7 @@ import test_cases  # noqa: E402
 from accuracy_cases import GENERATIONS  # noqa: E402
 from accuracy_harness import faults_of, smallest  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record  # noqa: E402
-from simulator import generate, healthy, peculiar, write  # noqa: E402
+from simulator import generate, healthy, healthy_variants, write  # noqa: E402
 from simulator.model import Generation  # noqa: E402
 
 _HEALTHY_HOSTS = 14
@@ -94,18 +94,18 @@ def generated_fleets() -> Iterator[Input]:
     for generation in GENERATIONS:
         for fault in faults_of(generation):
             yield Input(f"{fault}-{generation}", digest, partial(_write_faulty, fault, generation))
-        for oddity in ("", *peculiar.names(generation)):
-            yield Input(f"{oddity or 'healthy'}-{generation}", digest, partial(_write_healthy, oddity, generation))
+        for variant in ("", *healthy_variants.names(generation)):
+            yield Input(f"{variant or 'healthy'}-{generation}", digest, partial(_write_healthy, variant, generation))
 
 
 def _write_faulty(fault: str, generation: Generation, target: Path) -> None:
-    world, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
-    write.write(world, target)
+    fleet_state, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
+    write.write(fleet_state, target)
 
 
-def _write_healthy(oddity: str, generation: Generation, target: Path) -> None:
-    world, _expected = generate.fleet(_HEALTHY_HOSTS, generation, 1, (), oddity=oddity)
-    write.write(world, target)
+def _write_healthy(variant: str, generation: Generation, target: Path) -> None:
+    fleet_state, _expected = generate.fleet(_HEALTHY_HOSTS, generation, 1, (), variant=variant)
+    write.write(fleet_state, target)
 
 
 def edited_records() -> Iterator[Input]:

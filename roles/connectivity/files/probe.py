@@ -55,7 +55,7 @@ GATEWAY = "198.18.0.1"
 PORTS = itertools.count(10000 + struct.unpack("H", os.urandom(2))[0] % 40000)
 
 
-class Pace:
+class RateLimiter:
     """Keeps all threads together below what the agent can simulate.
 
     An agent silently drops the packets of a port once a few are waiting (vm_incoming_burst_capacity). So after each short burst we ask
@@ -86,7 +86,7 @@ class Pace:
         select.select([self.link], [], [], CATCH_UP_S)
 
 
-PACE = Pace()
+RATE_LIMITER = RateLimiter()
 
 
 def enter(side):
@@ -112,7 +112,7 @@ def udp_socket(port=None):
 
 
 def send(sender, address, tag, size=TAG_BYTES):
-    PACE.wait()
+    RATE_LIMITER.wait()
     try:
         sender.sendto(tag.encode().ljust(size), socket.MSG_DONTWAIT, (address, ECHO_PORT))
     except socket.error:  # it counts as lost
@@ -161,7 +161,7 @@ def established_udp(seconds, address):
 
     Only its first packet needs the agents, and the load that the test puts on them does not last.
     """
-    PACE.wait()
+    RATE_LIMITER.wait()
     deadline = time.time() + seconds
     round_trips = []
     with closing(udp_socket()) as sender:
@@ -214,7 +214,7 @@ def round_trip_ms(seconds, probe, *arguments):
     """The time of the first attempt that succeeds, or None. Each waits twice as long as the last, and all together `seconds`."""
     for attempt in range(ATTEMPTS):
         patience = seconds * 2**attempt / (2**ATTEMPTS - 1)
-        PACE.wait()
+        RATE_LIMITER.wait()
         deadline = time.time() + patience
         try:
             elapsed_ms = probe(patience, *arguments)
@@ -295,7 +295,7 @@ def report(kind, name, measured):
 def peers(seconds, own, *others):
     enter("a")
     own_bridged, own_routed = own.split("@")
-    PACE.follow_agent(own_bridged)
+    RATE_LIMITER.follow_agent(own_bridged)
     report("probe", own_bridged, {"routed_udp_ms": round_trip_ms(seconds, udp, own_routed)})
     for first in range(0, len(others), PEERS_AT_ONCE):
         probe_peers(seconds, [peer.split("@") for peer in others[first : first + PEERS_AT_ONCE]])

@@ -147,7 +147,7 @@ def meters(fleet: Fleet, host: Host, agent: Agent) -> tuple[str, str, int]:
         return "", mm_tools.no_agent("mm-meter"), 1
     ports = [*(one.port for one in host.speakers), *(vm.port for vm in host.vms if vm.bound and vm.in_datapath)]
     lines = [f"meters:device:{fleet.router_id}"] + [f"meters:device:{fleet.bridge_id}"] * bool(host.vms)
-    return "".join(f"{line}\n" for line in [*lines, *(f"meters:port:{way}:{port}" for port in ports for way in ("tx", "rx"))]), "", 0
+    return "".join(f"{line}\n" for line in [*lines, *(f"meters:port:{packet_path}:{port}" for port in ports for packet_path in ("tx", "rx"))]), "", 0
 
 
 def metrics(host: Host, agent: Agent) -> str:

@@ -31,26 +31,26 @@ _GET_CHILDREN = 8
 _WRITTEN_MS = int(STARTED - 30 * 86400) * 1000  # too long ago to explain a fault
 
 
-def things_of(listings: dict[str, Any]) -> dict[str, Any]:
+def objects_of(listings: dict[str, Any]) -> dict[str, Any]:
     """The things behind the API's lists, which are given by path."""
-    things: dict[str, Any] = defaultdict(list, neutron={})
+    objects: dict[str, Any] = defaultdict(list, neutron={})
     for path, rows in listings.items():
         parts = path.split("/")[1:]
         if len(parts) == 1 and parts[0] in (*rest.ROOTS, *nsdb.SERVICES):
-            things[parts[0]] = rows
+            objects[parts[0]] = rows
         elif len(parts) == 2 and parts[0] == "neutron":
-            things["neutron"][parts[1]] = rows
+            objects["neutron"][parts[1]] = rows
         elif len(parts) == 3 and (parts[0], parts[2]) in rest.BELOW and rest.BELOW[parts[0], parts[2]][0] != "ports":
             kind, parent = rest.BELOW[parts[0], parts[2]]
-            things[kind] += [row | {parent: parts[1]} for row in rows]
+            objects[kind] += [row | {parent: parts[1]} for row in rows]
         elif parts[::2] == ["bridges", "dhcp", "hosts"]:
-            things["dhcp_hosts"] += [row | {"bridgeId": parts[1], "subnetPrefix": parts[3].partition("_")[0]} for row in rows]
-    return things
+            objects["dhcp_hosts"] += [row | {"bridgeId": parts[1], "subnetPrefix": parts[3].partition("_")[0]} for row in rows]
+    return objects
 
 
-def tree(things: Mapping[str, Any], generation: str = "v5") -> Tree:
+def tree(objects: Mapping[str, Any], generation: str = "v5") -> Tree:
     """The nodes that hold the things of a formats.rest.Api."""
-    nodes = (nsdb_legacy if generation == "legacy" else nsdb).nodes(things)
+    nodes = (nsdb_legacy if generation == "legacy" else nsdb).nodes(objects)
     written = {"ctime": _WRITTEN_MS, "mtime": _WRITTEN_MS, "version": 0}
     return {path: {"base64": base64.b64encode(node.data).decode(), **written} for path, node in nodes.items()}
 

@@ -4,60 +4,60 @@
 
 from __future__ import annotations
 
-from simulator.simulate import Way
+from simulator.simulate import PacketPath
 
 _HEADERS = 28
 
 
-def ping(source: str, address: str, payload: int, sent: int, received: int, way: Way, rtt_ms: float, quiet: bool = True) -> str:
+def ping(source: str, address: str, payload: int, sent: int, received: int, packet_path: PacketPath, rtt_ms: float, quiet: bool = True) -> str:
     """One section with ping's output and exit code. `way` gives the packets' fate if none was answered."""
     lines = [f"### {address}", f"PING {address} ({address}) from {source} : {payload}({payload + _HEADERS}) bytes of data."]
-    if received == 0 and way.fate == "no_route":
+    if received == 0 and packet_path.disposition == "no_route":
         return "\n".join([lines[0], "connect: Network is unreachable", "rc=2"]) + "\n"
-    told = _told(source, address, payload, sent, received, way, rtt_ms)
+    told = _told(source, address, payload, sent, received, packet_path, rtt_ms)
     errors = f"+{sent} errors, " if received == 0 and told else ""
     # A quiet ping tells of no packet but those that the host itself could not send.
-    lines += told if not quiet or way.fate == "too_long" else []
+    lines += told if not quiet or packet_path.disposition == "too_long" else []
     loss = round((sent - received) * 100 / sent)
     lines += ["", f"--- {address} ping statistics ---"]
     lines.append(f"{sent} packets transmitted, {received} received, {errors}{loss}% packet loss, time {200 * sent + 5}ms")
     if received:
         lines.append(f"rtt min/avg/max/mdev = {rtt_ms * 0.8:.3f}/{rtt_ms:.3f}/{rtt_ms * 1.3:.3f}/{rtt_ms * 0.1:.3f} ms")
-    elif way.fate == "no_neighbour":
+    elif packet_path.disposition == "no_neighbour":
         lines.append(f"pipe {sent}")
     lines.append(f"rc={0 if received else 1}")
     return "\n".join(lines) + "\n"
 
 
-def tracepath(source: str, address: str, size: int, way: Way) -> str:
+def tracepath(source: str, address: str, size: int, packet_path: PacketPath) -> str:
     """One section: the way to a peer, with packets of that size, after no ping of it was answered."""
     lines = [f"### {address} tracepath"]
-    if way.fate == "no_route":
+    if packet_path.disposition == "no_route":
         return "\n".join([*lines, " 1:  send failed", f"     Resume: pmtu {size} ", "rc=0"]) + "\n"
-    if way.fate in ("no_neighbour", "unanswered"):
+    if packet_path.disposition in ("no_neighbour", "unanswered"):
         return "\n".join([*lines, f" 1:  {source:<48}1857.326ms !H", f"     Resume: pmtu {size} ", "rc=0"]) + "\n"
-    passes = way.mtu if way.fate in ("frag_needed", "too_long") else size if way.fate == "arrives" else 0
+    passes = packet_path.mtu if packet_path.disposition in ("frag_needed", "too_long") else size if packet_path.disposition == "arrives" else 0
     if not passes:
         # Nobody says anything, until the collector's patience ends.
         return "\n".join([*lines, "Terminated", "rc=143"]) + "\n"
-    hops = [way.next_hop, address] if way.next_hop != address else [address]
+    hops = [packet_path.next_hop, address] if packet_path.next_hop != address else [address]
     lines.append(f" 1?: [LOCALHOST]                      pmtu {passes}")
     lines += [f" {number}:  {hop:<54}0.042ms {'reached' if hop == address else ''}" for number, hop in enumerate(hops, start=1)]
     return "\n".join([*lines, f"     Resume: pmtu {passes} hops {len(hops)} back {len(hops)} ", "rc=0"]) + "\n"
 
 
-def _told(source: str, address: str, payload: int, sent: int, received: int, way: Way, rtt_ms: float) -> list[str]:
+def _told(source: str, address: str, payload: int, sent: int, received: int, packet_path: PacketPath, rtt_ms: float) -> list[str]:
     """ping's per-packet lines."""
     numbers = range(1, sent + 1)
     if received:
         return [f"{payload + 8} bytes from {address}: icmp_seq={number} ttl=64 time={rtt_ms:.3f} ms" for number in range(1, received + 1)]
-    if way.fate == "too_long":
-        return [f"ping: local error: message too long, mtu={way.mtu}"] * sent
-    if way.fate == "frag_needed":
+    if packet_path.disposition == "too_long":
+        return [f"ping: local error: message too long, mtu={packet_path.mtu}"] * sent
+    if packet_path.disposition == "frag_needed":
         # The host keeps in mind what the router told it of the first packet.
-        first = f"From {way.limited_by} icmp_seq=1 Frag needed and DF set (mtu = {way.mtu})"
-        return [first, *[f"ping: local error: message too long, mtu={way.mtu}"] * (sent - 1)]
-    if way.fate == "no_neighbour":
+        first = f"From {packet_path.limited_by} icmp_seq=1 Frag needed and DF set (mtu = {packet_path.mtu})"
+        return [first, *[f"ping: local error: message too long, mtu={packet_path.mtu}"] * (sent - 1)]
+    if packet_path.disposition == "no_neighbour":
         return [f"From {source} icmp_seq={number} Destination Host Unreachable" for number in numbers]
     return []
 

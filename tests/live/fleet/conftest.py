@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from .ssh_fleet import SshFleet, missing
-from .population import CANARY, population
+from .host_profiles import CANARY, host_profiles
 
 ROOT = Path(__file__).resolve().parents[3]
 PYTHON = str(Path(sys.executable).resolve())
@@ -95,7 +95,7 @@ class AnsibleRunner:
 def fleet() -> Iterator[SshFleet]:
     if why := missing():
         pytest.skip(why)
-    fleet = SshFleet(population(PYTHON))
+    fleet = SshFleet(host_profiles(PYTHON))
     try:
         fleet.up()
         yield fleet

@@ -19,8 +19,8 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from moving import calls
-from moving.moments import BEFORE_SNAPSHOT, BEFORE_ROUND_2, Moments
+from changing_cloud import calls
+from changing_cloud.triggers import BEFORE_SNAPSHOT, BEFORE_ROUND_2, Triggers
 
 ROOT = Path(__file__).resolve().parents[3]
 # A name of its own: other labs of this machine are left alone.
@@ -61,7 +61,7 @@ def test_a_fleet_is_verified_and_found_healthy_by_molecule(clean: None) -> None:
     settings = {**environment(), "LAB_UP": " ".join(FLEET)}
     ended = subprocess.run(scenario, env=settings, cwd=ROOT, capture_output=True, text=True, check=False)
     assert ended.returncode == 0, ended.stdout + ended.stderr
-    assert lab("traces").stdout == ""
+    assert lab("leftovers").stdout == ""
     assert not STATE.exists()
 
 
@@ -90,19 +90,19 @@ def test_vms_that_change_during_a_run_are_no_cause_but_one_outside_the_datapath_
     assert lab("up", "--fleet", "container").returncode == 0
     on_host("compute1", "/opt/lab/vm boot 101; /opt/lab/vm boot 102")
     on_host("compute2", "/opt/lab/vm boot 103; /opt/lab/vm boot 104; /opt/lab/plug out tap00000104-00")
-    moments = Moments()
+    triggers = Triggers()
     for moment, host, line in (
         (BEFORE_SNAPSHOT, "compute1", "/opt/lab/vm boot 105; /opt/lab/vm stop 101"),
         (BEFORE_SNAPSHOT, "compute2", "/opt/lab/vm arrive 102; /opt/lab/vm delete 103"),
         (BEFORE_ROUND_2, "compute1", "/opt/lab/vm leave 102"),
         (BEFORE_ROUND_2, "api1", "/opt/lab/nsdb groups 10.0.0.105 in:tcp/22 out:any; /opt/lab/nsdb unfloat 10.0.0.102"),
     ):
-        moments.at(moment, partial(on_host, host, line))
+        triggers.at(moment, partial(on_host, host, line))
     playbook = [str(Path(sys.executable).with_name("ansible-playbook")), "midonet.diagnostics.troubleshoot"]
-    with calls.received(moments.before_call) as variables:
+    with calls.received(triggers.before_call) as variables:
         settings = [f"{name}={value}" for name, value in variables.items()]
         ended = lab("run", "env", *settings, *playbook, "-i", str(STATE / "inventory.yml"), "-e", f"midonet_record_dir={tmp_path}")
-    assert not moments.waiting, ended.stdout + ended.stderr
+    assert not triggers.waiting, ended.stdout + ended.stderr
     diagnosis = json.loads(next(tmp_path.glob("*/diagnosis.json")).read_text("utf-8"))
     assert diagnosis["counts"]["by_check"]["bgp.session"]["pass"] == 1
     causes = diagnosis["causes"]
@@ -132,4 +132,4 @@ def test_a_build_that_is_killed_leaves_nothing_after_down(clean: None, seconds: 
     build.send_signal(signal.SIGKILL)
     build.wait()
     assert lab("down").returncode == 0
-    assert lab("traces").stdout == ""
+    assert lab("leftovers").stdout == ""

@@ -193,8 +193,8 @@ def test_tunnels_between_slices_do_not_pass_until_they_are_compared(tmp_path):
 
 
 def test_a_host_that_is_collected_again_pings_the_peers_of_its_slice(tmp_path):
-    world, _expected = generate.fleet(10, "v5", 1, laid=())
-    part = generate.write(world, tmp_path / "slice")
+    fleet_state, _expected = generate.fleet(10, "v5", 1, laid=())
+    part = generate.write(fleet_state, tmp_path / "slice")
     hosts = {name: entry for name, entry in part.manifest["hosts"].items() if name != "compute02"}
     shutil.rmtree(part.path / "hosts/compute02")
     part.update_manifest({"kind": "gather", "hosts": hosts})

@@ -144,7 +144,7 @@ def test_a_waived_cause_is_not_fixed(tmp_path):
 @pytest.mark.parametrize("fault", ["C02", "S12", "S24", "S27", "S38"])
 def test_a_fix_may_change_the_subject(fault, tmp_path):
     def outcomes_on(day: int, *faults: str) -> set[str]:
-        world, _expected = generate.fleet(14, "v5", 1, faults, laid=())
-        return set(outcomes(pipeline.diagnose(write.write(world, tmp_path / f"2026-12-{day}T03-00-00"))))
+        fleet_state, _expected = generate.fleet(14, "v5", 1, faults, laid=())
+        return set(outcomes(pipeline.diagnose(write.write(fleet_state, tmp_path / f"2026-12-{day}T03-00-00"))))
 
     assert [outcomes_on(10, fault), outcomes_on(11, fault), outcomes_on(12)] == [set(), set(), {"fixed"}]

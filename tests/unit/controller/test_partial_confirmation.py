@@ -29,34 +29,34 @@ def every_cloud_is_large(monkeypatch):
     monkeypatch.setattr(intent_verification, "LARGE_CLOUD_PORTS", 0)
 
 
-def cloud(suspect: dict, neighbour: dict | None = None, agent: dict | None = None) -> simulate.World:
+def cloud(suspect: dict, neighbour: dict | None = None, agent: dict | None = None) -> simulate.FleetState:
     """Generate a cloud, and set these fields on one host. The two VMs belong to different projects."""
     fleet = generate.fleet(4, "v5", 1, laid=(), ports=50)[0].fleet
     host = fleet.of("compute")[0]
     for target, fields in ((host.vms[0], suspect), (host.vms[-1], neighbour), (host.agent, agent)):
         for name, value in (fields or {}).items():
             setattr(target, name, value)
-    return simulate.world(fleet)
+    return simulate.fleet_state(fleet)
 
 
 def confirmation_of(record: Record) -> Confirmation:
     return begin_confirmation(LoadedFacts(record), roles_of(record), CheckConfig.of(record).without_slow_checks())
 
 
-def run_round(record: Record, confirmation: Confirmation, world: simulate.World, plan: RoundPlan) -> None:
+def run_round(record: Record, confirmation: Confirmation, fleet_state: simulate.FleetState, plan: RoundPlan) -> None:
     """Collect from the hosts and NSDB, and evaluate that."""
     reader = record.hosts_in("api")[0]
     hosts = {host: record.planned(host) for host in (*plan.hosts, reader)}
     round_record = Record.create(record.path / "looks" / str(confirmation.rounds_done + 1), {"hosts": hosts})
-    text = nsdb.snapshot(nsdb.tree(topology.api(world).things), names=plan.part)[0]
+    text = nsdb.snapshot(nsdb.tree(topology.api(fleet_state).objects), names=plan.part)[0]
     round_record.write_host_output(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
-    for host, (outputs, _of_round_2) in write.host_outputs(world, tries_nsdb=False):
+    for host, (outputs, _of_round_2) in write.host_outputs(fleet_state, tries_nsdb=False):
         if host in plan.hosts:
             round_record.write_host_output(host, hosts[host].groups, 1, "complete", "", outputs)
     apply_new_rounds(confirmation, LoadedFacts(record), CheckConfig.of(record))
 
 
-def confirm(record: Record, later: simulate.World, reads_parts: bool) -> tuple[str, object]:
+def confirm(record: Record, later: simulate.FleetState, reads_parts: bool) -> tuple[str, object]:
     """Return what each pass has read, and the final findings and VMs."""
     confirmation, passes = confirmation_of(record), []
     while plan := confirmation.plan_next_round(record, record.hosts()):

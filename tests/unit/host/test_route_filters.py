@@ -30,5 +30,5 @@ MAP = "neighbor 203.0.113.2 route-map M out\n"
         (MAP + "route-map M deny 10\n match community C\nroute-map M permit 20", None),
     ],
 )
-def test_denier(config: str, denying_filter: str | None) -> None:
+def test_find_denying_filter(config: str, denying_filter: str | None) -> None:
     assert RouteFilters(config).find_denying_filter(("203.0.113.2", "UP"), "out", "198.51.100.0/24") == denying_filter

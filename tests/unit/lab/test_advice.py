@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from lab import advice, run_faults
-from lab.advice import Advice, Fix
+from lab.advice import AdviceResult, Fix
 from lab.commands import LabError
 from lab.fleet import load
 
@@ -31,7 +31,7 @@ def test_a_fix_is_a_command_after_the_word_run(remedy: str, fixes: list[Fix]) ->
     ("faulty", "healthy", "proved"), [("DOWN", "UP", "shows"), ("DOWN 7", "DOWN 9", "DOES NOT SHOW"), ("no nc", "UP", "DOES NOT SHOW")]
 )
 def test_a_proof_shows_what_only_the_faulty_lab_has(faulty: str, healthy: str, proved: str) -> None:
-    printed = Advice("a.b", "ansible …", "", output={"faulty": faulty, "healthy": healthy})
+    printed = AdviceResult("a.b", "ansible …", "", output={"faulty": faulty, "healthy": healthy})
     advice.check_proof(printed, ("DOWN",))
     assert printed.proved == proved
 
@@ -87,6 +87,6 @@ def cause_of(check: str) -> dict[str, Any]:
 def test_a_cure_needs_a_clean_whole_run(checks: list[str], outcome: str, result: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(advice, "_WAITS_BEFORE_RUN_S", (0,))
     diagnosis = {"causes": list(map(cause_of, checks)), "warnings": [], "tool_errors": [], "verdict": {"outcome": outcome}}
-    printed = Advice("a.b", "", "", fixed="cured")
+    printed = AdviceResult("a.b", "", "", fixed="cured")
     advice.confirm_cures([printed], lambda: run_faults.objection(diagnosis, [cause_of("no.command")]))
     assert printed.fixed == result

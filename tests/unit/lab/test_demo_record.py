@@ -16,7 +16,7 @@ from formats.rest import Api
 from lab.fleet import load
 from simulator.model import Generation
 from simulator.printers import nsdb, rest, servers
-from standin import things
+from standin import nsdb_objects
 
 ROOT = Path(__file__).resolve().parents[3]
 VERSION = load("demo").version
@@ -55,10 +55,10 @@ class State:
 
 def api_host_outputs(generation: Generation, from_nsdb: bool) -> dict[str, str]:
     """An API host's output for this generation, by command."""
-    api = Api(generation, things.of(load("demo", generation).topology(), State(generation)))
+    api = Api(generation, nsdb_objects.of(load("demo", generation).topology(), State(generation)))
     collected = {"api.http": servers.api_http(True, generation)[0]}
     if from_nsdb:
-        return collected | {"topology.rest": rest.brief_lists(api), "topology.nsdb": nsdb.snapshot(nsdb.tree(api.things, generation))[0]}
+        return collected | {"topology.rest": rest.brief_lists(api), "topology.nsdb": nsdb.snapshot(nsdb.tree(api.objects, generation))[0]}
     return collected | {
         "topology.rest": rest.lists(api),
         "topology.host_bindings": rest.host_bindings(api),

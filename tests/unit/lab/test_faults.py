@@ -14,7 +14,7 @@ import pytest
 import yaml
 from lab import fault_file, faults, observe, run_faults
 from lab.commands import LabError
-from lab.fault_file import FaultError, Named, Sign
+from lab.fault_file import FaultError, ExpectedFinding, Indicator
 from lab.fleet import load as load_fleet
 
 OURS = [fault.path for fault in fault_file.every()[0]]
@@ -205,16 +205,16 @@ def test_what_the_fleet_does_not_have_is_said(tmp_path: Path, change: dict[str, 
     ],
 )
 def test_what_a_text_shows(healthy: str, broken: str, text: str, state: str) -> None:
-    assert Sign(on="x", run="x", healthy=healthy, broken=broken).shows(text) == state
+    assert Indicator(on="x", run="x", healthy=healthy, broken=broken).shows(text) == state
 
 
 def test_it_is_told_where_a_pattern_matches() -> None:
-    sign = Sign(on="gw1", item="underlay.ip_link", healthy="eth1.* mtu 1500", broken="eth1.* mtu 1400")
+    indicator = Indicator(on="gw1", item="underlay.ip_link", healthy="eth1.* mtu 1500", broken="eth1.* mtu 1400")
     text = "1: lo: mtu 65536\n2: eth1: <UP> mtu 1500 qdisc\n"
-    assert str(observe.Seen(sign, sign.shows(text), text)) == (
+    assert str(observe.Observation(indicator, indicator.shows(text), text)) == (
         "gw1: underlay.ip_link is healthy: healthy matches '2: eth1: <UP> mtu 1500', broken matches nothing"
     )
-    assert str(observe.Seen(sign, "neither", "no such command\n\nexit code 127\n")) == (
+    assert str(observe.Observation(indicator, "neither", "no such command\n\nexit code 127\n")) == (
         "gw1: underlay.ip_link is neither: healthy matches nothing, broken matches nothing of: no such command | exit code 127"
     )
 
@@ -226,7 +226,7 @@ class Lab:
         self.says, self.taken = says, []
         monkeypatch.setattr(faults, "fits", lambda fault, _fleet: fault)
         monkeypatch.setattr(faults, "take", lambda _fleet, step: self.taken.append(step.run))
-        monkeypatch.setattr(observe, "look", lambda _fleet, sign: observe.Seen(sign, sign.shows(self.text), self.text))
+        monkeypatch.setattr(observe, "look", lambda _fleet, indicator: observe.Observation(indicator, indicator.shows(self.text), self.text))
         monkeypatch.setattr(observe, "PAUSE_SECONDS", 0.01)
 
     @property
@@ -254,7 +254,7 @@ def test_a_fault_that_shows_is_injected(fault: fault_file.Fault, monkeypatch: py
 def test_a_fault_that_changes_nothing_is_refused(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
     Lab(monkeypatch, {})
     with pytest.raises(
-        faults.NotShown, match="1 s after the injection: compute1: look is healthy: healthy matches 'up', broken matches nothing"
+        faults.EvidenceMismatch, match="1 s after the injection: compute1: look is healthy: healthy matches 'up', broken matches nothing"
     ):
         faults.inject(FLEET, fault)
 
@@ -263,7 +263,7 @@ def test_nothing_is_injected_into_a_lab_that_is_broken_already(fault: fault_file
     taken = Lab(monkeypatch, {"": "down"}).taken
     monkeypatch.setattr(faults, "BEFORE_SECONDS", 0.1)
     with pytest.raises(
-        faults.NotShown, match="before the injection: compute1: look is broken: healthy matches nothing, broken matches 'down'"
+        faults.EvidenceMismatch, match="before the injection: compute1: look is broken: healthy matches nothing, broken matches 'down'"
     ):
         faults.inject(FLEET, fault)
     assert taken == []
@@ -271,7 +271,7 @@ def test_nothing_is_injected_into_a_lab_that_is_broken_already(fault: fault_file
 
 def test_what_is_not_proved_is_undone(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
     taken = Lab(monkeypatch, {}).taken
-    with pytest.raises(faults.NotShown):
+    with pytest.raises(faults.EvidenceMismatch):
         faults.inject(FLEET, fault)
     assert taken == ["break", "mend"] and faults.injected() == []
 
@@ -374,7 +374,7 @@ def test_an_interrupted_try_leaves_nothing_injected(fault: fault_file.Fault, mon
 
 def test_a_lab_that_does_not_recover_counts_more_than_the_verdict(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
     def ill(*_: Any) -> None:
-        raise faults.NotShown("9 s after the undo", [observe.Seen(fault.evidence[0], "broken", "down")])
+        raise faults.EvidenceMismatch("9 s after the undo", [observe.Observation(fault.evidence[0], "broken", "down")])
 
     Tried(monkeypatch, lambda *_: diagnosis([finding(CARRIER, "compute1")]), {"break": "down"})
     monkeypatch.setattr(run_faults, "recover", ill)
@@ -423,8 +423,8 @@ def test_the_verdict(tmp_path: Path, wanted: dict[str, Any], told: dict[str, Any
 
 
 def test_a_named_finding_is_written_as_people_write_it() -> None:
-    assert str(Named("a.b")) == "a.b@*"
-    assert str(Named("a.b", "h", "eth1")) == "a.b@h:eth1"
+    assert str(ExpectedFinding("a.b")) == "a.b@*"
+    assert str(ExpectedFinding("a.b", "h", "eth1")) == "a.b@h:eth1"
 
 
 def test_many_subjects_of_a_check_take_little_room() -> None:

@@ -62,7 +62,7 @@ def test_a_lost_rule_is_neither_served_nor_enforced_and_a_stale_one_only_enforce
     vm = topology["vm_ports"][0]
 
     def has_ssh() -> tuple[bool, bool, bool]:
-        made = Tenant(topology).things()
+        made = Tenant(topology).objects()
         return "'port_range_min': 22" in str(made["neutron"]), "'start': 22" in str(made["rules"]), ">= 22" in policy.script(topology, host)
 
     vm.update(policy.group(["in:tcp/22"]))

@@ -39,7 +39,7 @@ def place(file: Path) -> list[str]:
     return [] if name == "root" else name.split("__")
 
 
-def things(generation: str) -> dict[str, list[dict[str, Any]]]:
+def recorded_objects(generation: str) -> dict[str, list[dict[str, Any]]]:
     """Everything that was recorded, without what the API adds to it."""
     found: dict[str, dict[str, dict[str, Any]]] = {}
     for file in sorted((RECORDED[generation] / "rest").glob("*.http")):
@@ -79,7 +79,7 @@ def keep(found: dict[str, dict[str, dict[str, Any]]], kind: str, row: dict[str, 
 
 @cache
 def api(generation: str) -> rest.Api:
-    return rest.Api(generation, things(generation), BASE[generation])
+    return rest.Api(generation, recorded_objects(generation), BASE[generation])
 
 
 def objects(body: str) -> list[str]:
@@ -122,7 +122,7 @@ def test_5_x_takes_one_media_type_or_any() -> None:
     assert status("ports", "application/json") == status("ports", "*/*") == (200, "application/json", True)
     assert status("ports", f"{VENDOR}collection.Port-v3+json, {VENDOR}collection.Port-v2+json, */*;q=0.1") == (406, "", False)
     assert status("ports", f"{VENDOR}collection.Port-v2+json") == (406, "", False)
-    zone = things("v5")["members"][0]["tunnelZoneId"]
+    zone = recorded_objects("v5")["members"][0]["tunnelZoneId"]
     # What is not read in the new way negotiates.
     assert status(f"tunnel_zones/{zone}/hosts", f"{VENDOR}collection.TunnelZoneHost-v1+json, */*;q=0.1")[0] == 200
 
@@ -136,7 +136,7 @@ def test_2015_06_negotiates() -> None:
     assert media("routers", "*/*") == (200, f"{VENDOR}collection.Router-v1+json")
     assert media("routers", f"{VENDOR}collection.Router-v3+json") == (406, rest.ERROR)
     assert media("hosts", "*/*") == (200, f"{VENDOR}collection.Host-v2+json")
-    bridge = things("legacy")["subnets"][0]["bridgeId"]
+    bridge = recorded_objects("legacy")["subnets"][0]["bridgeId"]
     assert media(f"bridges/{bridge}/dhcp", "application/json")[0] == 406
 
 

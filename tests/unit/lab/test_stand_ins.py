@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mn_conf
 from formats import midonet_cli, mm_dpctl, mm_tools, rest
 from lab.fleet import load
-from standin import openvswitch, things
+from standin import openvswitch, nsdb_objects
 
 ROOT = Path(__file__).resolve().parents[3]
 GOLDEN = ROOT / "tests" / "golden" / "data"
@@ -119,7 +119,7 @@ class State:
 
 def served(topology: dict[str, Any]) -> Any:
     """A function from a path to the body that the lab's API has there, ports as the command line asks for them."""
-    api = rest.Api(topology["generation"], things.of(topology, State()))
+    api = rest.Api(topology["generation"], nsdb_objects.of(topology, State()))
 
     def get(path: str) -> Any:
         many = "" if path.startswith("ports/") else "collection."

@@ -16,7 +16,7 @@ from formats import rest
 from lab.fleet import load
 from recorded_cloud import listings, rules, topology_of, uuid
 from simulator.printers import rest as printer
-from standin import policy, things, translation
+from standin import policy, nsdb_objects, translation
 
 from .test_stand_ins import State
 
@@ -67,7 +67,7 @@ def test_the_chains_of_a_router() -> None:
 
 def simulated(topology: dict[str, Any]) -> Any:
     """The lab's topology as a run reads it."""
-    api = rest.Api(topology["generation"], things.of(topology, State()))
+    api = rest.Api(topology["generation"], nsdb_objects.of(topology, State()))
     texts = "".join(collect(api) for collect in (printer.lists, printer.subnets, printer.rules, printer.neutron_copy))
     responses = [response.splitlines() for response in texts.split("### ") if response.startswith("/")]
     return topology_of({lines[0]: lines[-1] for lines in responses if " 200 " in lines[1]})

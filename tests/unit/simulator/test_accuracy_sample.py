@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from accuracy_harness import Case, examine, fleet, grade, pipeline, reported, smallest, write
 from accuracy_slices import gist, merged
-from simulator import inject, peculiar
+from simulator import inject, healthy_variants
 
 
 @pytest.mark.sweep
@@ -32,7 +32,7 @@ def test_a_reported_fault_keeps_its_grade(name: str) -> None:
 @pytest.mark.sweep
 @pytest.mark.parametrize(("fault", "unusual"), [("S11", "unusual-network"), ("C15", "unusual-bonds"), ("S34", "unusual-load")])
 def test_an_unusual_value_is_not_blamed_for_a_fault_elsewhere(fault: str, unusual: str) -> None:
-    assert examine(Case((fault,), "v5", 14, peculiar=unusual)).problems() == []
+    assert examine(Case((fault,), "v5", 14, variant=unusual)).problems() == []
 
 
 @pytest.mark.sweep
@@ -42,25 +42,25 @@ def test_nothing_is_named_where_nothing_is_wrong(hosts: int) -> None:
 
 
 @pytest.mark.sweep
-@pytest.mark.parametrize("name", peculiar.every())
+@pytest.mark.parametrize("name", healthy_variants.every())
 def test_nothing_is_named_where_things_are_merely_different(name: str) -> None:
-    assert examine(Case((), "v5", 14, peculiar=name)).problems() == []
+    assert examine(Case((), "v5", 14, variant=name)).problems() == []
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("faults", "way"), [((), "ours"), (("S10",), "awx")])
 def test_slices_see_what_the_whole_sees(tmp_path: Path, faults: tuple[str, ...], way: str) -> None:
-    world = fleet(45, "v5", 1, faults)[0]
-    whole = write(world, tmp_path / "whole")
-    diagnosis, notes = merged(world, whole, way, 3)
+    fleet_state = fleet(45, "v5", 1, faults)[0]
+    whole = write(fleet_state, tmp_path / "whole")
+    diagnosis, notes = merged(fleet_state, whole, way, 3)
     assert (gist(diagnosis), notes) == (gist(pipeline.diagnose(whole)), [])
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("count", [3, 14])
 def test_slices_without_a_plan_are_incomplete(tmp_path: Path, count: int) -> None:
-    world = fleet(14, "v5", 1)[0]
-    diagnosis, notes = merged(world, write(world, tmp_path / "whole"), "awx", count, with_plan=False)
+    fleet_state = fleet(14, "v5", 1)[0]
+    diagnosis, notes = merged(fleet_state, write(fleet_state, tmp_path / "whole"), "awx", count, with_plan=False)
     assert gist(diagnosis) == ("incomplete", [])
     assert ["did not probe the other slices" in note for note in notes] == [True]
 

@@ -54,13 +54,13 @@ def generated(record: str) -> dict[str, Evidence]:
     if tunnel:
         fleet.dropped_tunnels = {tunnel: 0, tunnel[::-1]: 0}
     names = {host.address: host.name for host in fleet.agents}
-    world = simulate.world(fleet)
-    return {host: with_names(printed(world, host), names) for host in HOSTS.values()}
+    fleet_state = simulate.fleet_state(fleet)
+    return {host: with_names(printed(fleet_state, host), names) for host in HOSTS.values()}
 
 
-def printed(world: simulate.World, name: str) -> list[str]:
-    host = world.fleet.hosts[name]
-    first, second = write.state_of(world, host), write.sample_of(world, host, 2)
+def printed(fleet_state: simulate.FleetState, name: str) -> list[str]:
+    host = fleet_state.fleet.hosts[name]
+    first, second = write.state_of(fleet_state, host), write.sample_of(fleet_state, host, 2)
     return [stdout for stdout, _stderr, _code in (first[DATAPATH], first[SAMPLE], second[DATAPATH])]
 
 

@@ -17,10 +17,10 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
-from simulator import generate, inject, layout, traps, write
+from simulator import generate, inject, layout, decoys, write
 from simulator.model import Generation, Host
 from simulator.printers import flows
-from simulator.simulate import World
+from simulator.simulate import FleetState
 
 ROOT = Path(__file__).resolve().parents[3]
 GENERATIONS: tuple[Generation, ...] = ("legacy", "v5")
@@ -31,19 +31,19 @@ HostOutputs = dict[str, tuple[list[Output], list[Output]]]
 
 
 @cache
-def world(generation: Generation, hosts: int = HOSTS) -> World:
+def fleet_state(generation: Generation, hosts: int = HOSTS) -> FleetState:
     return generate.fleet(hosts, generation, 1)[0]
 
 
 @cache
 def host_outputs(generation: Generation, hosts: int = HOSTS) -> HostOutputs:
-    return dict(write.host_outputs(world(generation, hosts)))
+    return dict(write.host_outputs(fleet_state(generation, hosts)))
 
 
 @cache
 def heavy(generation: Generation, hosts: int = HOSTS) -> HostOutputs:
     """With what a run over a fleet leaves out."""
-    return dict(write.host_outputs(world(generation, hosts), heavy=True))
+    return dict(write.host_outputs(fleet_state(generation, hosts), heavy=True))
 
 
 def texts(told: HostOutputs) -> dict[tuple[str, str, int], tuple[str, str, int | None]]:
@@ -70,7 +70,7 @@ def test_parsers_read_every_line_of_a_healthy_fleet(generation: Generation) -> N
     """What is not known is what the host lacks a tool for."""
     lacking = {"ethtool": {"link_settings"}, "dmesg": {"kernel_log", "security"}}
     for name, rounds in heavy(generation).items():
-        host = world(generation).fleet.hosts[name]
+        host = fleet_state(generation).fleet.hosts[name]
         unknown = {part for part, state in parts_read_whole(host, rounds).items() if state not in ("known", "not_applicable")}
         missing = {part for tool in host.missing_tools for part in lacking[tool]}
         assert unknown - {"kernel", "agent", "topology", "tunnels"} == missing, name
@@ -92,7 +92,7 @@ def test_a_fault_changes_the_evidence_and_parsers_read_every_line(generation: Ge
 @pytest.mark.parametrize("hosts", [3, 8, HOSTS])
 def test_each_host_has_output_for_its_commands(generation: Generation, hosts: int) -> None:
     commands = load_commands(sorted(ROOT.glob("roles/*/commands.yml")))
-    fleet = world(generation, hosts=hosts).fleet
+    fleet = fleet_state(generation, hosts=hosts).fleet
     needs = {need: "x" for command in commands for need in command.needs}
     told = host_outputs(generation, hosts=hosts)
     # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
@@ -192,34 +192,34 @@ def test_all_faults_of_the_catalogue_are_there() -> None:
 
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_fault_says_what_is_expected(fault: str) -> None:
-    _world, expected = generate.fleet(HOSTS, inject.load(fault).generation or "v5", 1, (fault,))
+    _fleet_state, expected = generate.fleet(HOSTS, inject.load(fault).generation or "v5", 1, (fault,))
     assert expected.roots or expected.warns or inject.load(fault).waits or inject.load(fault).expect["cards"] == 0
     assert all("@" in root for root in expected.roots | expected.warns)
     assert not {root.partition("@")[0] for root in expected.roots} & expected.never
 
 
-def with_traps(hosts: int, seed: int, *names: str) -> object:
+def with_decoys(hosts: int, seed: int, *names: str) -> object:
     made = generate.fleet(hosts, "v5", seed, (), names)[0]
     # The flows of the smallest datapath tell of machines that start.
     starting = {host.name: next(flows.dump(host)) for host in made.fleet.agents if host.booting}
     return texts(dict(write.host_outputs(made))), starting
 
 
-without_traps = cache(with_traps)
+without_decoys = cache(with_decoys)
 
 
 @pytest.mark.sweep
-@pytest.mark.parametrize("trap", list(traps.TRAPS))
-def test_every_trap_is_in_the_evidence(trap: str) -> None:
+@pytest.mark.parametrize("decoy", list(decoys.DECOYS))
+def test_every_decoy_is_in_the_evidence(decoy: str) -> None:
     """Most show in a small fleet."""
     fleets = [(hosts, seed) for seed in range(6) for hosts in (6, 40)]
-    assert any(without_traps(*fleet) != with_traps(*fleet, trap) for fleet in fleets)
+    assert any(without_decoys(*fleet) != with_decoys(*fleet, decoy) for fleet in fleets)
 
 
 @pytest.mark.slow
 def test_lost_evidence_is_lost_by_the_seed() -> None:
     def lost() -> list[Output]:
-        told = dict(write.host_outputs(world("v5"), 0.1))
+        told = dict(write.host_outputs(fleet_state("v5"), 0.1))
         return [one for rounds in told.values() for outputs in rounds for one in outputs if one.state == "timeout"]
 
     every = [one for rounds in host_outputs("v5").values() for outputs in rounds for one in outputs]

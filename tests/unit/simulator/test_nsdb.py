@@ -16,7 +16,7 @@ from typing import Any
 
 from formats import nsdb, nsdb_legacy
 from simulator import generate, topology
-from simulator.printers.nsdb import things_of
+from simulator.printers.nsdb import objects_of
 
 RECORDED = Path(__file__).resolve().parents[2] / "recorded" / "nsdb-and-api"
 FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
@@ -51,7 +51,7 @@ def trees(name: str = "5.6.0-agents") -> tuple[dict[str, nsdb.Node], dict[str, n
         path: nsdb.Node(node.get("text", "").encode() or base64.b64decode(node.get("base64", "")), node.get("ephemeral", False))
         for path, node in pair["tree"].items()
     }
-    return real, (nsdb_legacy if name.startswith("2015") else nsdb).nodes(things_of(pair["api"]))
+    return real, (nsdb_legacy if name.startswith("2015") else nsdb).nodes(objects_of(pair["api"]))
 
 
 def below(tree: dict[str, nsdb.Node], pattern: str) -> dict[str, nsdb.Node]:
@@ -98,14 +98,14 @@ def test_an_object_with_one_writer_has_the_real_history() -> None:
 
 
 def test_a_gateway_holds_the_route_that_it_learned() -> None:
-    world, _expected = generate.fleet(6, "v5", 1, laid=())
-    gateway = world.fleet.of("gateway")[0]
+    fleet_state, _expected = generate.fleet(6, "v5", 1, laid=())
+    gateway = fleet_state.fleet.of("gateway")[0]
     assert gateway.agent
     port = gateway.speakers[0].port
     peer = ipaddress.ip_address(gateway.speakers[0].peers[0].address).packed.hex()
     anywhere, weight = "0000000000", "00000064"
-    default_via_peer = anywhere + anywhere + peer + weight + (world.fleet.router_id + port).replace("-", "")
-    made = nsdb.nodes(topology.api(world).things)
+    default_via_peer = anywhere + anywhere + peer + weight + (fleet_state.fleet.router_id + port).replace("-", "")
+    made = nsdb.nodes(topology.api(fleet_state).objects)
     assert made[f"{nsdb.ROOT}/state/{gateway.agent.host_id}/Port/{port}/routes/{default_via_peer}"].is_ephemeral
 
 

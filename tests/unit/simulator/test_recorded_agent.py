@@ -36,7 +36,7 @@ def fleet_of(generation: Generation = "v5", version: str = "5.6.0") -> Fleet:
 
 
 def printed(fleet: Fleet, host: Host, command_id: str) -> str:
-    first_round, _second = dict(write.host_outputs(simulate.world(fleet)))[host.name]
+    first_round, _second = dict(write.host_outputs(simulate.fleet_state(fleet)))[host.name]
     return next(output.stdout for output in first_round if output.command_id == command_id)
 
 
@@ -67,7 +67,7 @@ def masks(text: str, pattern: str) -> set[str]:
 
 
 def api_rows(fleet: Fleet, path: str) -> list[dict[str, Any]]:
-    _status, _media, body = topology.api(simulate.world(fleet)).respond(path, "*/*")
+    _status, _media, body = topology.api(simulate.fleet_state(fleet)).respond(path, "*/*")
     return list(json.loads(body))
 
 
@@ -104,7 +104,7 @@ def test_older_kernels_and_agents_have_fewer_links() -> None:
 
 
 def test_flows_have_the_recorded_masks() -> None:
-    host = simulate.world(fleet_of()).fleet.of("compute")[0]
+    host = simulate.fleet_state(fleet_of()).fleet.of("compute")[0]
     host.booting = True
     dump, real = "".join(flows.dump(host)), recorded("dpctl/dump.chain-drops-ssh.txt")
     assert masks(dump, "TunnelKey") == masks(recorded("dpctl/dump.pings.txt"), "TunnelKey")
@@ -113,7 +113,7 @@ def test_flows_have_the_recorded_masks() -> None:
 
 
 def test_all_packets_from_a_peer_to_a_port_share_one_flow() -> None:
-    host = simulate.world(fleet_of()).fleet.of("compute")[0]
+    host = simulate.fleet_state(fleet_of()).fleet.of("compute")[0]
     received = [conversation for conversation in host.conversations if not conversation.sent]
     peers = {conversation.peer for conversation in received}
     counted = re.findall(r"TunnelSrc=([\d.]+).*ArpOp.*\n(?:.*\n){3}.*packets=(\d+)", "".join(flows.dump(host)))

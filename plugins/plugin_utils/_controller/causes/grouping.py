@@ -131,11 +131,11 @@ def _group_by_shared_value(roots: Sequence[Finding], fleet: Fleet, is_client_che
         return Grouped([], list(roots))
     working = {finding.subject.name for finding in fleet.of_check(check) if finding.status in PASSED}
     groups = []
-    for datum, findings in group_by(roots, attrgetter("subject.name")).items():
+    for value, findings in group_by(roots, attrgetter("subject.name")).items():
         hosts = hosts_of(findings)
         is_known_server = is_client_check and findings[0].subject.peer
-        if datum and datum not in working and len(hosts) > 1 and not is_known_server:
-            groups.append(FindingGroup(tuple(findings), "datum", datum, tuple(sorted(hosts))))
+        if value and value not in working and len(hosts) > 1 and not is_known_server:
+            groups.append(FindingGroup(tuple(findings), "datum", value, tuple(sorted(hosts))))
     return Grouped(groups, without(roots, findings_of(groups)))
 
 

@@ -12,7 +12,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.check_descriptions import label
 from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, plain, shorten, value_text
-from .terminal_text import TerminalPage
+from .terminal_page import TerminalPage
 
 _CAUSES = 5  # of each kind
 _FACTS = 3  # findings per cause

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, plain
-from .terminal_text import TerminalPage
+from .terminal_page import TerminalPage
 
 _SEEN = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
 _OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}

@@ -36,7 +36,7 @@ from ..texts import t
 from ..texts.clauses import split_details, without_names
 from ..texts.plain import hosts, plain, shorten, with_short_ids, wrap
 from ..topology.model import group_by
-from .terminal_text import TerminalPage
+from .terminal_page import TerminalPage
 
 _FULL_CAUSES = 3  # causes with all their lines
 _SHORT_CAUSES = 6  # causes with title and advice; those after them get one line for all

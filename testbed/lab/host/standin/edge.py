@@ -3,7 +3,7 @@
 import ipaddress
 
 from standin import frames
-from standin.created import select
+from standin.api_objects import select
 from standin.tenant import EDGE_MAC, EXTERNAL_GATEWAY, Tenant
 
 

@@ -1,4 +1,4 @@
-"""Carries the frames of created ports (created.py) in a thread of the agent, which runs only while this host has such a port.
+"""Carries the frames of created ports (api_objects.py) in a thread of the agent, which runs only while this host has such a port.
 
 Their links are ports of br-overlay, but policy.py keeps the bridge from forwarding for them. The tunnel has one VNI, so there the
 destination MAC address is replaced by a key of the receiving port. The tunnel's forwarding table maps each key to its host.
@@ -11,7 +11,7 @@ import threading
 from contextlib import suppress
 
 from standin import edge, frames, interfaces, simulation
-from standin.created import find, select
+from standin.api_objects import find, select
 from standin.policy import CREATED_GROUP, KEY_PREFIX, TUNNEL
 
 ETH_P_ALL = 3

@@ -14,7 +14,7 @@ from formats import nsdb, nsdb_legacy
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException, NodeExistsError, NoNodeError
 
-from standin import created, state, things
+from standin import api_objects, state, nsdb_objects
 
 ATTEMPTS = 20
 
@@ -28,11 +28,11 @@ def client(lab, timeout=5):
 def rendered(topology, objects, own):
     """MidoNet's nodes by path: the objects, and the ephemeral nodes of one agent."""
     layout = nsdb_legacy if topology["generation"] == "legacy" else nsdb
-    return layout.nodes(created.added_to(things.of(topology, own), objects, own))
+    return layout.nodes(api_objects.added_to(nsdb_objects.of(topology, own), objects, own))
 
 
 def _configured(topology, objects):
-    return {path: node.data for path, node in rendered(topology, objects, state.Own()).items()}
+    return {path: node.data for path, node in rendered(topology, objects, state.AgentState()).items()}
 
 
 class Nsdb:
@@ -65,13 +65,13 @@ class Nsdb:
         return node and node.version
 
     def created(self, watch=None):
-        """The objects of created.py. `watch` is called once, when they change."""
+        """The objects of api_objects.py. `watch` is called once, when they change."""
         if not self.client.exists(self._created, watch):
             return {}
         return json.loads(self.client.get(self._created)[0])
 
-    def things(self):
-        return created.added_to(things.of(self.topology(), self.state), self.created(), self.state)
+    def objects(self):
+        return api_objects.added_to(nsdb_objects.of(self.topology(), self.state), self.created(), self.state)
 
     def keep(self, topology):
         self._change(lambda _topology, objects: (topology, objects))

@@ -1,9 +1,9 @@
-"""What the created objects (created.py) do with a frame. As in MidoNet, the host where it enters decides its whole way."""
+"""What the created objects (api_objects.py) do with a frame. As in MidoNet, the host where it enters decides its whole way."""
 
 import ipaddress
 
 from standin import frames
-from standin.created import find, select
+from standin.api_objects import find, select
 
 
 def answer(objects, port, frame, read_mtu):

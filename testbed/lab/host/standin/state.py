@@ -18,7 +18,7 @@ from standin.interfaces import LINK, UP
 
 
 @dataclass
-class Own:
+class AgentState:
     """One agent's state. Without a host, it is that of a cloud whose agents are all down."""
 
     host_id: str = ""

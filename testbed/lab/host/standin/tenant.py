@@ -106,7 +106,7 @@ class Tenant:
         own = {vm["port"] for vm in self.vms}
         return [port for port in self.neutron()["ports"] if port["id"] in own and port.get("security_groups")]
 
-    def things(self):
+    def objects(self):
         """What MidoNet makes of it all, apart from the VMs' own ports."""
         translate = translation.legacy_router_chains if self.topology["generation"] == "legacy" else translation.router_chains
         chains = translate(self.router, self.gateway.router_port, self.gateway.address, self.floating_ips())

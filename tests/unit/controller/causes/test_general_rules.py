@@ -26,15 +26,15 @@ HostOutputs = list[tuple[str, tuple[list[Output], list[Output]]]]
 class Cloud:
     """A healthy fleet whose outputs can be edited before it is diagnosed."""
 
-    world: Any
+    fleet_state: Any
     host_outputs: HostOutputs
     directory: Path
 
     def of(self, group: str) -> list[Host]:
-        return [host for host in self.world.fleet.hosts.values() if group in host.groups]
+        return [host for host in self.fleet_state.fleet.hosts.values() if group in host.groups]
 
     def diagnose(self, edit: Edit) -> Diagnosis:
-        fleet = self.world.fleet
+        fleet = self.fleet_state.fleet
         record = Record.create(self.directory, write.manifest(fleet))
         for name, rounds in self.host_outputs:
             host = fleet.hosts[name]
@@ -49,8 +49,8 @@ class Cloud:
 
 @cache
 def healthy(hosts: int, generation: Generation) -> tuple[Any, HostOutputs]:
-    world, _expected = generate.fleet(hosts, generation, 1, ())
-    return world, list(write.host_outputs(world))
+    fleet_state, _expected = generate.fleet(hosts, generation, 1, ())
+    return fleet_state, list(write.host_outputs(fleet_state))
 
 
 @pytest.fixture(params=[(14, "legacy"), (14, "v5")], ids=["14-legacy", "14-v5"])
@@ -94,7 +94,7 @@ def hashed_to_bad_path(*flow: str, paths: int) -> bool:
 @pytest.mark.parametrize("paths", [2, 4])
 @also_in_a_large_fleet
 def test_one_bad_spine_is_one_cause(cloud: Cloud, paths: int) -> None:
-    racks = {host.address: host.rack for host in cloud.world.fleet.hosts.values()}
+    racks = {host.address: host.rack for host in cloud.fleet_state.fleet.hosts.values()}
 
     def edit(host: Host, output: Output) -> str:
         return losing(output, lambda peer: racks.get(peer) != host.rack and hashed_to_bad_path(host.name, peer, output.command_id, paths=paths))

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "testbed"))
 from simulator import inject, layout
-from simulator.simulate import world
+from simulator.simulate import fleet_state
 from simulator.write import write
 
 Changes = list[dict[str, Any]]
@@ -66,7 +66,7 @@ def only_cause(host: str, changes: Changes, path: Path) -> dict[str, Any]:
     fleet = layout.build(14, "v5", 1)
     for change in changes:
         inject.apply(fleet, change, {**fleet.hosts, "A": fleet.hosts[host]}, random.Random(1))
-    write(world(fleet), path / "record")
+    write(fleet_state(fleet), path / "record")
     [cause] = pipeline.diagnose(Record.open(path / "record"))["causes"]
     assert host in cause["description"]
     assert cause["certainty"] != "possible"

@@ -17,11 +17,11 @@ ENDPOINT = runpy.run_path(str(Path(__file__).parents[4] / "roles/connectivity/fi
 
 def test_probes_wait_for_a_slow_agent() -> None:
     events: list[str] = []
-    pace = PROBE["Pace"]()
-    pace.link = object()
-    pace.let_agent_catch_up = lambda: events.append("|")
+    limiter = PROBE["RateLimiter"]()
+    limiter.link = object()
+    limiter.let_agent_catch_up = lambda: events.append("|")
     for _probe in range(20):
-        pace.wait()
+        limiter.wait()
         events.append("p")
     assert max(map(len, "".join(events).split("|"))) == 4
 

@@ -198,8 +198,8 @@ def read(server, source, edit=str):
     if source == "api":
         texts = {"topology.rest": rest.lists(server), "topology.rules": rest.rules(server), "topology.subnets": rest.subnets(server)}
     else:
-        names = [server.things["dhcp_hosts"][0]["ipAddr"]] if source == "part" else []
-        texts = {"topology.nsdb": nsdb.snapshot(nsdb.tree(server.things, server.generation), names=names)[0]}
+        names = [server.objects["dhcp_hosts"][0]["ipAddr"]] if source == "part" else []
+        texts = {"topology.nsdb": nsdb.snapshot(nsdb.tree(server.objects, server.generation), names=names)[0]}
     outputs = [Output(command, exit_code=0, stdout=edit(text)) for command, text in texts.items()]
     return recorded_cloud.from_outputs(list(Pseudonymiser(b"key").scrub_all(outputs, recorded_cloud.COMMANDS, 30)))
 
@@ -208,10 +208,10 @@ def read(server, source, edit=str):
 @pytest.mark.parametrize(("generation", "source"), [("legacy", "nsdb"), ("legacy", "api"), ("v5", "nsdb"), ("v5", "api"), ("v5", "part")])
 def test_each_source_reads_the_flag(generation, source, stateful):
     server = generated(generation)
-    [group] = server.things["port_groups"]
+    [group] = server.objects["port_groups"]
     group["stateful"] = stateful
-    uplinks = [port for port in server.things["ports"] if "bgpStatus" in port]
-    server.things["group_ports"] = [{"portGroupId": group["id"], "portId": port["id"]} for port in uplinks]
+    uplinks = [port for port in server.objects["ports"] if "bgpStatus" in port]
+    server.objects["group_ports"] = [{"portGroupId": group["id"], "portId": port["id"]} for port in uplinks]
     assert ["has no stateful port group" in fault.text for fault in faults(read(server, source))] == ([] if stateful else [True])
 
 
@@ -229,6 +229,6 @@ def test_a_session_of_2015_06_attracts_only_its_own_networks():
 @pytest.mark.parametrize(("path", "gap"), [("/port_groups", "the list of port groups"), ("/ports", "the members of 1 of 1 groups")])
 def test_a_failed_request_is_a_gap_and_no_fault(path, gap):
     server = generated("v5")
-    path = path.replace("/ports", f"/port_groups/{server.things['port_groups'][0]['id']}/ports")
+    path = path.replace("/ports", f"/port_groups/{server.objects['port_groups'][0]['id']}/ports")
     topology = read(server, "api", lambda text: text.replace(f"{path}\nHTTP/1.1 200", f"{path}\nHTTP/1.1 500"))
     assert (gaps(topology), faults(topology)) == ([gap], [])

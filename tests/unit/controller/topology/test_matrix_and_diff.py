@@ -207,7 +207,7 @@ def expected_kind(before: str, after: str) -> list[str]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(len(CHANGES)))
-def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
+def test_a_random_change_gives_what_a_simulation_of_every_pair_finds(seed):
     """A change that alters no connection proves little, so changes are added until one does."""
     rng, bodies = random.Random(seed), with_duplicate_vms(recorded_cloud.listings())
     found = diff.Changes([], [], [], [], {}, 0, 0)
@@ -228,7 +228,7 @@ def test_a_random_change_gives_what_a_walk_of_every_pair_finds(seed):
 
 
 @pytest.mark.parametrize("has_transits", [False, True])
-def test_the_matrix_is_what_a_walk_of_every_pair_finds(has_transits, monkeypatch):
+def test_the_matrix_is_what_a_simulation_of_every_pair_finds(has_transits, monkeypatch):
     monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: has_transits)
     matrix = build_matrix(unchanged())
     verdicts = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating_ips(unchanged()).items())))
@@ -251,7 +251,7 @@ def test_the_matrix_has_the_connections_that_the_real_agent_made():
 
 
 def public_cloud(ports: int) -> Topology:
-    return recorded_nsdb.topology_of(nsdb.tree(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).things))
+    return recorded_nsdb.topology_of(nsdb.tree(topology.api(generate.fleet(6, "v5", 1, laid=(), ports=ports)[0]).objects))
 
 
 def test_twice_as_many_like_tenants_make_the_matrix_twice_as_large(monkeypatch):

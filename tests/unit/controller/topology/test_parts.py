@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery, needs_whole
-from part_and_whole import answer, read
+from partial_reads import answer, read
 from recorded_nsdb import MODELS, recording
 from simulator.printers import nsdb
 

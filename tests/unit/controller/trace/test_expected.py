@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 
 from ..topology.simulation.support import Cloud
-from .scenes import C3, FLOATING, HTTP, MAC_B, REMOTE, B, expectation, forward
+from .scenarios import C3, FLOATING, HTTP, MAC_B, REMOTE, B, expectation, forward
 
 
 def end(**fields):
@@ -33,7 +33,7 @@ def test_a_ping_or_a_usual_port_stands_in_for_what_is_not_known():
     assert [one.is_assumed for one in traffic] == [True] * 3 + [False] * 3
 
 
-def test_only_a_block_has_a_decision():
+def test_only_a_block_has_an_explanation():
     verdicts = [expectation(verdict) for verdict in ("reaches", "blocked", "depends", "unknown")]
     assert [(one.reaches, one.is_certain, bool(one.explanation)) for one in verdicts] == [
         (True, True, False),

@@ -46,7 +46,7 @@ from .unconfirmed import (
     is_consistent_snapshot,
     needs_watch,
     server_hosts,
-    topic_of,
+    problem_key_of,
     without_symptoms,
     worst,
 )
@@ -226,9 +226,9 @@ class Confirmation:
         confirmation.vms = {vm.port: vm for vm in overview.vms}
         confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
         confirmation.unresponsive = set(filter(record.failed_to_respond, record.hosts()))
-        by_topic = group_by(confirmation._first_findings(), topic_of)
-        for topic in dict.fromkeys(map(topic_of, unconfirmed)):
-            confirmation.open[topic] = confirmation._build_problem(by_topic[topic], topology)
+        by_problem_key = group_by(confirmation._first_findings(), problem_key_of)
+        for problem_key in dict.fromkeys(map(problem_key_of, unconfirmed)):
+            confirmation.open[problem_key] = confirmation._build_problem(by_problem_key[problem_key], topology)
         return confirmation
 
     def plan_resampling(self, check_config: CheckConfig) -> None:
@@ -324,26 +324,26 @@ class Confirmation:
         """Settle what this look confirms or rules out."""
         self.rounds_done += 1
         had_gap = any(problem.is_gap for problem in self.open.values())
-        by_topic = group_by((finding for finding in this_round.findings if finding.check in self.rests_on), topic_of)
-        self._advance_all(by_topic, this_round)
-        self._admit(by_topic, this_round, had_gap)
+        by_problem_key = group_by((finding for finding in this_round.findings if finding.check in self.rests_on), problem_key_of)
+        self._advance_all(by_problem_key, this_round)
+        self._admit(by_problem_key, this_round, had_gap)
         self._add_new_failures(this_round)
         self._clear_resampled(this_round)
         self._update_vms(this_round)
         self.rounds_with_changes += any(problem.blocker == "overtaken" for problem in self.open.values())
         self.ports |= _port_states(this_round.topology)
 
-    def _advance_all(self, by_topic: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
+    def _advance_all(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
         """Advance each open suspicion, and take its findings out of by_topic."""
         # A finding about several objects is filed under the first, which may be gone by now.
-        by_claim = {claim: topic for topic, findings in by_topic.items() for finding in findings for claim in self._claims(finding)}
+        by_claim = {claim: problem_key for problem_key, findings in by_problem_key.items() for finding in findings for claim in self._claims(finding)}
         left_open = self._beyond_part(this_round)
-        for topic, before in list(self.open.items()):
-            topics = dict.fromkeys([topic, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
-            now = self._build_problem([finding for related in topics for finding in by_topic.pop(related, ())], this_round.topology)
-            if topic not in left_open:
-                self._advance(topic, before, now, this_round)
-            if before.kind == "port" and topic not in self.open:
+        for problem_key, before in list(self.open.items()):
+            problem_keys = dict.fromkeys([problem_key, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
+            now = self._build_problem([finding for related in problem_keys for finding in by_problem_key.pop(related, ())], this_round.topology)
+            if problem_key not in left_open:
+                self._advance(problem_key, before, now, this_round)
+            if before.kind == "port" and problem_key not in self.open:
                 port = before.findings[0].subject.key
                 self.latest.vms[port] = this_round.vms.get(port)
 
@@ -353,25 +353,25 @@ class Confirmation:
             return set()
         if self._new_failures(this_round) or not this_round.covers_its_hosts(self.ports):
             return set(self.open)
-        return {topic for topic, problem in self.open.items() if not this_round.covers(problem)}
+        return {problem_key for problem_key, problem in self.open.items() if not this_round.covers(problem)}
 
     def _clear_resampled(self, this_round: ConfirmationRound) -> None:
         for finding in self.resampling.cleared_by(this_round.passed, this_round.facts.renewed):
             self.revised[finding_key(finding)] = _gone(finding, "refuted")
 
-    def _admit(self, by_topic: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
+    def _admit(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
         """Open a suspicion for each disagreement that fails only now. After a gap, an object's warning may be new as well."""
-        known = group_by(self._first_findings(), topic_of) | self.settled
+        known = group_by(self._first_findings(), problem_key_of) | self.settled
         ends_stable_run = self.rounds_done == len(CONFIRMATION_ROUNDS) and not self.rounds_with_changes
-        for topic, findings in by_topic.items():
+        for problem_key, findings in by_problem_key.items():
             problem = self._build_problem(findings, this_round.topology)
             may_be_old = had_gap and problem.kind == "object"
             counts = is_problem if may_be_old else _is_failure
-            is_known = any(counts(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(topic, ()))
+            is_known = any(counts(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(problem_key, ()))
             if is_known or not any(map(counts, findings)):
                 continue
             is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not ends_stable_run
-            self.open[topic] = replace(problem, constant=set(), blocker="overtaken" if is_overtaken else "new")
+            self.open[problem_key] = replace(problem, constant=set(), blocker="overtaken" if is_overtaken else "new")
             self.vms = this_round.vms
 
     def _update_vms(self, this_round: ConfirmationRound) -> None:
@@ -400,18 +400,18 @@ class Confirmation:
             self.revised |= new
             self.latest.groups = list(redundancy_groups(this_round.fleet))
 
-    def _advance(self, topic: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
+    def _advance(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Settle one suspicion, or note why it stays open. before, now: as the last look and this one show it."""
         if not before.hosts.issubset(this_round.collected):
             return
         if this_round.has_failed(before):
             before.blocker = "unread"
         elif before.needs_watch:
-            self._settle(topic, now.findings)
+            self._settle(problem_key, now.findings)
         else:
-            self._compare(topic, before, now, this_round)
+            self._compare(problem_key, before, now, this_round)
 
-    def _compare(self, topic: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
+    def _compare(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Confirm what is unchanged, clear what is gone, and keep the rest open."""
         has_eased = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
         if has_eased and this_round.could_miss(before):
@@ -420,21 +420,21 @@ class Confirmation:
         was_overtaken = before.blocker == "overtaken"  # a sighting that a change explains confirms nothing
         confirmed = self._confirmed(before, now) if now.hosts.issubset(this_round.collected) and not was_overtaken else []
         if confirmed:
-            self._settle(topic, confirmed)
+            self._settle(problem_key, confirmed)
         elif now.claims:
             is_overtaken = was_overtaken and now.claims != before.claims and this_round.is_changing(now, self.ports)
-            self.open[topic] = replace(now, constant=before.constant & now.constant, blocker="overtaken" if is_overtaken else "changing")
+            self.open[problem_key] = replace(now, constant=before.constant & now.constant, blocker="overtaken" if is_overtaken else "changing")
         else:
-            self._clear(topic, before, now, this_round)
+            self._clear(problem_key, before, now, this_round)
 
-    def _clear(self, topic: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
+    def _clear(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Clear a disagreement that is no longer seen. One that only traffic shows needs evidence of health."""
         if before.kind == "flow" and not this_round.clears_flow(before.findings[0]) and not this_round.has_caught_up_with(before.findings[0]):
             before.blocker = "idle"
         elif before.kind == "pair" and not self.of_slices and not this_round.follows_a_move:
-            self._settle(topic, before.findings)  # no server has moved, so the misled traffic has only paused
+            self._settle(problem_key, before.findings)  # no server has moved, so the misled traffic has only paused
         else:
-            self._settle(topic, now.findings or [_gone(finding, "gone") for finding in before.findings])
+            self._settle(problem_key, now.findings or [_gone(finding, "gone") for finding in before.findings])
 
     def _confirmed(self, before: UnconfirmedProblem, now: UnconfirmedProblem) -> list[Finding]:
         """The findings that are unchanged; none while a worse one is still changing."""
@@ -449,23 +449,23 @@ class Confirmation:
         confirmed = [finding for finding in now.findings if not lasting.isdisjoint(self._claims(finding))]
         return confirmed if confirmed and worst(confirmed) == worst(filter(self._claims, now.findings)) else []
 
-    def _settle(self, topic: str, findings: list[Finding]) -> None:
-        self.settled[topic] = findings
-        del self.open[topic]
+    def _settle(self, problem_key: str, findings: list[Finding]) -> None:
+        self.settled[problem_key] = findings
+        del self.open[problem_key]
 
     def concluded(self, record: Record, check_config: CheckConfig) -> Confirmation:
         """With nothing left open. Suspicions become unknown; if no look was taken, they stand unless a change may explain them."""
         settled = dict(self.settled)
         changes = ConcurrentChanges(record)
-        for topic, problem in self.open.items():
+        for problem_key, problem in self.open.items():
             if problem.blocker == "overtaken":
-                settled[topic] = [_gone(finding, "overtaken") for finding in problem.findings]
+                settled[problem_key] = [_gone(finding, "overtaken") for finding in problem.findings]
             elif self.rounds_done:
-                settled[topic] = [_unconfirmed(finding, problem.blocker, check_config) for finding in problem.findings]
+                settled[problem_key] = [_unconfirmed(finding, problem.blocker, check_config) for finding in problem.findings]
             elif changes.is_overtaken(list(filter(is_problem, problem.findings))):
-                settled[topic] = [_gone(finding, "overtaken") for finding in problem.findings]
+                settled[problem_key] = [_gone(finding, "overtaken") for finding in problem.findings]
             elif changes.was_being_written(problem.findings[0]) or problem.kind in ("pair", "flow"):
-                settled[topic] = [_unconfirmed(finding, "changing", check_config) for finding in problem.findings]
+                settled[problem_key] = [_unconfirmed(finding, "changing", check_config) for finding in problem.findings]
         return replace(self, open={}, settled=settled)
 
     def results_so_far(self) -> dict[str, CheckResults]:
@@ -473,7 +473,7 @@ class Confirmation:
         later = group_by(chain(self.revised.values(), *self.settled.values()), lambda finding: finding.check)
 
         def is_current(finding: Finding) -> bool:
-            return topic_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.revised
+            return problem_key_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.revised
 
         def updated(results: CheckResults) -> CheckResults:
             findings = {check: [*filter(is_current, results.reported(check)), *later.get(check, ())] for check in results.asserts}
@@ -482,13 +482,13 @@ class Confirmation:
         return {role: updated(results) for role, results in self.results.items()}
 
     def is_unconfirmed(self, finding: Finding) -> bool:
-        return finding.check in self.rests_on and topic_of(finding) in self.open
+        return finding.check in self.rests_on and problem_key_of(finding) in self.open
 
     def completed_by(self, whole: Confirmation) -> Confirmation:
         """Go on with a new review of all checks. If it suspects anything else than this one, it must consider the looks again."""
         unconfirmed = (finding for problem in whole.open.values() for finding in problem.findings)
-        has_same_topics = whole.open.keys() <= {*self.open, *self.settled}
-        if self.of_slices or not has_same_topics or any(finding.check not in self.rests_on for finding in unconfirmed):
+        has_same_problems = whole.open.keys() <= {*self.open, *self.settled}
+        if self.of_slices or not has_same_problems or any(finding.check not in self.rests_on for finding in unconfirmed):
             return whole
         return replace(self, results=whole.results, rests_on=whole.rests_on, is_preliminary=False)
 

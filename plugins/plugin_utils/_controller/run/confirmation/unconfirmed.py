@@ -152,7 +152,7 @@ def is_problem(finding: Finding) -> bool:
     return finding.status in ("fail", "warn") or finding.is_doubt or is_undecided_pair
 
 
-def topic_of(finding: Finding) -> str:
+def problem_key_of(finding: Finding) -> str:
     """The key that groups findings into one suspicion. A port has the same key on every host, and a pair in both directions."""
     subject = finding.subject
     if subject.kind == "pair":

@@ -24,7 +24,7 @@ from ...network.service import Service
 from ...record.manifest import Lookup, QueriedName
 from ...record.record import COLLECTED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
-from ...report.terminal_text import TerminalPage
+from ...report.terminal_page import TerminalPage
 from ...report.path_screen import path_screen, vm_screen
 from ...report.vm_page import vm_page
 from ...texts import t

@@ -56,7 +56,7 @@ def test_a_single_option_is_no_condition(cloud):
 
 
 @pytest.mark.parametrize(("given", "holds", "condition"), [(0, True, "this"), (1, False, "that")])
-def test_a_decision_stands_for_the_rest_of_the_walk(cloud, given, holds, condition):
+def test_a_choice_holds_for_the_rest_of_the_simulation(cloud, given, holds, condition):
     context = new_context(cloud, [given])
     assert [context.either("this", "that"), context.either("this", "that")] == [holds, holds]
     assert (context.conditions, context.choices.alternatives()) == ([condition], [])

@@ -42,7 +42,7 @@ def random_service(random: Random) -> Service:
     return Service(protocol, random.choice(_PORTS), random.choice(_PORTS), fragment=fragment)
 
 
-class Saboteur:
+class TopologyMutator:
     """Changes a topology in place, before anything has been computed from it. `original` is a second copy, to look things up in."""
 
     def __init__(self, topology: Topology, original: Topology, random: Random) -> None:

@@ -45,7 +45,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.round_trip import RequestLeg
 
 from ..traceroute.support import NeutronCloud
-from .random_clouds import FAR_ADDRESSES, Saboteur, random_service
+from .random_clouds import FAR_ADDRESSES, TopologyMutator, random_service
 
 SEEDS = int(os.environ.get("RANDOM_CLOUDS", "9"))  # for each of CLOUDS
 EUCALYPTUS = json.loads((recorded_cloud.RECORDED.parents[1] / "cases/field-3/eucalyptus-vpc/case.json").read_text())
@@ -132,10 +132,10 @@ def compare(topology, addresses, random, tally):
 
 def random_cloud(name, original, seed):
     random = Random(seed)
-    saboteur = Saboteur(CLOUDS[name](), original, random)
+    mutator = TopologyMutator(CLOUDS[name](), original, random)
     for _ in range(seed % 9):
-        saboteur.change()
-    return saboteur.topology, saboteur.addresses, random
+        mutator.change()
+    return mutator.topology, mutator.addresses, random
 
 
 @pytest.mark.slow
@@ -163,7 +163,7 @@ def contradictions(original, changed):
 
 def test_random_rules_have_every_condition():
     topology = CLOUDS["by hand"]()
-    made = {*Saboteur(topology, topology, Random(0)).field_values(), "fragments", "inverted", "unknown_fields"}
+    made = {*TopologyMutator(topology, topology, Random(0)).field_values(), "fragments", "inverted", "unknown_fields"}
     assert made == {field.name for field in fields(Condition)}
 
 

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
-from ..scenes import C1, C2, forward, home, said, there
+from ..scenarios import C1, C2, forward, home, said, there
 
 ALL_LOST = "ALL_LOST_IN_TUNNEL"
 WALLS = forward(a_firewall={"of": "c1"}, b_firewall={"of": "c2"})

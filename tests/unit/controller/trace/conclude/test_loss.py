@@ -30,7 +30,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import BGP, FLOWS, LINKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
-from ..scenes import C2, DROP, FLOATING, HTTP, LARGE_PINGS_FAIL, Seen, back, expectation, forward, home, pings, route, said, sent, there
+from ..scenarios import C2, DROP, FLOATING, HTTP, LARGE_PINGS_FAIL, Seen, back, expectation, forward, home, pings, route, said, sent, there
 
 ALL_LOST, DROPPED = "ALL_LOST_IN_TUNNEL", "SENDER_AGENT_DROPS"
 

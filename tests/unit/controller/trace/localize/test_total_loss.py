@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import FLOWS, LINKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
-from ..scenes import ANYONE, arrived, back, forward, home, requests, reverse, said, sent, there, why
+from ..scenarios import ANYONE, arrived, back, forward, home, requests, reverse, said, sent, there, why
 
 SILENT = "VM_SENDS_NOTHING"
 

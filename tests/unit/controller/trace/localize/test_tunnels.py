@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import LINKS, TOOL_OUTPUT
 
-from ..scenes import (
+from ..scenarios import (
     ANYONE,
     C1,
     C2,

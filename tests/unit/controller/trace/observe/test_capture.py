@@ -19,7 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import PROBE_ID
 
-from ..scenes import (
+from ..scenarios import (
     C1,
     C2,
     FLOATING,

@@ -14,10 +14,10 @@ from simulator import tenants
 from simulator.tenants import Row
 from zookeeper_server import CREATE, DELETE, SET_DATA, Write
 
-from moving import changes
-from moving.changes import Change, Stage, advance
-from moving.cloud import Cloud
-from moving.tree import MODELS
+from changing_cloud import changes
+from changing_cloud.changes import Change, Stage, advance
+from changing_cloud.cloud import Cloud
+from changing_cloud.tree import MODELS
 
 # On either side of Nova's limit for plugging a port, which is 300 s.
 _YOUNG_S = 60
@@ -25,7 +25,7 @@ _OLD_S = 660
 _UNUSED_UDP_PORT = 987
 
 
-class Planted(NamedTuple):
+class InjectedFault(NamedTuple):
     """A fault in a cloud.
 
     marks      its findings' subjects or messages have one of these: a name of its object, or "check@host"
@@ -46,31 +46,31 @@ class Planted(NamedTuple):
         return any(mark in text for mark in self.marks)
 
 
-def plant(cloud: Cloud, name: str) -> Planted:
+def inject(cloud: Cloud, name: str) -> InjectedFault:
     """Plant one of FAULTS."""
     make, age_s = FAULTS[name]
     cloud.tree.past_s = time.time() - age_s
     return make(cloud)
 
 
-def _about(port: Row, *more: str) -> Planted:
+def _about(port: Row, *more: str) -> InjectedFault:
     in_name_of_tap = port["id"][:11]
-    return Planted((in_name_of_tap, port["device_id"], *more))
+    return InjectedFault((in_name_of_tap, port["device_id"], *more))
 
 
-def _failed_migration(cloud: Cloud) -> Planted:
+def _failed_migration(cloud: Cloud) -> InjectedFault:
     port = cloud.take()
     advance(changes.migrate(cloud, port, fails=True))
     return _about(port)
 
 
-def _stuck_migration(cloud: Cloud) -> Planted:
+def _stuck_migration(cloud: Cloud) -> InjectedFault:
     port = cloud.take()
     advance(changes.migrate(cloud, port), "copying")
     return _about(port)
 
 
-def _broken_boot(cloud: Cloud, last_stage: str) -> Planted:
+def _broken_boot(cloud: Cloud, last_stage: str) -> InjectedFault:
     """The guest runs, although the plugging of its port got no further than a stage."""
     example = cloud.take()
     port = cloud.port_like(example)
@@ -80,13 +80,13 @@ def _broken_boot(cloud: Cloud, last_stage: str) -> Planted:
     return _about(port)
 
 
-def _crashed_vm(cloud: Cloud) -> Planted:
+def _crashed_vm(cloud: Cloud) -> InjectedFault:
     port = cloud.take()
     advance(changes.stop(cloud, port, "crashed"))
     return _about(port)
 
 
-def _inactive_after_restart(cloud: Cloud) -> Planted:
+def _inactive_after_restart(cloud: Cloud) -> InjectedFault:
     """An agent's new session has made all of its nodes again, except that of one port."""
     port = cloud.take()
     host, vm = cloud.place_of(port)
@@ -101,14 +101,14 @@ def _inactive_after_restart(cloud: Cloud) -> Planted:
     return _about(port)
 
 
-def _wrong_rule_in_busy_group(cloud: Cloud) -> Planted:
+def _wrong_rule_in_busy_group(cloud: Cloud) -> InjectedFault:
     """MidoNet's rule has another port number than Neutron's. Other rules of the group come and go every second."""
     port = cloud.take(partial(tenants.floating_ips_of, cloud.fleet))
     rule = changes.add_rule(cloud, port, _UNUSED_UDP_PORT)
     path = f"{MODELS}/Rule/{rule['id']}"
     wrong = cloud.tree.nodes[path].data.replace(b": %d\n" % _UNUSED_UDP_PORT, b": %d\n" % (_UNUSED_UDP_PORT + 1))
     cloud.tree.commit([Write(SET_DATA, path, nsdb.Node(wrong))])
-    return Planted((rule["id"],), _keep_writing(cloud, port))
+    return InjectedFault((rule["id"],), _keep_writing(cloud, port))
 
 
 def _keep_writing(cloud: Cloud, port: Row) -> Change:
@@ -117,7 +117,7 @@ def _keep_writing(cloud: Cloud, port: Row) -> Change:
         yield Stage("closed", (1, 1))
 
 
-def _floating_ip_without_nat(cloud: Cloud) -> Planted:
+def _floating_ip_without_nat(cloud: Cloud) -> InjectedFault:
     port = cloud.take(lambda port: not tenants.floating_ips_of(cloud.fleet, port))
     changes.add_rule(cloud, port, _UNUSED_UDP_PORT)  # so that a connection is lost
     floating = changes.add_floating_ip(cloud, port)
@@ -125,7 +125,7 @@ def _floating_ip_without_nat(cloud: Cloud) -> Planted:
     return _about(port, floating["id"], floating["floating_ip_address"])
 
 
-def _no_lease_in_busy_network(cloud: Cloud) -> Planted:
+def _no_lease_in_busy_network(cloud: Cloud) -> InjectedFault:
     """Each boot and deletion in the shared network rewrites the object that lacks the entry."""
     port = cloud.take(lambda port: cloud.find("networks", port["network_id"])["shared"])
     _lose(cloud, port, "dhcp_hosts", lambda lease: lease["macAddr"] == port["mac_address"])
@@ -134,13 +134,13 @@ def _no_lease_in_busy_network(cloud: Cloud) -> Planted:
 
 def _lose(cloud: Cloud, port: Row, kind: str, is_lost: Callable[[Row], bool]) -> None:
     """Delete some of a port's things through MidoNet's API, behind Neutron's back."""
-    things = cloud.things_around(port)
-    kept = [row for row in things[kind] if not is_lost(row)]
-    cloud.tree.merge(cloud.nodes_of(things), cloud.nodes_of(things | {kind: kept}), nsdb.BY_API)
+    objects = cloud.objects_around(port)
+    kept = [row for row in objects[kind] if not is_lost(row)]
+    cloud.tree.merge(cloud.nodes_of(objects), cloud.nodes_of(objects | {kind: kept}), nsdb.BY_API)
 
 
 # By name: how it is made, and how many seconds ago.
-FAULTS: dict[str, tuple[Callable[[Cloud], Planted], int]] = {
+FAULTS: dict[str, tuple[Callable[[Cloud], InjectedFault], int]] = {
     "failed-migration": (_failed_migration, _YOUNG_S),
     "stuck-migration": (_stuck_migration, _OLD_S),
     "failed-plug": (partial(_broken_boot, last_stage="tap made"), _OLD_S),

@@ -13,9 +13,9 @@ def of(topology, state):
     subnet = {"bridgeId": topology["network_id"], "subnetPrefix": "10.0.0.0", "subnetLength": 16}
     links = {host["id"]: state.interfaces(host["id"]) for host in topology["hosts"]}
     tenant = Tenant(topology)
-    made = tenant.things()
+    made = tenant.objects()
     group = _paired(router, topology["zone"]["id"])
-    things = {
+    objects = {
         **made,
         "hosts": [
             {
@@ -45,17 +45,17 @@ def of(topology, state):
     }  # fmt: skip
     if old:
         peers = [(uplink, peer) for uplink in uplinks for peer in topology["upstream"]]
-        things["bgps"] = [
+        objects["bgps"] = [
             {"id": _paired(peer["id"], uplink["port"]), "localAS": topology["router"]["asn"], "peerAddr": peer["address"], "peerAS": peer["asn"],
              "portId": uplink["port"], "status": state.bgp_status(uplink["host_id"], _paired(peer["id"], uplink["port"])) or "DOWN"}
             for uplink, peer in peers
         ]  # fmt: skip
-        things["ad_routes"] = [
+        objects["ad_routes"] = [
             {"id": _paired(one["id"], bgp["id"]), "bgpId": bgp["id"], "nwPrefix": one["prefix"].split("/")[0], "prefixLength": int(one["prefix"].split("/")[1])}
-            for bgp in things["bgps"] for one in topology["networks"]
+            for bgp in objects["bgps"] for one in topology["networks"]
         ]  # fmt: skip
-        return things
-    things["bgp_peers"] = [
+        return objects
+    objects["bgp_peers"] = [
         {
             "id": peer["id"],
             "routerId": router,
@@ -67,7 +67,7 @@ def of(topology, state):
         }
         for peer in topology["upstream"]
     ]
-    things["bgp_networks"] = [
+    objects["bgp_networks"] = [
         {
             "id": one["id"],
             "routerId": router,
@@ -76,7 +76,7 @@ def of(topology, state):
         }
         for one in topology["networks"]
     ]
-    return things
+    return objects
 
 
 def _learned(topology, state):

@@ -18,10 +18,10 @@ from typing import Any
 from formats import nsdb
 from simulator import layout, tenants, topology
 from simulator.model import Fleet, Host, Vm
-from simulator.simulate import World
+from simulator.simulate import FleetState
 from simulator.tenants import Row
 
-from moving.tree import Nodes, Tree
+from changing_cloud.tree import Nodes, Tree
 
 _FIRST_TAP_NUMBER = 100
 _INTERFACE = "network:router_interface"
@@ -34,21 +34,21 @@ class Cloud:
     keeps_addresses  a deleted port's address stays in its groups, as in MidoNet
     """
 
-    def __init__(self, world: World, keeps_addresses: bool = True) -> None:
-        self.world = world
-        self.fleet = world.fleet
+    def __init__(self, fleet_state: FleetState, keeps_addresses: bool = True) -> None:
+        self.fleet_state = fleet_state
+        self.fleet = fleet_state.fleet
         self.keeps_addresses = keeps_addresses
         self.began_s = int(time.time())
         self.rng = random.Random(f"moving {self.fleet.seed}")
         self.lock = threading.RLock()
         self.tap_numbers = itertools.count(_FIRST_TAP_NUMBER)
-        self.computes = [host for host in self.fleet.of("compute") if world.alive(host)]
+        self.computes = [host for host in self.fleet.of("compute") if fleet_state.alive(host)]
         # The faults of testbed/faults fall on a host's first VM.
         self.taken = {host.vms[0].port for host in self.computes}
         self._tunnel_keys: dict[str, int] = defaultdict(itertools.count(1).__next__)
         self._used_addresses = set(_addresses_in_use(self.fleet))
         self._note_places()
-        self.tree = Tree(self.nodes_of(self.things_of(self.fleet)))
+        self.tree = Tree(self.nodes_of(self.objects_of(self.fleet)))
 
     def _note_places(self) -> None:
         ports = {port["id"]: port for port in tenants.vm_ports(self.fleet)}
@@ -121,9 +121,9 @@ class Cloud:
     @contextlib.contextmanager
     def in_neutron(self, port: Row) -> Iterator[None]:
         """The block changes a port, its groups or its floating IP. NSDB follows with one multi."""
-        before = self.nodes_of(self.things_around(port))
+        before = self.nodes_of(self.objects_around(port))
         yield
-        self.tree.merge(before, self.nodes_of(self.things_around(port)), nsdb.BY_NEUTRON)
+        self.tree.merge(before, self.nodes_of(self.objects_around(port)), nsdb.BY_NEUTRON)
 
     @contextlib.contextmanager
     def on_host(self, port: Row) -> Iterator[None]:
@@ -133,22 +133,22 @@ class Cloud:
         self.tree.merge(before, self._nodes_of_hosts(port), nsdb.BY_BINDING)
 
     def _nodes_of_hosts(self, port: Row) -> Nodes:
-        things = self.things_around(port)
-        return self.nodes_of({kind: things[kind] for kind in ("hosts", "interfaces", "ports")})
+        objects = self.objects_around(port)
+        return self.nodes_of({kind: objects[kind] for kind in ("hosts", "interfaces", "ports")})
 
-    def nodes_of(self, things: dict[str, Any]) -> Nodes:
+    def nodes_of(self, objects: dict[str, Any]) -> Nodes:
         """Their nodes. A port keeps its tunnel key while others come and go."""
-        ports = [port | {"tunnelKey": self._tunnel_keys[port["id"]]} if "tunnelKey" in port else port for port in things["ports"]]
-        return nsdb.nodes(things | {"ports": ports})
+        ports = [port | {"tunnelKey": self._tunnel_keys[port["id"]]} if "tunnelKey" in port else port for port in objects["ports"]]
+        return nsdb.nodes(objects | {"ports": ports})
 
-    def things_of(self, fleet: Fleet) -> dict[str, Any]:
+    def objects_of(self, fleet: Fleet) -> dict[str, Any]:
         """The things of the fleet or a part of it. Neutron's ports name the host that Nova does, wherever they are bound."""
-        return {**topology.api(replace(self.world, fleet=fleet)).things, "neutron": fleet.neutron}
+        return {**topology.api(replace(self.fleet_state, fleet=fleet)).objects, "neutron": fleet.neutron}
 
-    def things_around(self, port: Row) -> dict[str, Any]:
+    def objects_around(self, port: Row) -> dict[str, Any]:
         """The things of a cloud with no other VM."""
         hosts = {host.name: replace(host, vms=[vm for vm in host.vms if vm.port == port["id"]]) for host in self.computes}
-        return self.things_of(replace(self.fleet, hosts=hosts, neutron=self._neutron_around(port)))
+        return self.objects_of(replace(self.fleet, hosts=hosts, neutron=self._neutron_around(port)))
 
     def _neutron_around(self, port: Row) -> dict[str, list[Row]]:
         router = self.router_of(port)

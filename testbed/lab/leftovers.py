@@ -10,7 +10,7 @@ from lab.names import LAB, PREFIX, STATE
 from lab.processes import MEMBER, builders, inside, namespaces
 
 
-def traces() -> dict[str, list[str]]:
+def leftovers() -> dict[str, list[str]]:
     """Everything that this lab has on the machine, by kind; a kind of which there is nothing has an empty list."""
     links = run("ip", "-o", "link", "show").stdout.splitlines()
     mounts = [line.split()[4] for line in Path("/proc/self/mountinfo").read_text().splitlines()]

@@ -12,9 +12,9 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-from moving import changes
-from moving.changes import Change, Stage
-from moving.cloud import Cloud
+from changing_cloud import changes
+from changing_cloud.changes import Change, Stage
+from changing_cloud.cloud import Cloud
 
 # The schedule begins so long ago that even the first run meets servers in every stage.
 WARM_UP_S = 60

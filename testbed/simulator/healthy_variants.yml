@@ -1,4 +1,4 @@
-# Healthy fleets that are set up in another way than usual; peculiar.py describes the fields. Nothing in them is to be reported as a cause
+# Healthy fleets that are set up in another way than usual; healthy_variants.py describes the fields. Nothing in them is to be reported as a cause
 # or a warning, and they are not incomplete.
 
 # ---- packet filters

@@ -9,13 +9,13 @@ from typing import NamedTuple
 
 import pytest
 from formats import nsdb
-from moving import changes, planted
-from moving.calls import Call
-from moving.changes import advance
-from moving.cloud import Cloud
-from moving.hosts import Hosts
-from moving.schedule import Schedule
-from moving.tree import MODELS, Nodes, fields_of
+from changing_cloud import changes, injected_faults
+from changing_cloud.calls import Call
+from changing_cloud.changes import advance
+from changing_cloud.cloud import Cloud
+from changing_cloud.hosts import Hosts
+from changing_cloud.schedule import Schedule
+from changing_cloud.tree import MODELS, Nodes, fields_of
 from simulator import generate, tenants
 from simulator.model import Host
 from simulator.tenants import Row
@@ -35,8 +35,8 @@ WORKING = Seen(tap=True, bound=True, active=True, runs=True)
 
 @pytest.fixture
 def cloud() -> Cloud:
-    world, _expected = generate.fleet(4, "v5", seed=1, laid=(), ports=80)
-    return Cloud(world)
+    fleet_state, _expected = generate.fleet(4, "v5", seed=1, laid=(), ports=80)
+    return Cloud(fleet_state)
 
 
 def seen(cloud: Cloud, port: Row, host: Host) -> Seen:
@@ -61,7 +61,7 @@ def test_many_small_changes_give_the_translation_of_the_whole(cloud: Cloud) -> N
     schedule = Schedule(cloud, interval_s=3)
     schedule.catch_up()
     assert schedule.begun > 10
-    assert contents(cloud.tree.nodes) == contents(cloud.nodes_of(cloud.things_of(cloud.fleet)))
+    assert contents(cloud.tree.nodes) == contents(cloud.nodes_of(cloud.objects_of(cloud.fleet)))
 
 
 def test_a_boot_makes_the_tap_then_the_binding_then_the_domain(cloud: Cloud) -> None:
@@ -110,8 +110,8 @@ def test_a_deleted_port_is_inactive_first_and_leaves_its_address_behind(cloud: C
         assert without_port_id in fields_of(cloud.tree.nodes[f"{MODELS}/IPAddrGroup/{group}"].data)
 
 
-@pytest.mark.parametrize("name", planted.FAULTS)
+@pytest.mark.parametrize("name", injected_faults.FAULTS)
 def test_a_planted_fault_changes_nsdb(cloud: Cloud, name: str) -> None:
     before = dict(cloud.tree.nodes)
-    assert planted.plant(cloud, name).marks
+    assert injected_faults.inject(cloud, name).marks
     assert cloud.tree.nodes != before

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     all_port_endpoints,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery, needs_whole
-from part_and_whole import answer, read
+from partial_reads import answer, read
 from recorded_nsdb import MODELS, in_protobuf
 from simulator import generate, topology
 from simulator.printers import nsdb
@@ -32,8 +32,8 @@ LARGE_BRIDGE = 100  # ports
 
 @cache
 def healthy_tree() -> nsdb.Tree:
-    world, _expected = generate.fleet(30, "v5", 1, laid=(), ports=PORTS)
-    return nsdb.tree(topology.api(world).things)
+    fleet_state, _expected = generate.fleet(30, "v5", 1, laid=(), ports=PORTS)
+    return nsdb.tree(topology.api(fleet_state).objects)
 
 
 def limit_of_a_part(whole: Topology) -> set[str]:

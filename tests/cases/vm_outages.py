@@ -37,7 +37,7 @@ def vms_of(fleet: Fleet) -> list[tuple[Host, Vm]]:
 
 def run(fleet: Fleet, path: Path) -> tuple[bool, set[str]]:
     """Whether the run is green, and the ports in affected.csv."""
-    record = write.write(simulate.world(fleet), path)
+    record = write.write(simulate.fleet_state(fleet), path)
     told = pipeline.diagnose(record)
     errors = [*told["tool_errors"], *pipeline.render(record, told)]
     assert not errors, errors

@@ -14,12 +14,12 @@ from pathlib import Path
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from simulator import topology, write
 from simulator.model import Fleet, Host
-from simulator.peculiar import edited
+from simulator.healthy_variants import edited
 from simulator.printers import neutron, rest
 from simulator.write import Said
 
-from moving.calls import Call, Reply
-from moving.cloud import Cloud
+from changing_cloud.calls import Call, Reply
+from changing_cloud.cloud import Cloud
 
 NSDB_COMMAND = "topology.nsdb"
 _BETWEEN_ROUNDS_S = 60
@@ -88,12 +88,12 @@ class Hosts:
 
     def _sample(self, host: str, number: int) -> dict[str, Said]:
         # Counters and the uptime beside them grow by the sample, so their rates are the same on all hosts.
-        return write.sample_of(self._cloud.world, self._at(self._cloud.fleet.hosts[host], self._cloud.began_s), number)
+        return write.sample_of(self._cloud.fleet_state, self._at(self._cloud.fleet.hosts[host], self._cloud.began_s), number)
 
     def _state(self, host: str) -> dict[str, Said]:
-        world, now_s = self._cloud.world, self._now_s(1)
-        hosts = {name: self._at(other, now_s) for name, other in world.fleet.hosts.items()}
-        return write.state_of(replace(world, fleet=replace(world.fleet, hosts=hosts)), hosts[host])
+        fleet_state, now_s = self._cloud.fleet_state, self._now_s(1)
+        hosts = {name: self._at(other, now_s) for name, other in fleet_state.fleet.hosts.items()}
+        return write.state_of(replace(fleet_state, fleet=replace(fleet_state.fleet, hosts=hosts)), hosts[host])
 
     def _at(self, host: Host, now_s: int) -> Host:
         """The host with its clock and its uptimes at that time."""
@@ -103,7 +103,7 @@ class Hosts:
 
     def _brief_lists(self) -> Said:
         without_tenants = replace(self._cloud.fleet, neutron={})
-        return rest.brief_lists(topology.api(replace(self._cloud.world, fleet=without_tenants))), "", 0
+        return rest.brief_lists(topology.api(replace(self._cloud.fleet_state, fleet=without_tenants))), "", 0
 
     def _neutron_lists(self) -> Said:
         if not self._has_neutron:

@@ -1,13 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Peculiar fleets are what they say: each of their changes changes something."""
+"""Healthy variants are what they say: each of their changes changes something."""
 
 from __future__ import annotations
 
 from typing import Any
 
 import pytest
-from simulator import peculiar, write
+from simulator import healthy_variants, write
 from simulator.generate import fleet
 from simulator.model import Generation
 
@@ -16,17 +16,17 @@ Said = tuple[str, str, int]
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
-@pytest.mark.parametrize("name", peculiar.every())
+@pytest.mark.parametrize("name", healthy_variants.every())
 def test_each_change_is_seen(name: str, generation: Generation, monkeypatch: pytest.MonkeyPatch) -> None:
-    if name not in peculiar.names(generation):
+    if name not in healthy_variants.names(generation):
         pytest.skip("it exists in the other generation only")
-    idle = {(change["hosts"], change["item"]) for change in peculiar.every()[name]["changes"] if "item" in change}
-    edited = peculiar.edited
+    idle = {(change["hosts"], change["item"]) for change in healthy_variants.every()[name]["changes"] if "item" in change}
+    edited = healthy_variants.edited
 
     def noted(command_id: str, said: Said, edits: list[dict[str, Any]], round: int) -> Said:
         idle.difference_update((one["hosts"], one["item"]) for one in edits if edited(command_id, said, [one], round) != said)
         return edited(command_id, said, edits, round)
 
     monkeypatch.setattr(write, "edited", noted)
-    assert list(write.host_outputs(fleet(14, generation, 1, oddity=name)[0]))
+    assert list(write.host_outputs(fleet(14, generation, 1, variant=name)[0]))
     assert not idle

@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 import zookeeper_server
-from moving import calls, changes, hosts, planted
-from moving.changes import advance
-from moving.cloud import Cloud
-from moving.moments import AFTER_SNAPSHOT, AFTER_ROUND_2, BEFORE_SNAPSHOT, BEFORE_ROUND_2, WHILE_LISTING, DURING_SNAPSHOT, Moments
+from changing_cloud import calls, changes, hosts, injected_faults
+from changing_cloud.changes import advance
+from changing_cloud.cloud import Cloud
+from changing_cloud.triggers import AFTER_SNAPSHOT, AFTER_ROUND_2, BEFORE_SNAPSHOT, BEFORE_ROUND_2, WHILE_LISTING, DURING_SNAPSHOT, Triggers
 from simulator import generate, tenants
 
 from .runner import AnsibleRunner
@@ -29,24 +29,24 @@ class Scene:
     """A small cloud, its faults, and the changes that are planned for one run."""
 
     def __init__(self, ansible: AnsibleRunner) -> None:
-        world, _expected = generate.fleet(4, "v5", seed=1, laid=(), ports=50, nameless=True)
-        self.cloud = Cloud(world)
+        fleet_state, _expected = generate.fleet(4, "v5", seed=1, laid=(), ports=50, nameless=True)
+        self.cloud = Cloud(fleet_state)
         self._ansible = ansible
         self._hosts = hosts.Hosts(self.cloud)
-        self._moments = Moments()
-        self._faults: dict[str, planted.Planted] = {}
+        self._triggers = Triggers()
+        self._faults: dict[str, injected_faults.InjectedFault] = {}
 
-    def plant(self, *names: str) -> None:
-        self._faults = {name: planted.plant(self.cloud, name) for name in names}
+    def inject(self, *names: str) -> None:
+        self._faults = {name: injected_faults.inject(self.cloud, name) for name in names}
 
     def at(self, moment: str, change: changes.Change, to: str = "") -> None:
         """Plan to advance a change to a stage, or to its end."""
-        self._moments.at(moment, partial(advance, change, to))
+        self._triggers.at(moment, partial(advance, change, to))
 
     def assert_only_the_faults_are_causes(self) -> None:
         code, diagnosis = self._troubleshoot()
         findings = [finding for cause in diagnosis["causes"] for finding in cause["findings"]]
-        assert set(self._moments.waiting) <= {AFTER_ROUND_2, *WHILE_LISTING[1:]}, "a moment that every run has did not come"
+        assert set(self._triggers.waiting) <= {AFTER_ROUND_2, *WHILE_LISTING[1:]}, "a moment that every run has did not come"
         assert set(map(self._fault_or_message, findings)) == set(self._faults)
         assert (code, diagnosis["verdict"]["outcome"]) == ((2, "faults") if self._faults else (0, "healthy"))
 
@@ -58,7 +58,7 @@ class Scene:
         hosts.write_inventory(self.cloud.fleet, self._ansible.path / "fleet.yml")
         with (
             self.cloud.tree.served(self._ansible.path / "zookeeper") as zookeeper_port,
-            self._moments.in_front_of(zookeeper_port) as port,
+            self._triggers.in_front_of(zookeeper_port) as port,
             calls.received(self._respond) as environment,
         ):
             ended = self._ansible.play("troubleshoot", MIDO_ZOOKEEPER_HOSTS=f"127.0.0.1:{port}", **environment)
@@ -67,7 +67,7 @@ class Scene:
 
     def _respond(self, call: calls.Call) -> calls.Reply:
         with self.cloud.lock:
-            self._moments.before_call(call)
+            self._triggers.before_call(call)
             if hosts.NSDB_COMMAND in call.commands:
                 for fault in self._faults.values():
                     next(fault.meanwhile, None)
@@ -82,7 +82,7 @@ def scene(ansible: AnsibleRunner) -> Scene:
 @pytest.mark.slow
 def test_vms_that_change_after_collection(scene: Scene) -> None:
     cloud = scene.cloud
-    scene.plant("failed-migration", "new-vm-outside-datapath", "inactive-after-restart")
+    scene.inject("failed-migration", "new-vm-outside-datapath", "inactive-after-restart")
     for change in (changes.boot, changes.stop, changes.migrate):
         scene.at(BEFORE_SNAPSHOT, change(cloud, cloud.take()))
     scene.assert_only_the_faults_are_causes()
@@ -92,7 +92,7 @@ def test_vms_that_change_after_collection(scene: Scene) -> None:
 def test_multis_in_the_middle_of_the_snapshot(scene: Scene) -> None:
     cloud = scene.cloud
     floating_ips_of = partial(tenants.floating_ips_of, cloud.fleet)
-    scene.plant("new-floating-ip-without-nat", "wrong-rule-in-busy-group")
+    scene.inject("new-floating-ip-without-nat", "wrong-rule-in-busy-group")
     for moment in (DURING_SNAPSHOT, *WHILE_LISTING):
         scene.at(moment, changes.toggle_floating_ip(cloud, cloud.take(floating_ips_of)))
         scene.at(moment, changes.toggle_floating_ip(cloud, cloud.take(lambda port: not floating_ips_of(port))))
@@ -108,7 +108,7 @@ def test_servers_in_a_transitional_state_for_the_whole_run(scene: Scene) -> None
     advance(changes.boot(cloud, cloud.take()), to="starting")
     advance(changes.migrate(cloud, cloud.take()), to="copying")
     advance(changes.delete(cloud, cloud.take()), to="inactive")
-    scene.plant("stuck-migration", "failed-plug")
+    scene.inject("stuck-migration", "failed-plug")
     scene.assert_only_the_faults_are_causes()
 
 

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Healthy fleets that are set up in another way than the simulator's own. peculiar.yml holds them, by name:
+"""Healthy fleets that are set up in another way than the simulator's own. healthy_variants.yml holds them, by name:
 
-title       what is peculiar
+title       what is unusual
 generation  legacy or v5, when it exists in one only
 changes     hosts: "all", "agent", a group or the name of a host, and what changes on each of them, H:
               set, to, append, value    the model, as in ../faults
@@ -43,7 +43,7 @@ def names(generation: Generation) -> list[str]:
 
 
 def lay(fleet: Fleet, name: str) -> None:
-    """Make the fleet peculiar."""
+    """Apply the variant to the fleet."""
     rng = random.Random(f"peculiar {fleet.seed} {name}")
     for change in every()[name]["changes"]:
         if change["hosts"] == "fleet":

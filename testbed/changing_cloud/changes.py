@@ -15,7 +15,7 @@ from simulator import layout, tenants
 from simulator.model import Counters, Host, Vm
 from simulator.tenants import Row
 
-from moving.cloud import Cloud
+from changing_cloud.cloud import Cloud
 
 _UNTIL_PLUGGED_S = (13, 49)  # with the stages around it, 15 to 55 from a port's creation to its binding
 _UNTIL_AGENT_REPORTS_S = (0.3, 2.2)

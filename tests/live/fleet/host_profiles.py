@@ -180,7 +180,7 @@ exit 3
 """
 
 
-def population(python: str) -> list[Host]:
+def host_profiles(python: str) -> list[Host]:
     """The fleet. `python` runs the servers of healthy hosts."""
     return [
         Host("compute1", 11, ("compute",), {**agent_files(), "opt/hung": HUNG_MOUNT}, agent() + hung_mount(python)),

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Harmless anomalies that look like faults. The seed chooses their hosts, and no diagnosis may report them.
 
-A trap is a function of the fleet and a source of chance; TRAPS names them all.
+A decoy is a function of the fleet and a source of chance; DECOYS names them all.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable
 from simulator.layout import centos, identity, mac
 from simulator.model import Counters, Denial, Filesystem, Fleet, Host, Link, Peer, Rule, StaleHost, Zone
 
-Trap = Callable[[Fleet, random.Random], None]
+Decoy = Callable[[Fleet, random.Random], None]
 
 
 def _some(hosts: Iterable[Host], rng: random.Random, share: float) -> list[Host]:
@@ -341,10 +341,10 @@ def idle_servers(fleet: Fleet, rng: random.Random) -> None:
         vm.rx, vm.tx = Counters(), Counters()
 
 
-# In this order: a trap may look at what those before it did.
-TRAPS: dict[str, Trap] = {
-    trap.__name__: trap
-    for trap in (
+# In this order: a decoy may look at what those before it did.
+DECOYS: dict[str, Decoy] = {
+    decoy.__name__: decoy
+    for decoy in (
         observers, other_tunnel_type, lifetime_losses, very_many_flows, quiet_taps, unused_links, shut_session, either_daemon, ageing_neighbours,
         lost_poll, busy_moment, shared_device, unknown_shares, without_cassandra, decommissioned, hardware_zone, no_watchdog, modules, firewalls, jumbo, lone_lost_packet,
         one_way_traffic, counter_reset, zone_names, host_daemon, virtual_hosts, spare_taps, trace_logs, security_at_work,
@@ -354,8 +354,8 @@ TRAPS: dict[str, Trap] = {
 
 
 def lay(fleet: Fleet, names: Iterable[str]) -> None:
-    """Lay traps, each by its own source of chance so that one more or less changes no other."""
+    """Lay decoys, each by its own source of chance so that one more or less changes no other."""
     wanted = set(names)
-    for name, trap in TRAPS.items():
+    for name, decoy in DECOYS.items():
         if name in wanted:
-            trap(fleet, random.Random(f"trap {fleet.seed} {name}"))
+            decoy(fleet, random.Random(f"trap {fleet.seed} {name}"))

@@ -11,8 +11,8 @@ import threading
 from collections.abc import Callable, Iterator
 from typing import BinaryIO
 
-from moving.calls import Call, serving
-from moving.hosts import NSDB_COMMAND
+from changing_cloud.calls import Call, serving
+from changing_cloud.hosts import NSDB_COMMAND
 
 BEFORE_SNAPSHOT = "after round 1, before NSDB is read"
 DURING_SNAPSHOT = "after the ports and chains were read, before the rules"
@@ -27,7 +27,7 @@ _GET_CHILDREN = 8
 Action = Callable[[], object]
 
 
-class Moments:
+class Triggers:
     """`waiting` has the actions whose moment has not come. Each runs once."""
 
     def __init__(self) -> None:

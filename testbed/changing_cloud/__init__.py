@@ -6,8 +6,8 @@ tree        NSDB's nodes, and the multis that change them on a real ZooKeeper
 cloud       the fleet's model, and NSDB kept in step with it
 changes     what tenants and Nova do, stage by stage
 schedule    those changes at random times
-planted     faults that must be found meanwhile
+injected_faults  faults that must be found meanwhile
 hosts       what a host prints at the moment it is asked
 calls       the playbook's calls to hosts, which callback_plugins/ reports
-moments     changes at chosen calls, or at a chosen request to ZooKeeper
+triggers    changes at chosen calls, or at a chosen request to ZooKeeper
 """

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Every harmless anomaly listed in testbed/simulator/README.md appears in the evidence.
 
-One predicate for each number of the list, over the text that the hosts' tools print. Nothing here knows how a trap is laid.
+One predicate for each number of the list, over the text that the hosts' tools print. Nothing here knows how a decoy is laid.
 """
 
 from __future__ import annotations
@@ -23,9 +23,9 @@ ROOT = Path(__file__).resolve().parents[3]
 HOSTS = 40  # observers need 30
 FLOWS = 100  # of each dump
 SEEDS = (1, 2, 3, 4)
-# Traps that the seed lays or not, because a fleet cannot be both.
+# Decoys that the seed lays or not, because a fleet cannot be both.
 BY_THE_SEED = {22, 31}
-# What every fleet has, with traps or without.
+# What every fleet has, with decoys or without.
 INHERENT = {1, 17}
 
 
@@ -58,14 +58,14 @@ class Said:
 
 @cache
 def said(generation: Generation, seed: int, laid: bool = True) -> Said:
-    world, _expected = generate.fleet(HOSTS, generation, seed, (), None if laid else ())
+    fleet_state, _expected = generate.fleet(HOSTS, generation, seed, (), None if laid else ())
     outputs = {
         (host, one.command_id, one.round): (one.stdout, one.stderr, one.exit_code)
-        for host, rounds in write.host_outputs(world)
+        for host, rounds in write.host_outputs(fleet_state)
         for told in rounds
         for one in told
     }
-    small = [host for host in world.fleet.agents if host.datapath and host.datapath.flows < 5000]
+    small = [host for host in fleet_state.fleet.agents if host.datapath and host.datapath.flows < 5000]
     return Said(generation == "legacy", outputs, {host.name: "".join(islice(flows.dump(host), FLOWS)) for host in small})
 
 
@@ -89,7 +89,7 @@ def _own(text: str) -> str:
     return text.partition("### ")[0]
 
 
-TRAPS: dict[int, Callable[[Said], bool]] = {
+DECOYS: dict[int, Callable[[Said], bool]] = {
     # the tunnel port of the other protocol and those for other purposes count nothing
     1: lambda one: any(
         (_silent(text, "tngre-overlay") or _silent(text, "tnvxlan-overlay")) and _silent(text, "tnvxlan-vtep") and _silent(text, "midonet")
@@ -248,21 +248,21 @@ TRAPS: dict[int, Callable[[Said], bool]] = {
 
 
 def test_every_number_of_the_list_has_a_predicate() -> None:
-    assert sorted(TRAPS) == list(range(1, 34))
+    assert sorted(DECOYS) == list(range(1, 34))
     page = (ROOT / "testbed" / "simulator" / "README.md").read_text("utf-8")
-    assert [int(number) for number in re.findall(r"^\| ([0-9]+) \|", page, re.MULTILINE)] == sorted(TRAPS)
+    assert [int(number) for number in re.findall(r"^\| ([0-9]+) \|", page, re.MULTILINE)] == sorted(DECOYS)
 
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
-@pytest.mark.parametrize("number", TRAPS)
-def test_the_trap_is_in_healthy_fleets(number: int, generation: Generation) -> None:
-    found = [TRAPS[number](said(generation, seed)) for seed in SEEDS]
+@pytest.mark.parametrize("number", DECOYS)
+def test_the_decoy_is_in_healthy_fleets(number: int, generation: Generation) -> None:
+    found = [DECOYS[number](said(generation, seed)) for seed in SEEDS]
     assert any(found) if number in BY_THE_SEED else all(found), found
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
-def test_fleets_without_traps_have_none(generation: Generation) -> None:
+def test_fleets_without_decoys_have_none(generation: Generation) -> None:
     """So that a predicate that is always true is seen."""
-    assert {number for number, trap in TRAPS.items() if trap(said(generation, SEEDS[0], laid=False))} == INHERENT
+    assert {number for number, decoy in DECOYS.items() if decoy(said(generation, SEEDS[0], laid=False))} == INHERENT

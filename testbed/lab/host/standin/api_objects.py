@@ -54,7 +54,7 @@ def post(objects, topology, path, media, fields):
             kind, field = rest.BELOW[parent, child]
             owner = {field: parent_id}
             if not find(objects, parent, id=parent_id):
-                _require({"hosts": topology["hosts"], **Tenant(topology).things()}, parent, id=parent_id)
+                _require({"hosts": topology["hosts"], **Tenant(topology).objects()}, parent, id=parent_id)
         case _:
             raise Refused(*NOT_FOUND)
     _check_media(topology, rest.KINDS[kind], media)
@@ -112,8 +112,8 @@ def _remove(objects, gone):
         objects[kind] = [row for row in rows if gone["id"] not in map(row.get, OWNERS)]
 
 
-def added_to(things, objects, state):
+def added_to(fleet_objects, objects, state):
     """The fleet's things and the created ones together."""
     ports = [port | {"active": "hostId" in port and state.active(port["hostId"], port["id"])} for port in objects.get("ports", ())]
     static = [entry | {"learned": False} for entry in objects.get("mac_ports", ())]
-    return things | {kind: [*things.get(kind, ()), *rows] for kind, rows in (objects | {"ports": ports, "mac_ports": static}).items()}
+    return fleet_objects | {kind: [*fleet_objects.get(kind, ()), *rows] for kind, rows in (objects | {"ports": ports, "mac_ports": static}).items()}

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from formats import rest
 from lab.fleet import load
-from standin import created, edge, frames, simulation
+from standin import api_objects, edge, frames, simulation
 
 TOPOLOGY = load("small").topology()
 MAC = "02:00:00:00:00:02"
@@ -21,7 +21,7 @@ Objects = dict[str, Any]
 
 def post(objects: Objects, path: str, name: str, **fields: Any) -> None:
     media = rest.media_type(name, rest.VERSIONS["v5"].get(name, (1,))[0])
-    created.post(objects, TOPOLOGY, path, media, fields)
+    api_objects.post(objects, TOPOLOGY, path, media, fields)
 
 
 def bridges(*names: str) -> Objects:
@@ -61,16 +61,16 @@ def test_a_reply_passes_the_filter_that_drops_a_new_connection() -> None:
 
 def test_an_object_is_deleted_with_its_parts_and_nothing_else() -> None:
     objects = bridges("one", "two")
-    created.delete(objects, "bridges/one")
+    api_objects.delete(objects, "bridges/one")
     assert receiver(objects, "two") == "two-port"
-    created.delete(objects, "bridges/two")
-    created.delete(objects, "chains/filter")
+    api_objects.delete(objects, "bridges/two")
+    api_objects.delete(objects, "chains/filter")
     assert not any(objects.values())
 
 
 @pytest.mark.parametrize(("path", "name", "status"), REFUSED)
 def test_wrong_requests_are_refused(path: str, name: str, status: int) -> None:
-    with pytest.raises(created.Refused, match=str(status)):
+    with pytest.raises(api_objects.Refused, match=str(status)):
         post(bridges("one"), path, name, id="one")
 
 
