@@ -28,7 +28,7 @@ checks:
         - Leave its port as it is while Nova works on it. Search nova-compute's log for the VM to see what it is waiting for.
       info: Leave its port as it is, and check again in a few minutes.
     report:
-      label: servers stuck in a transitional state
+      label: VMs stuck in a transitional state
       breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [connections]
       volatile: [seconds]

@@ -268,7 +268,7 @@ def _page(invocation: Invocation) -> TerminalPage:
 def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
     """The evidence about each port of one server. ports: each with the inventory name of its host, if that is known."""
     fleet = LoadedFacts(record).indexed()
-    vms = VmLookup(fleet)
+    vm_lookup = VmLookup(fleet)
     bindings = {binding.port: binding for binding in fleet.bindings if binding.host in fleet.by_name}
     gateways = record.hosts_in("gateway")
     evidence = []
@@ -276,7 +276,7 @@ def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str |
         if host is None or host not in fleet.by_name or fleet.by_name[host].links is None:
             evidence.append(PortEvidence(vm, host, gateways, None, None, ()))
             continue
-        state = vms.of(bindings[vm["port"]]) if vm["port"] in bindings else None
+        state = vm_lookup.of(bindings[vm["port"]]) if vm["port"] in bindings else None
         results = read_tool_results(record.outputs(host), [vm], {})
         probes = [probe for probe in results.vm_probes if probe.tap == vm["interface"]]
         evidence.append(PortEvidence(vm, host, gateways, fleet.by_name[host].facts, state, probes))
