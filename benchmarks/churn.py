@@ -5,8 +5,8 @@
 
     make bench NAME=churn [ARGS="--only healthy --runs 20 --rates 60,10,1 --keep DIRECTORY"]
 
-The real playbook reads a generated cloud on a real ZooKeeper (testbed/changing_cloud). Servers boot, stop, migrate and go, and rules and
-floating IPs change, at random.
+The real playbook reads a generated cloud on a real ZooKeeper (testbed/changing_cloud). VMs boot, stop, migrate and are deleted, and
+rules and floating IPs change, at random.
 
 healthy   runs at each rate. Target: no cause, and at most one run in 20 incomplete
 faults    one run for each planted fault, at the rates in turn. Target: 19 of 20 are the only cause, and none ends with 0
@@ -48,6 +48,8 @@ PORTS_PER_DELETED = 100
 
 
 class Run(NamedTuple):
+    """The result of one playbook run."""
+
     directory: Path  # with the record, and the screen in `log`
     exit_code: int
     outcome: str
@@ -55,17 +57,20 @@ class Run(NamedTuple):
     wall_s: float
 
     def summary(self) -> str:
+        """Describe the run in one line."""
         checks = Counter(finding["check"] for cause in self.causes for finding in cause["findings"])
-        return f"exit {self.exit_code}, {self.outcome}, {self.wall_s:.0f} s, {len(self.causes)} causes  {counted(checks)}".rstrip()
+        return f"exit {self.exit_code}, {self.outcome}, {self.wall_s:.0f} s, {len(self.causes)} causes  {format_counts(checks)}".rstrip()
 
 
 class Result(NamedTuple):
+    """A line of the final summary, and whether its target was met."""
+
     text: str
     meets_target: bool
 
 
-class Scene(NamedTuple):
-    """A cloud that is being served."""
+class ServedCloud(NamedTuple):
+    """A generated cloud in a running ZooKeeper, with its schedule of changes."""
 
     cloud: Cloud
     schedule: Schedule
@@ -73,85 +78,92 @@ class Scene(NamedTuple):
     zookeeper_port: int
 
 
-def counted(counts: Counter[Any]) -> str:
+def format_counts(counts: Counter[Any]) -> str:
+    """Format counts as `a (2), b (1)`."""
     return ", ".join(f"{name} ({count})" for name, count in sorted(counts.items()))
 
 
 @dataclass
 class Benchmark:
-    given: argparse.Namespace
+    """The trials that the command line selects."""
+
+    options: argparse.Namespace
     build: Build
 
     def healthy(self) -> Iterator[Result]:
-        for interval_s in self.given.rates:
+        """Diagnose a healthy cloud repeatedly, and yield a result for each rate of change."""
+        for interval_s in self.options.rates:
             runs = []
-            with self.scene(interval_s) as scene:
-                for number in range(1, self.given.runs + 1):
-                    run = self.run(scene)
-                    self._note(f"healthy-{interval_s:g}s-{number}", run, is_right=run.exit_code == 0 and not run.causes)
+            with self.start_cloud(interval_s) as served:
+                for number in range(1, self.options.runs + 1):
+                    run = self.run(served)
+                    self._report(f"healthy-{interval_s:g}s-{number}", run, is_right=run.exit_code == 0 and not run.causes)
                     runs.append(run)
             with_cause = sum(bool(run.causes) for run in runs)
             incomplete = sum(run.outcome == "incomplete" for run in runs)
             codes = Counter(run.exit_code for run in runs)
             others_are_green = codes[0] + incomplete == len(runs)
             yield Result(
-                f"a change every {interval_s:g} s ({scene.schedule.begun} in all): of {len(runs)} runs, {with_cause} had a cause and "
-                f"{incomplete} were incomplete; exit codes {counted(codes)}",
+                f"a change every {interval_s:g} s ({served.schedule.begun} in all): of {len(runs)} runs, {with_cause} had a cause and "
+                f"{incomplete} were incomplete; exit codes {format_counts(codes)}",
                 others_are_green and not with_cause and incomplete <= math.ceil(len(runs) / RUNS_PER_MISS),
             )
 
     def faults(self) -> Iterator[Result]:
+        """Diagnose each fault once, and yield one result for all of them."""
         named = alone = green = 0
-        for name, interval_s in zip(self.given.faults, itertools.cycle(sorted(self.given.rates))):
-            with self.scene(interval_s, name) as scene:
-                run = self.run(scene)
-            is_named = any(map(scene.fault.is_named_by, run.causes))
+        for name, interval_s in zip(self.options.faults, itertools.cycle(sorted(self.options.rates))):
+            with self.start_cloud(interval_s, name) as served:
+                run = self.run(served)
+            is_named = any(map(served.fault.is_named_by, run.causes))
             is_alone = is_named and len(run.causes) == 1
-            self._note(f"{name}-{interval_s:g}s", run, is_right=is_alone and run.exit_code != 0)
+            self._report(f"{name}-{interval_s:g}s", run, is_right=is_alone and run.exit_code != 0)
             named += is_named
             alone += is_alone
             green += run.exit_code == 0
-        total = len(self.given.faults)
+        total = len(self.options.faults)
         yield Result(
             f"of {total} faults, {named} were a cause of their own, {alone} the only cause, and {green} ended with 0",
             not green and total - alone <= total // RUNS_PER_MISS,
         )
 
     @contextlib.contextmanager
-    def scene(self, interval_s: float, fault_name: str = "") -> Iterator[Scene]:
+    def start_cloud(self, interval_s: float, fault_name: str = "") -> Iterator[ServedCloud]:
+        """Start a cloud that changes every `interval_s` seconds on average, optionally with a fault."""
         cloud, fault = self._generate(interval_s, fault_name)
         schedule = Schedule(cloud, interval_s)
         schedule.add(fault.meanwhile)
         schedule.catch_up()
         with (
             tempfile.TemporaryDirectory(prefix="churn-") as name,
-            cloud.tree.served(Path(name, "zookeeper"), self.given.classpath) as port,
+            cloud.tree.served(Path(name, "zookeeper"), self.options.classpath) as port,
             schedule.running(),
         ):
-            yield Scene(cloud, schedule, fault, port)
+            yield ServedCloud(cloud, schedule, fault, port)
 
     def _generate(self, interval_s: float, fault_name: str) -> tuple[Cloud, injected_faults.InjectedFault]:
-        given = self.given
-        is_of_file = bool(fault_name) and fault_name not in injected_faults.FAULTS
-        wanted = (fault_name,) if is_of_file else ()
-        deleted = given.ports // PORTS_PER_DELETED if interval_s and given.leftovers else 0
-        fleet_state, expected = generate.fleet(given.hosts, "v5", given.seed, wanted, laid=(), ports=given.ports, nameless=True, deleted=deleted)
-        cloud = Cloud(fleet_state, keeps_addresses=given.leftovers)
-        cloud.rng.seed(f"{given.seed} {interval_s} {fault_name}")
+        options = self.options
+        has_fault_file = bool(fault_name) and fault_name not in injected_faults.FAULTS
+        wanted = (fault_name,) if has_fault_file else ()
+        deleted = options.ports // PORTS_PER_DELETED if interval_s and options.leftovers else 0
+        fleet_state, expected = generate.fleet(options.hosts, "v5", options.seed, wanted, laid=(), ports=options.ports, nameless=True, deleted=deleted)
+        cloud = Cloud(fleet_state, keeps_addresses=options.leftovers)
+        cloud.rng.seed(f"{options.seed} {interval_s} {fault_name}")
         if fault_name in injected_faults.FAULTS:
             return cloud, injected_faults.inject(cloud, fault_name)
         return cloud, injected_faults.InjectedFault(tuple(root.removesuffix("*") for root in expected.roots))
 
-    def run(self, scene: Scene) -> Run:
+    def run(self, served: ServedCloud) -> Run:
+        """Run the playbook in a new directory."""
         work = Path(tempfile.mkdtemp(dir=self.build.directory))
-        inventory = hosts.write_inventory(scene.cloud.fleet, work / "inventory.json")
-        command = [ANSIBLE_PLAYBOOK, f"midonet.diagnostics.{self.given.playbook}", "-i", inventory]
-        environment = self.build.environment | {"HOME": str(work), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{scene.zookeeper_port}"}
-        simulated_hosts = hosts.Hosts(scene.cloud, self.given.lag, self.given.neutron)
-        with calls.received(simulated_hosts.respond) as of_calls, (work / "log").open("w") as log:
+        inventory = hosts.write_inventory(served.cloud.fleet, work / "inventory.json")
+        command = [ANSIBLE_PLAYBOOK, f"midonet.diagnostics.{self.options.playbook}", "-i", inventory]
+        environment = self.build.environment | {"HOME": str(work), "MIDO_ZOOKEEPER_HOSTS": f"127.0.0.1:{served.zookeeper_port}"}
+        simulated_hosts = hosts.Hosts(served.cloud, self.options.lag, self.options.neutron)
+        with calls.received(simulated_hosts.respond) as call_variables, (work / "log").open("w") as log:
             streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
             started = time.monotonic()
-            code = subprocess.call(command, cwd=work, env=environment | of_calls, **streams)
+            code = subprocess.call(command, cwd=work, env=environment | call_variables, **streams)
             wall_s = time.monotonic() - started
         result = next(work.glob("records/*/diagnosis.json"), None)
         if result is None:
@@ -159,32 +171,35 @@ class Benchmark:
         diagnosis = json.loads(result.read_text("utf-8"))
         return Run(work, code, diagnosis["verdict"]["outcome"], diagnosis["causes"], wall_s)
 
-    def _note(self, name: str, run: Run, is_right: bool) -> None:
-        """Print a run's line. Its files are removed, unless it is a miss that is to be kept."""
+    def _report(self, name: str, run: Run, is_right: bool) -> None:
+        """Print a run's result and delete its files. With --keep, copy those of a miss first."""
         print(f"{'ok' if is_right else 'MISS':<6}{name:<33}{run.summary()}", flush=True)
-        if self.given.keep and not is_right:
-            shutil.copytree(run.directory, self.given.keep / name, dirs_exist_ok=True)
+        if self.options.keep and not is_right:
+            shutil.copytree(run.directory, self.options.keep / name, dirs_exist_ok=True)
         shutil.rmtree(run.directory)
 
 
-def words(text: str) -> list[str]:
+def split_words(text: str) -> list[str]:
+    """Split a comma-separated list."""
     return text.split(",")
 
 
-def numbers(text: str) -> list[float]:
-    return [float(word) for word in words(text)]
+def split_numbers(text: str) -> list[float]:
+    """Split a comma-separated list of numbers."""
+    return [float(word) for word in split_words(text)]
 
 
-def arguments() -> argparse.Namespace:
+def parse_arguments() -> argparse.Namespace:
+    """Parse the command line."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
-    add("--only", type=words, default="healthy,faults")
+    add("--only", type=split_words, default="healthy,faults")
     add("--playbook", choices=("troubleshoot", "smoke"), default="troubleshoot")
     add("--ports", type=int, default=2000)
     add("--hosts", type=int, default=6, help="of 6, three are compute hosts; of 12 or more, all but nine")
     add("--runs", type=int, default=20, help="for each rate")
-    add("--rates", type=numbers, default="60,10,1", help="mean seconds between two changes; 0 is none")
-    add("--faults", type=words, default=[*injected_faults.FAULTS, *HOST_FAULTS], help=f"IDs of testbed/faults, or {', '.join(injected_faults.FAULTS)}")
+    add("--rates", type=split_numbers, default="60,10,1", help="mean seconds between two changes; 0 is none")
+    add("--faults", type=split_words, default=[*injected_faults.FAULTS, *HOST_FAULTS], help=f"IDs of testbed/faults, or {', '.join(injected_faults.FAULTS)}")
     add("--seed", type=int, default=1)
     add("--lag", type=float, default=1, help="seconds from a host's list of links to its datapath and its VMs")
     add("--no-leftovers", dest="leftovers", action="store_false", help="unlike in MidoNet, groups forget a deleted port's address")
@@ -195,11 +210,12 @@ def arguments() -> argparse.Namespace:
 
 
 def main() -> int:
-    given = arguments()
+    """Run the trials, and return 1 if a target was missed."""
+    options = parse_arguments()
     with tempfile.TemporaryDirectory(prefix="churn-") as name:
-        benchmark = Benchmark(given, export_working_tree(Path(name)))
+        benchmark = Benchmark(options, export_working_tree(Path(name)))
         parts = {"healthy": benchmark.healthy, "faults": benchmark.faults}
-        chosen = [parts[part] for part in given.only]
+        chosen = [parts[part] for part in options.only]
         results = [result for part in chosen for result in part()]
     print()
     for result in results:

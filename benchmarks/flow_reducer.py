@@ -17,7 +17,7 @@ TextFSM               of every flow what is summed, by a template (see textfsm_b
 ours, flows in full   every flow as a typed dictionary, one after the other; none is kept
 
 mawk that counts only has an easier time with 5.x than with the older layouts, because there it may pass over nine tenths of a flow; ours
-looks at every byte, and hands each line that it does not understand to the patient reader. So the goal must give the same sums.
+looks at every byte, and hands each line that it does not understand to the full parser. So the goal must give the same sums.
 
 BIG_DUMP     dumps to measure (paths, several between colons; plain, .gz or .xz), of any layout; their flows are repeated to FLOWS,
              each copy with addresses, ports and counters of its own (see flow_dumps.py). Without it, flows of tests/golden are.
@@ -43,12 +43,12 @@ from support import flow_dumps
 
 ROOT = Path(__file__).resolve().parents[1]
 SAMPLES = [ROOT / "tests/golden/data/2015.06/dump-06.txt", ROOT / "tests/golden/data/v5/dump-06.txt"]
-COMMON = 10_000
+TYPICAL_FLOWS = 10_000
 
-# What this process holds when it starts another would count as the other's peak, so Python's tell their own.
-PEAK = "sys.stderr.writelines(line for line in open('/proc/self/status') if line.startswith('VmHWM'))"
+# getrusage includes the parent's memory at the fork, so the Python readers print their own peak.
+PRINT_PEAK = "sys.stderr.writelines(line for line in open('/proc/self/status') if line.startswith('VmHWM'))"
 
-OURS = """
+SUMMARY_SCRIPT = """
 import json, sys
 sys.path.insert(0, {build!r})
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
@@ -57,16 +57,16 @@ with open(sys.argv[1], "rb") as stream:
     result = summary.reduce(stream, match=FlowFilter(address=sys.argv[2]) if len(sys.argv) > 2 else None)
 json.dump(result, sys.stdout)
 {peak}
-""".format(build=str(ROOT / ".build"), peak=PEAK)
+""".format(build=str(ROOT / ".build"), peak=PRINT_PEAK)
 
-TYPED = """
+FULL_PARSE_SCRIPT = """
 import sys
 sys.path.insert(0, {build!r})
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import chunks, flow_parser
 with open(sys.argv[1], "rb") as stream:
     print(sum(1 for kind, data, start, end in chunks.Regions(stream, 1 << 16) for flow in flow_parser.flows(data[start:end].decode())))
 {peak}
-""".format(build=str(ROOT / ".build"), peak=PEAK)
+""".format(build=str(ROOT / ".build"), peak=PRINT_PEAK)
 
 
 # Flows by input port, output port, peer and EtherType; packets and bytes of all.
@@ -138,25 +138,25 @@ MAWK_SUMS = {
 }
 
 
-def measured(command: list[str]) -> tuple[float, float, bytes]:
-    """Return CPU seconds, peak memory in MB (0 if unknown) and the command's output."""
-    with tempfile.TemporaryFile() as said, tempfile.TemporaryFile() as peak:
-        process = subprocess.Popen(command, stdout=said, stderr=peak, env={**os.environ, "LC_ALL": "C"})
+def measure(command: list[str]) -> tuple[float, float, bytes]:
+    """Run a command, and return its CPU seconds, peak memory in MB (0 if unknown) and output."""
+    with tempfile.TemporaryFile() as output, tempfile.TemporaryFile() as peak:
+        process = subprocess.Popen(command, stdout=output, stderr=peak, env={**os.environ, "LC_ALL": "C"})
         _pid, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
-        said.seek(0)
+        output.seek(0)
         peak.seek(0)
         memory = re.match(rb"VmHWM:\s*([0-9]+) kB", peak.read())
         if process.returncode not in ((0, 1) if command[0] == "grep" else (0,)):
             peak.seek(0)
             raise SystemExit(f"{' '.join(command[:2])} … failed:\n{peak.read().decode(errors='replace')}")
-        return usage.ru_utime + usage.ru_stime, int(memory[1]) / 1024 if memory else 0, said.read()
+        return usage.ru_utime + usage.ru_stime, int(memory[1]) / 1024 if memory else 0, output.read()
 
 
-def agreed(path: Path, reader: str) -> None:
-    """The reducer and a plain reader must come to the same sums."""
-    plain = json.loads(measured([sys.executable, str(ROOT / "benchmarks/support/python_baseline.py"), reader, str(path)])[2])
-    result = json.loads(measured([sys.executable, "-c", OURS, str(path)])[2])
+def require_same_sums(path: Path, reader: str) -> None:
+    """Exit unless the reducer and a Python baseline ("every" or "needed") compute the same sums."""
+    plain = json.loads(measure([sys.executable, str(ROOT / "benchmarks/support/python_baseline.py"), reader, str(path)])[2])
+    result = json.loads(measure([sys.executable, "-c", SUMMARY_SCRIPT, str(path)])[2])
     ours = {name: result[name] for name in ("flows", "packets", "bytes", "never_used")}
     ours["top"] = [flow["bytes"] for flow in result["top"]]
     names = {"tunnel_peers": lambda one: one["address"] + " " + one["direction"], "ethertypes": lambda one: one["ethertype"]}
@@ -167,38 +167,46 @@ def agreed(path: Path, reader: str) -> None:
         raise SystemExit(f"{path}: the reducer and the {reader} reader do not agree; nothing is timed")
 
 
-def turns(contenders: dict[str, list[str]], rounds: int) -> dict[str, tuple[float, float]]:
-    """Median CPU seconds and memory of each, run in turn."""
+def measure_in_turn(contenders: dict[str, list[str]], rounds: int) -> dict[str, tuple[float, float]]:
+    """Run the commands in turn, and return the median CPU seconds and peak MB of each."""
     runs: dict[str, list[tuple[float, float]]] = {name: [] for name in contenders}
     for _turn in range(rounds):
         for name, command in contenders.items():
-            runs[name].append(measured(command)[:2])
+            runs[name].append(measure(command)[:2])
     return {name: (statistics.median(cpu for cpu, _mb in some), statistics.median(mb for _cpu, mb in some)) for name, some in runs.items()}
 
 
-def write(source: Path, sizes: dict[str, int]) -> None:
-    """Dumps of so many flows out of one, by path."""
-    # In a process of its own: what this one holds in memory would count as its children's.
+def write_dumps(source: Path, sizes: dict[str, int]) -> None:
+    """Expand a sample dump into larger ones. `sizes` maps each new path to its number of flows."""
+    # Use a separate process, because this one's memory would count towards its children's peak.
     if subprocess.run([sys.executable, __file__, "write", str(source), json.dumps(sizes)], check=False).returncode:
         raise SystemExit(1)
 
 
 def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> None:
-    """One dump: the tables."""
+    """Time all readers on an expanded dump, and print the results.
+
+    Args:
+        source: The sample dump.
+        scratch: A directory for the expanded dumps.
+        count: The number of flows for the fast readers.
+        part: The number of flows for the slow readers.
+        rounds: How often each reader runs.
+    """
     dump, slice_, small = scratch / "dump.txt", scratch / "slice.txt", scratch / "small.txt"
-    sizes = {str(path): number for path, number in ((dump, count), (slice_, part), (small, COMMON))}
-    write(source, sizes)
+    sizes = {str(path): number for path, number in ((dump, count), (slice_, part), (small, TYPICAL_FLOWS))}
+    write_dumps(source, sizes)
     with dump.open("rb") as stream:
         layout = "new" if b"  Flow\n" in stream.read(100) else "old"
-    agreed(slice_, "every")
-    agreed(dump, "needed")
+    require_same_sums(slice_, "every")
+    require_same_sums(dump, "needed")
     python, naive = sys.executable, str(ROOT / "benchmarks/support/python_baseline.py")
     fast = {
         "wc -l": ["wc", "-l", str(dump)],
         "grep -c": ["grep", "-c", "^  Flow", str(dump)],
-        "ours, summary": [python, "-c", OURS, str(dump)],
+        "ours, summary": [python, "-c", SUMMARY_SCRIPT, str(dump)],
         "grep -F, rare address": ["grep", "-F", flow_dumps.RARE, str(dump)],
-        "ours, rare address": [python, "-c", OURS, str(dump), flow_dumps.RARE],
+        "ours, rare address": [python, "-c", SUMMARY_SCRIPT, str(dump), flow_dumps.RARE],
     }
     if shutil.which("mawk"):
         fast["mawk, counts only"] = ["mawk", MAWK[layout], str(dump)]
@@ -206,17 +214,17 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
     slow = {
         "Python, every line": [python, naive, "every", str(slice_)],
         "Python, needed lines": [python, naive, "needed", str(slice_)],
-        "ours, summary (slice)": [python, "-c", OURS, str(slice_)],
-        "ours, flows in full": [python, "-c", TYPED, str(slice_)],
+        "ours, summary (slice)": [python, "-c", SUMMARY_SCRIPT, str(slice_)],
+        "ours, flows in full": [python, "-c", FULL_PARSE_SCRIPT, str(slice_)],
     }
     if bench := os.environ.get("BENCH_PYTHON"):
         slow["TextFSM"] = [bench, str(ROOT / "benchmarks/support/textfsm_baseline.py"), str(slice_)]
-        found, result = (measured(command)[2] for command in (slow["TextFSM"], slow["ours, summary (slice)"]))
+        found, result = (measure(command)[2] for command in (slow["TextFSM"], slow["ours, summary (slice)"]))
         sums = json.loads(result)
         if found.split()[:3] != [b"%d" % sums[name] for name in ("flows", "packets", "bytes")]:
             raise SystemExit(f"{source}: TextFSM's template and the reducer do not agree; nothing is timed")
-    times = turns({**fast, **slow}, rounds)
-    few = turns({"ours": [python, "-c", OURS, str(small)], "query": [python, "-c", OURS, str(small), flow_dumps.RARE]}, rounds)
+    times = measure_in_turn({**fast, **slow}, rounds)
+    few = measure_in_turn({"ours": [python, "-c", SUMMARY_SCRIPT, str(small)], "query": [python, "-c", SUMMARY_SCRIPT, str(small), flow_dumps.RARE]}, rounds)
     size = dump.stat().st_size
     print(f"\n{source.name}: {count:,} flows, {size / 1e6:,.0f} MB, Python {sys.version.split()[0]}, medians of {rounds}")
     print(f"{'':24} {'CPU s':>8} {'x wc -l':>8} {'us/flow':>8} {'MB':>6}")
@@ -239,12 +247,12 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
         ratio("summary / mawk, counts only", ours[0] / times["mawk, counts only"][0], "none")
         ratio("summary / mawk, the same sums", ours[0] / times["mawk, the same sums"][0], "<= 1.1, then 0.8")
     ratio("rare address / grep -F", query[0] / times["grep -F, rare address"][0], "<= 3, then 2")
-    ratio(f"memory of the summary / at {COMMON:,} flows", ours[1] / few["ours"][1], "<= 2, then 1.1")
-    ratio(f"memory of the rare address / at {COMMON:,} flows", query[1] / few["query"][1], "<= 2, then 1.1")
+    ratio(f"memory of the summary / at {TYPICAL_FLOWS:,} flows", ours[1] / few["ours"][1], "<= 2, then 1.1")
+    ratio(f"memory of the rare address / at {TYPICAL_FLOWS:,} flows", query[1] / few["query"][1], "<= 2, then 1.1")
 
 
 def main() -> None:
-    """Measure."""
+    """Compare the readers on each selected dump."""
     count, rounds, part = (int(os.environ.get(*one)) for one in (("FLOWS", "1340149"), ("ROUNDS", "3"), ("SLICE", "100000")))
     given = os.environ.get("BIG_DUMP")
     sources = [Path(one) for one in given.split(":")] if given else SAMPLES

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What it costs the host, ZooKeeper and the controller to read a large topology whole, with default options.
+"""Measure what it costs the host, ZooKeeper and the controller to read all of a large topology, with default options.
 
     make bench NAME=nsdb_client [ARGS="--ports 50000 --hosts 300 --classpath ARCHIVES"]
 
-A real ZooKeeper holds a generated cloud, and another client times its answers. Ansible runs the plays that read the topology, over a local
-connection. It ends with 1 unless the record has every node. It needs Java, and Debian's zookeeper or --classpath.
+A real ZooKeeper holds a generated cloud, and another client measures its latency. Ansible runs the plays that read the topology, over a
+local connection. It exits with 1 unless the record has every node. It needs Java and Debian's zookeeper or --classpath.
 """
 
 from __future__ import annotations
@@ -57,19 +57,21 @@ sys.exit(code)
 """
 
 
-def cloud(hosts: int, ports: int) -> dict[str, nsdb.Node]:
+def generate_nodes(hosts: int, ports: int) -> dict[str, nsdb.Node]:
+    """Generate a cloud, and return its ZooKeeper nodes by path."""
     fleet_state, _expected = generate.fleet(hosts, "v5", seed=1, laid=(), ports=ports)
     return nsdb.nodes(topology.api(fleet_state).objects)
 
 
-def requests_so_far(port: int) -> int:
+def count_requests(port: int) -> int:
+    """Return the number of requests that ZooKeeper has received since it started."""
     with socket.create_connection(("127.0.0.1", port)) as connection:
         connection.sendall(b"srvr")
         return int(re.findall(r"Received: (\d+)", connection.makefile().read())[0])
 
 
 def read_topology(directory: Path, port: int) -> None:
-    """Leaves the record under records/, and the reader's figures in python3.json."""
+    """Read the topology with Ansible, leaving the record in records/ and the reader's resource usage in python3.json."""
     (directory / "python3").write_text(MEASURED_PYTHON)
     (directory / "python3").chmod(0o755)
     (directory / "hosts.ini").write_text("[zookeeper]\nzk1 ansible_connection=local\n")
@@ -85,30 +87,36 @@ def read_topology(directory: Path, port: int) -> None:
 
 
 def count_missing(text: str, stored: Counter[str]) -> int:
-    """The nodes that a reading lacks. stored: how many objects of each class were put into ZooKeeper."""
+    """Count the nodes that a snapshot lacks.
+
+    Args:
+        text: The reader's output.
+        stored: The number of objects of each class that were written to ZooKeeper.
+    """
     sections = dict(section.split("\n", 1) for section in re.split(r"(?m)^### ", text)[1:])
     listed = json.loads(sections["reading"])["listed"]
     return sum(max(count, stored[kind]) - sections[kind].count('"at":') for kind, count in listed.items())
 
 
 def main() -> int:
+    """Print the measurements, and return 1 if the snapshot is incomplete."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--ports", type=int, default=50_000)
     parser.add_argument("--hosts", type=int, default=300)
     parser.add_argument("--classpath", default=zookeeper_server.DEBIAN_CLASSPATH, help="ZooKeeper's Java archives")
-    given = parser.parse_args()
+    options = parser.parse_args()
     gc.disable()  # its pauses would count as round trips
-    nodes = cloud(given.hosts, given.ports)
+    nodes = generate_nodes(options.hosts, options.ports)
     stored = Counter(path.split("/")[-2] for path in nodes if path.startswith(f"{nsdb.ROOT}/models/"))
     with tempfile.TemporaryDirectory(prefix="nsdb-client-") as name:
         directory = Path(name)
-        with zookeeper_server.filled(nodes, directory / "zookeeper", given.classpath) as session:
-            requests_before = requests_so_far(session.port)
+        with zookeeper_server.filled(nodes, directory / "zookeeper", options.classpath) as session:
+            requests_before = count_requests(session.port)
             began = time.monotonic()
-            with session.round_trips() as meanwhile:
+            with session.round_trips() as busy:
                 read_topology(directory, session.port)
             wall_s = time.monotonic() - began
-            requests = requests_so_far(session.port) - requests_before - len(meanwhile)
+            requests = count_requests(session.port) - requests_before - len(busy)
             # Afterwards, because a server that has not warmed up is slower, which would flatter the ratio.
             with session.round_trips() as idle:
                 time.sleep(IDLE_S)
@@ -118,7 +126,7 @@ def main() -> int:
         raise SystemExit(f"the snapshot is incomplete: {output.reason or 'it was cut'}")
 
     idle_ms = statistics.median(ms for _at, ms in idle)
-    busy_ms = statistics.median(ms for at, ms in meanwhile if reader["began"] < at < reader["ended"])
+    busy_ms = statistics.median(ms for at, ms in busy if reader["began"] < at < reader["ended"])
     missing = count_missing(output.stdout, stored)
     print(f"cloud       {stored['NeutronPort']:,} ports, read with {requests:,} requests")
     print(f"reader      {reader['ended'] - reader['began']:.0f} s, {reader['processor_s']:.0f} s of processor, {reader['peak_mb']:.0f} MB")

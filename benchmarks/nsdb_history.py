@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the reader of ZooKeeper's files gives the present and the past as their writer remembers them, on real servers.
+"""Check that topologies rebuilt from real ZooKeeper files match what was written: `make bench NAME=nsdb_history`.
 
-It was written without sight of the reader. The writer's account has its zxids and times from the servers' replies, never from the files.
-Fails if a reading is wrong or has a secret, or if more than 1 in 20 of those within reach is refused.
+This was written without sight of the reader. The expected zxids and times come from the servers' replies, never from their files. It fails
+if a snapshot is wrong or contains a secret, or if the reader refuses more than 1 in 20 reads that the logs cover.
 """
 
 from __future__ import annotations
@@ -48,28 +48,35 @@ admin.enableServer=false 4lw.commands.whitelist=*""".split()
 CREATE_CONTAINER, CLOSE_SESSION = 19, -11
 CLOCK = "/other/clock"  # every multi writes it, so its stat tells whether and when the multi counted
 SECRET = "zebra7quartz"
-PATIENCE_S = 60
+TIMEOUT_S = 60
 
 
 class Server:
+    """One ZooKeeper process."""
+
     def __init__(self, folder: Path, port: int, java: list[str]) -> None:
+        """Start the server that is configured in the folder."""
         self.folder, self.port, self.java = folder, port, java
         self.start()
 
     def start(self) -> None:
+        """Start the process, without waiting until it serves."""
         command = [*self.java, "org.apache.zookeeper.server.quorum.QuorumPeerMain", str(self.folder / "zoo.cfg")]
         with (self.folder / "output").open("a") as output:
             self.process = subprocess.Popen(command, stdout=output, stderr=output)
 
     def kill(self) -> None:
+        """Kill the process, and wait for it to exit."""
         self.process.kill()
         self.process.wait()
 
     def purge(self) -> None:
+        """Delete all but the last three snapshot files and their transaction logs."""
         command = [*self.java, "org.apache.zookeeper.server.PurgeTxnLog", str(self.folder / "log"), str(self.folder / "data"), "-n", "3"]
         subprocess.run(command, capture_output=True, check=True)
 
     def mode(self) -> str:
+        """Return "leader", "follower" or "standalone", or "" if the server is not serving."""
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.port), 2) as connection:
             connection.sendall(b"srvr")
             return "".join(re.findall(r"Mode: (\w+)", connection.makefile().read()))
@@ -77,6 +84,7 @@ class Server:
 
 
 def configure(folder: Path, lines: list[str]) -> Path:
+    """Create a server's directories and zoo.cfg with these extra lines, and return the path of zoo.cfg."""
     for name in ("data", "log"):
         (folder / name).mkdir(parents=True, exist_ok=True)
     (folder / "data/myid").write_text(folder.name)
@@ -85,7 +93,8 @@ def configure(folder: Path, lines: list[str]) -> Path:
 
 
 def wait_for(servers: list[Server], to_serve: bool = True) -> None:
-    deadline = time.monotonic() + PATIENCE_S
+    """Wait until all servers serve, or none does if `to_serve` is false. Exit on timeout."""
+    deadline = time.monotonic() + TIMEOUT_S
     while any(bool(server.mode()) != to_serve for server in servers):
         if time.monotonic() > deadline:
             raise SystemExit("ZooKeeper did not settle:\n" + "".join((one.folder / "output").read_text()[-900:] for one in servers))
@@ -93,6 +102,7 @@ def wait_for(servers: list[Server], to_serve: bool = True) -> None:
 
 
 def logged_zxids(folder: Path) -> Iterator[int]:
+    """Yield the zxid of each transaction in a server's logs."""
     for log in folder.glob("log/*/log.*"):
         data, offset = log.read_bytes(), 16
         while length := int.from_bytes(data[offset + 8 : offset + 12], "big"):
@@ -101,10 +111,12 @@ def logged_zxids(folder: Path) -> Iterator[int]:
 
 
 def zxid_in_name(file: Path) -> int:
+    """Parse the zxid from the name of a log or snapshot file."""
     return int(file.name.split(".")[1], 16)
 
 
-def text_of(kind: str, node: dict[str, Any]) -> str:
+def format_node(kind: str, node: dict[str, Any]) -> str:
+    """Format a node so that equal nodes give equal strings."""
     return f"{kind} {json.dumps(node, sort_keys=True)}"
 
 
@@ -112,28 +124,35 @@ class Client(Session):
     """A session that can expire, and send any request."""
 
     def __init__(self, port: int, timeout_ms: int) -> None:
+        """Open a session with the given timeout."""
         self._socket = socket.create_connection(("127.0.0.1", port), timeout=10)
         self._replies = self._socket.makefile("rb")
         self._socket.sendall(_sized(struct.pack("!iqiq", 0, 0, timeout_ms, 0) + _sized(bytes(16)) + b"\0"))
         self._reply()
 
     def request(self, operation: int, body: bytes = b"") -> bytes:
+        """Send a request, and return the reply without its header."""
         self._socket.sendall(_sized(struct.pack("!ii", 1, operation) + body))
         return self._reply()[16:]
 
     def stat(self, path: str) -> tuple[int, ...]:
-        """mzxid, mtime, the number of children and pzxid."""
+        """Return a node's mzxid, mtime, number of children and pzxid, or zeros if it does not exist."""
         return struct.unpack("!8xq8xq24xiq", self.request(EXISTS, _sized(path.encode()) + b"\0") or bytes(68))
 
 
 class Event(NamedTuple):
+    """A committed transaction. `changes` maps each path to its new content, or to None if it was deleted."""
+
     zxid: int
     time_ms: int | None  # no client learns when a session ended
     changes: dict[str, str | None]
 
 
 class Writer:
+    """A client that changes the topology at random and remembers each committed transaction."""
+
     def __init__(self, servers: list[Server], options: argparse.Namespace) -> None:
+        """Connect to the first server and write the initial tree."""
         self.servers, self.options, self.random = servers, options, random.Random(options.seed)
         self.root = nsdb_legacy.ROOT if options.legacy else nsdb.ROOT
         self.kinds = {kind.name: kind for kind in KINDS["LEGACY" if options.legacy else "V5"]}
@@ -153,14 +172,17 @@ class Writer:
         self.commit(self.client, self.writes({CLOCK: Node(), **ballast, **dict(self.new_object("Port", one) for one in self.ids)}))
 
     def new_id(self) -> str:
+        """Return a reproducible random UUID."""
         return str(uuid.UUID(int=self.random.getrandbits(128)))
 
     def path_of(self, kind: str, *steps: str) -> str:
+        """Build a node's path, and remember its kind and key."""
         path = f"{self.root}/" + self.kinds[kind].pattern.replace("?", "").replace("*", "{}").format(*steps)
         self.places[path] = kind, "/".join(steps)
         return path
 
     def new_object(self, kind: str, identity: str) -> tuple[str, Node]:
+        """Return the path and a random new version of an object, with a secret that the reader must omit."""
         path, number = self.path_of(kind, identity), self.random.randrange(1, 4)
         listed = self.lists.setdefault(path, [])
         start = self.random.randint(0, len(listed))
@@ -177,6 +199,7 @@ class Writer:
         return path, Node((nsdb.text(kind, row) + "".join(f'{name}: "{value}"\n' for name, value in hidden.items())).encode())
 
     def writes(self, nodes: dict[str, Node]) -> list[Write]:
+        """Return the operations that create or update the nodes, including their missing parents."""
         tree: dict[str, Node] = {}
         for path, node in nodes.items():
             nsdb.add(tree, path, node)
@@ -184,8 +207,11 @@ class Writer:
         return [Write(SET_DATA if path in self.paths else CREATE, path, tree[path]) for path in needed]
 
     def stat(self, path: str, reconnect: bool = False) -> tuple[int, ...]:
-        """A new session is itself a transaction, so it sees all earlier ones."""
-        for attempt in range(PATIENCE_S * 5):
+        """Return Client.stat of a path, retrying until a server responds.
+
+        With `reconnect`, open a new session first. That is itself a transaction, so the session sees all earlier ones.
+        """
+        for attempt in range(TIMEOUT_S * 5):
             with contextlib.suppress(OSError):
                 if attempt or reconnect:
                     self.client = Client(self.random.choice(self.servers).port, 60000)
@@ -194,6 +220,7 @@ class Writer:
         raise TimeoutError("no server serves the writer")
 
     def commit(self, client: Client, writes: list[Write]) -> bool:
+        """Send the writes as one multi, and return whether it was committed. If so, record its event."""
         with contextlib.suppress(OSError, RuntimeError):
             client.multi([*writes, Write(SET_DATA, CLOCK, Node(SECRET.encode()))])
         zxid, time_ms, *_ = self.stat(CLOCK, reconnect=client is not self.client)
@@ -208,11 +235,12 @@ class Writer:
                 name, key = self.places[path]
                 kind = self.kinds[name]
                 data = path.rpartition("/")[2].encode() if kind.decode in KINDS["OF_NAMES"] else node.data
-                changes[path] = None if operation == DELETE else text_of(name, KINDS["describe"](kind, key, data))
+                changes[path] = None if operation == DELETE else format_node(name, KINDS["describe"](kind, key, data))
         self.events.append(Event(zxid, time_ms, changes))
         return True
 
     def change_objects(self) -> None:
+        """Change three random objects in one multi, which sometimes fails on purpose."""
         kinds = self.random.sample(["Port", "Chain", "Router", "BgpPeer", "Rule", "NeutronPort"], 3)
         nodes = dict(self.new_object(kind, self.random.choice(self.ids)) for kind in kinds)
         path, node = next(iter(nodes.items()))
@@ -224,7 +252,10 @@ class Writer:
         self.commit(self.client, writes)
 
     def start_agent(self) -> None:
-        """It also has an entry that another session makes anew as a lasting one, which must outlive it."""
+        """Open a short-lived session with an agent's ephemeral nodes.
+
+        Sometimes another session recreates its MAC entry as a persistent node, which must outlive the agent's session.
+        """
         host, first, is_legacy = self.new_id(), self.ids[0], self.options.legacy
         agent, marker = Client(self.random.choice(self.servers).port, 1500), f"/other/agents/{host}"
         active = self.path_of("PortActive", *((first, host) if is_legacy else (host, first)))
@@ -243,6 +274,7 @@ class Writer:
             self.commit(self.client, [Write(CREATE, f"/other/{host}/lock"), Write(DELETE, f"/other/{host}/lock")])
 
     def run(self) -> None:
+        """Write a burst of changes for each release of `bursts`, until `done` is set."""
         while not self.done.wait(0.15):
             if not self.bursts.acquire(blocking=False):
                 continue
@@ -253,6 +285,7 @@ class Writer:
                     self.start_agent()
 
     def logged_events(self) -> list[Event]:
+        """Record the sessions that have ended, and return all events in zxid order."""
         with self.lock:
             self.stat(CLOCK, reconnect=True)
             for marker in list(self.agents):
@@ -264,7 +297,10 @@ class Writer:
 
 
 class Trial:
+    """A series of reads during restarts, loss of quorum and file damage, each compared with the writer's events."""
+
     def __init__(self, servers: list[Server], options: argparse.Namespace) -> None:
+        """Create the writer on running servers."""
         self.servers, self.options, self.random = servers, options, random.Random(options.seed)
         self.members = {server.folder.name: Member(server.folder / "zoo.cfg", server.port) for server in servers}
         self.writer = Writer(servers, options)
@@ -272,13 +308,17 @@ class Trial:
         self.counts: Counter[str] = Counter()
 
     def difference(self, nodes: dict[str, list[Any]], zxid: int) -> list[str]:
+        """List the nodes that are missing or extra, compared with what was written up to the zxid."""
         state = {path: text for event in self.events if event.zxid <= zxid for path, text in event.changes.items()}
         written = Counter(filter(None, state.values()))
-        given = Counter(text_of(kind, node) for kind in self.writer.kinds for node in nodes.get(kind, ()))
+        given = Counter(format_node(kind, node) for kind in self.writer.kinds for node in nodes.get(kind, ()))
         return sorted([f"{text} is lacking" for text in written - given] + [f"{text} is extra" for text in given - written])
 
     def errors(self, nsdb: NsdbSnapshot, *times: int) -> list[str]:
-        """Of the present, of these times and of the oldest. A session that ended between two multis may count from either."""
+        """List a snapshot's errors in the present, at the given times (epoch ms) and at its oldest time.
+
+        The exact end of a session is unknown, so any moment between the two surrounding multis is accepted.
+        """
         errors = ["a secret"] * (SECRET in nsdb.text + nsdb.refusal)
         if nsdb.refusal:
             return errors
@@ -292,12 +332,13 @@ class Trial:
                 errors += [f"at {time_ms} ({first:#x}): {one}" for one in min((self.difference(nodes, zxid) for zxid in zxids), key=len)]
         return errors
 
-    def reaches(self, folder: Path, time_ms: int, zxid: int) -> bool:
-        """Whether the logs have all writes up to the zxid, from the beginning or from a snapshot that was finished by that time."""
+    def logs_cover(self, folder: Path, time_ms: int, zxid: int) -> bool:
+        """Return whether a server's logs have all writes up to the zxid, since the last snapshot file before `time_ms`."""
         start = max((zxid_in_name(file) for file in folder.glob("data/*/snapshot.*") if file.stat().st_mtime * 1000 <= time_ms), default=0)
         return {event.zxid for event in self.events if start < event.zxid <= zxid} <= set(logged_zxids(folder))
 
-    def note(self, subject: str, verdict: str, detail: str, nsdb: NsdbSnapshot, errors: list[str]) -> None:
+    def report(self, subject: str, verdict: str, detail: str, nsdb: NsdbSnapshot, errors: list[str]) -> None:
+        """Count and print the result of a read. With --keep, save the files of a failure."""
         verdict = "WRONG" if errors else verdict
         self.counts[f"{subject}: {verdict}"] += 1
         outcome = nsdb.refusal or f"member {nsdb.host} at {nsdb.zxid:#x}, back to {nsdb.oldest_ms}"
@@ -307,11 +348,13 @@ class Trial:
             (kept / "topology.nsdb").write_text(nsdb.text)
             (kept / "events.json").write_text(json.dumps({"errors": errors, "events": self.events}))
 
-    def some_time(self) -> int:
+    def random_time(self) -> int:
+        """Pick the time of a random event, or the millisecond before it."""
         return self.random.choice([event.time_ms for event in self.events if event.time_ms]) - self.random.randrange(2)
 
     def read_once(self, phase: str) -> None:
-        times = [self.some_time()] if self.random.random() < 0.65 else []
+        """Read the present or a random earlier time while the writer is busy, and check the result."""
+        times = [self.random_time()] if self.random.random() < 0.65 else []
         python, floor = self.random.choice([sys.executable, *self.options.python]), self.writer.last_zxid
         self.writer.bursts.release(5)
         nsdb = read(self.members, times[0] / 1000 if times else None, python)
@@ -320,13 +363,14 @@ class Trial:
         if not nsdb.refusal and nsdb.is_confirmed and nsdb.zxid < floor:
             errors.append(f"older than {floor:#x}, which was written before")
         if nsdb.refusal or (times and nsdb.at(times[0]) is None):
-            able = [one.folder.name for one in self.servers if one.mode() and (not times or self.reaches(one.folder, times[0], floor))]
+            able = [one.folder.name for one in self.servers if one.mode() and (not times or self.logs_cover(one.folder, times[0], floor))]
             verdict, detail = "refused within reach" if able else "refused out of reach", f"{detail}, in reach of {able}"
         else:
             verdict = "equal" if nsdb.is_confirmed else "equal, unconfirmed"
-        self.note("read", verdict, detail, nsdb, errors)
+        self.report("read", verdict, detail, nsdb, errors)
 
     def phases(self) -> Iterator[str]:
+        """Restart, kill and purge servers, and yield the name of each resulting state."""
         yield "young"
         restarted = next(server for server in self.servers if server.mode() != "leader")
         restarted.kill()
@@ -348,7 +392,7 @@ class Trial:
         yield "purged"
 
     def read_without_quorum(self) -> None:
-        """The leader is left alone, and is sent a write that never counts. Then it stops too."""
+        """Check a read from an isolated leader with an uncommitted write, and another with all servers stopped."""
         *followers, leader = sorted(self.servers, key=Server.mode)
         client = Client(leader.port, 60000)
         for server in followers or [leader]:
@@ -358,13 +402,14 @@ class Trial:
         wait_for(self.servers, to_serve=False)
         for detail in ("leader alone", "all dead")[not followers :]:
             nsdb = read(self.members, time.time() - 3600)
-            errors = self.errors(nsdb, self.some_time())
+            errors = self.errors(nsdb, self.random_time())
             if not nsdb.refusal and (nsdb.is_confirmed or nsdb.zxid < self.events[-1].zxid):
                 errors.append("confirmed, or not the furthest")
-            self.note("no quorum", "refused" if nsdb.refusal else "equal, unconfirmed", detail, nsdb, errors)
+            self.report("no quorum", "refused" if nsdb.refusal else "equal, unconfirmed", detail, nsdb, errors)
             leader.kill()
 
     def read_damaged(self, damage: str) -> None:
+        """Check a read from a copy of a server's files, one of which is cut, zeroed, holed, flipped or removed."""
         source = self.random.choice(self.servers).folder
         copy = shutil.copytree(source, source.with_name("copy"))
         zxids = sorted(set(logged_zxids(copy)))
@@ -382,14 +427,15 @@ class Trial:
             file.unlink()
         committed = self.events[-1].zxid if self.random.random() < 0.7 else None
         nsdb = read_copy(configure(copy, []), committed, time.time() - 3600, crossings)
-        errors = self.errors(nsdb, *(self.some_time() for _ in range(4)))
+        errors = self.errors(nsdb, *(self.random_time() for _ in range(4)))
         if not nsdb.refusal and nsdb.is_confirmed and nsdb.zxid != committed:
             errors.append("confirmed at another zxid")
         verdict = "refused" if nsdb.refusal else "equal" if nsdb.zxid >= self.events[-1].zxid else "earlier, marked"
-        self.note("copy", verdict, f"{file.name} {damage} at {offset}, committed {committed}", nsdb, errors)
+        self.report("copy", verdict, f"{file.name} {damage} at {offset}, committed {committed}", nsdb, errors)
         shutil.rmtree(copy)
 
     def run(self) -> None:
+        """Read in every phase, then without a quorum, then from damaged files."""
         with ThreadPoolExecutor() as pool:
             writing = pool.submit(self.writer.run)
             try:
@@ -399,7 +445,7 @@ class Trial:
             finally:
                 self.writer.done.set()
             writing.result()
-        deadline = time.monotonic() + PATIENCE_S
+        deadline = time.monotonic() + TIMEOUT_S
         while self.writer.agents and time.monotonic() < deadline:
             time.sleep(0.5)
             self.writer.logged_events()
@@ -410,6 +456,7 @@ class Trial:
 
 
 def main() -> bool:
+    """Run the trial, print its totals, and return whether it passed."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--classpath", default=DEBIAN_CLASSPATH)
     parser.add_argument("--members", type=int, choices=(1, 3), default=1)

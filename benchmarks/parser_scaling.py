@@ -1,25 +1,23 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""That every parser takes time and memory that grow with the text, and no faster: `make bench NAME=parser_scaling`.
+"""Check that every parser takes linear time and memory: `make bench NAME=parser_scaling`.
 
-Each parser is given texts that are made to hurt it, of N and of 4 N characters:
+Each parser gets these worst-case inputs, built from the unit tests' fixtures:
 
-piece             one piece on one line: blanks, digits, brackets that open and never close, quotes, escape codes, …
-piece in a line   a line of the tool's own, with the piece N times at one place in it: what an expression backtracks over
+piece             one repeated piece: blanks, digits, unclosed brackets, quotes, escape codes, …
+piece in a line   a genuine line with a repeated piece inside, to make regular expressions backtrack
 cut line          the same without the rest of the line
-records           genuine text again and again
-nearly            the same, each line of it spoilt: every line is unread
-interleaved       genuine lines in an order that is none
-deep              objects and lists inside one another
+records           genuine output, repeated
+nearly            the same with every line corrupted
+interleaved       genuine lines in reverse order
+deep              deeply nested objects and lists
 
-What is slow at N is timed at N and 4 N, side by side. Time that grows more than LIMIT times (linear: 4) is superlinear, and so is memory;
-the command then ends with 1 and says of which text. Parsers and texts are those of the unit tests: a new fixture is tried here too.
+An input that is slow at N characters is measured at N and 4 N. If CPU time or memory grows by more than LIMIT, the script names the input
+and exits with 1. It reads these environment variables:
 
-Time is that of the processor, and parsers are looked at side by side.
-
-PARSERS      only these (all)
-JOBS         how many at once (as many as there are processors)
-LIMIT        what a fourfold text may cost, at most (7)
+PARSERS      the parsers to check, such as "nft mn_conf" (default: all)
+JOBS         the number of processes (default: one for each CPU)
+LIMIT        the highest accepted growth factor; linear growth is 4 (default: 7)
 """
 
 from __future__ import annotations
@@ -40,9 +38,9 @@ from parser_cases import FIXTURES, FUNCTIONS, NAMES  # noqa: E402
 
 SMALL = 10_000
 RECORDS = 100_000
-# What a text of SMALL characters takes when nothing is the matter; quadratic time takes several times this at least.
+# A linear parser needs less than this for SMALL characters, and a quadratic one several times more.
 SLOW_S = 0.02
-LEAST = {"seconds": 0.02, "peak": 100_000}
+MIN_COST = {"cpu_seconds": 0.02, "peak_bytes": 100_000}
 LIMIT = float(os.environ.get("LIMIT") or 7)
 PIECES = (
     " ",
@@ -96,26 +94,29 @@ PIECES += (
 )
 IN_A_LINE = (" ", "0", "a", "-", ".", ":", ",", "(", '"', "1 ", "a ", "a.", ", ", "a=1 ", "\t", '"a": ')
 DEEP = ('{"a":', "[", "{", '[{"a":', "(", "a{", "<a>", "a {\n", "{a=[")
-# Of one tool: so many different lines, and so many places in each.
+# How many distinct lines to sample for each tool, and how many positions in each line.
 LINES, PLACES = 24, 4
 
-Make = Callable[[int], str]
+InputFactory = Callable[[int], str]
 
 
-def repeated(piece: str) -> Make:
+def repeated(piece: str) -> InputFactory:
+    """Return a factory that repeats a piece up to a given size."""
     return lambda size: piece * (size // len(piece))
 
 
-def inserted(before: str, piece: str, after: str) -> Make:
+def inserted(before: str, piece: str, after: str) -> InputFactory:
+    """Return a factory that repeats a piece between two fixed texts."""
     return lambda size: before + piece * (size // len(piece)) + after
 
 
-def texts_of(tool: str) -> list[str]:
+def read_fixtures(tool: str) -> list[str]:
+    """Read the unit tests' sample outputs of a tool."""
     return [path.read_text(encoding="utf-8", errors="surrogateescape") for path in sorted((FIXTURES / tool).glob("*.txt"))]
 
 
-def lines_of(texts: list[str]) -> list[str]:
-    """Distinct lines, keeping one of each group that starts alike."""
+def sample_lines(texts: list[str]) -> list[str]:
+    """Pick about LINES lines that begin differently, ignoring digits."""
     found: dict[str, str] = {}
     for text in texts:
         for line in text.split("\n"):
@@ -124,32 +125,32 @@ def lines_of(texts: list[str]) -> list[str]:
     return chosen[:: max(1, len(chosen) // LINES)]
 
 
-def places_in(line: str) -> list[int]:
-    """Where words end, and the end."""
+def sample_positions(line: str) -> list[int]:
+    """Pick about PLACES word boundaries in a line, plus its end."""
     ends = [at for at in range(1, len(line)) if line[at].isalnum() != line[at - 1].isalnum()]
     return [*ends[:: max(1, len(ends) // PLACES)], len(line)]
 
 
-def worst_case_inputs(tool: str) -> Iterator[tuple[str, Make]]:
-    """Worst-case inputs by name."""
+def worst_case_inputs(tool: str) -> Iterator[tuple[str, InputFactory]]:
+    """Yield the name and factory of each input that provokes backtracking or deep recursion."""
     for piece in PIECES:
         yield f"piece {piece!r}", repeated(piece)
     for piece in DEEP:
         yield f"deep {piece!r}", repeated(piece)
-    texts = texts_of(tool)
-    # What tells a parser of its format is often on lines before.
+    texts = read_fixtures(tool)
+    # Many parsers recognise their format by the first line.
     heads = ["", *({text[: text.index("\n") + 1] for text in texts if "\n" in text[:300]})][:3]
-    for line in lines_of(texts):
-        for at in places_in(line):
+    for line in sample_lines(texts):
+        for at in sample_positions(line):
             for piece in IN_A_LINE:
                 name = f"{piece!r} in {line[:60]!r} at {at}"
                 yield f"piece in a line: {name}", inserted(heads[-1] + line[:at], piece, line[at:] + "\n")
                 yield f"cut line: {name}", inserted(line[:at], piece, "\n")
 
 
-def many(tool: str) -> Iterator[tuple[str, Make]]:
-    """Many records, or what looks like them."""
-    for text in (whole[:20_000] for whole in texts_of(tool)):
+def many_record_inputs(tool: str) -> Iterator[tuple[str, InputFactory]]:
+    """Yield the name and factory of each input with many valid or nearly valid records."""
+    for text in (whole[:20_000] for whole in read_fixtures(tool)):
         lines = text.split("\n")
         yield "records", repeated(text or " ")
         yield "nearly", repeated("\n".join("~ " + line for line in lines) + "\n")
@@ -159,14 +160,15 @@ def many(tool: str) -> Iterator[tuple[str, Make]]:
             yield f"one line: {line[:60]!r}", inserted("\n".join(lines[:3]) + "\n", line[:500] + "\n", "")
 
 
-def seconds(parse: Callable[[str], Any], text: str) -> float:
+def cpu_seconds(parse: Callable[[str], Any], text: str) -> float:
+    """Measure the CPU time of parsing a text."""
     start = time.process_time()
     parse(text)
     return time.process_time() - start
 
 
-def peak(parse: Callable[[str], Any], text: str) -> int:
-    """Peak memory in bytes, excluding the input."""
+def peak_bytes(parse: Callable[[str], Any], text: str) -> int:
+    """Measure the peak memory of parsing a text, excluding the text itself."""
     gc.collect()
     tracemalloc.start()
     parse(text)
@@ -175,41 +177,45 @@ def peak(parse: Callable[[str], Any], text: str) -> int:
     return highest
 
 
-def growth(cost: Callable[[Callable[[str], Any], str], float], parse: Callable[[str], Any], make: Make, small: int, turns: int) -> float:
-    """How many times more the fourfold text costs; the least of some turns, because other work on the machine only adds."""
+def growth_factor(cost: Callable[[Callable[[str], Any], str], float], parse: Callable[[str], Any], make: InputFactory, small: int, turns: int) -> float:
+    """Return how many times more a fourfold input costs, or 0 if the cost is too small to compare.
+
+    The cheapest repetition counts, because other load can only add to a cost.
+    """
     texts = make(small), make(4 * small)
     costs = [[cost(parse, text) for text in texts] for _turn in range(turns)]
     small_cost, large_cost = (min(one[which] for one in costs) for which in (0, 1))
-    # What costs next to nothing cannot be compared.
-    return large_cost / small_cost if small_cost and large_cost > LEAST[cost.__name__] else 0.0
+    # Very small costs are mostly noise.
+    return large_cost / small_cost if small_cost and large_cost > MIN_COST[cost.__name__] else 0.0
 
 
-def looked_at(name: tuple[str, str]) -> tuple[int, float, list[str]]:
-    """Return the number of inputs, the worst growth measured, and any problems."""
-    parse, wrong, worst, number = FUNCTIONS[name], [], 0.0, 0
+def check_parser(name: tuple[str, str]) -> tuple[int, float, list[str]]:
+    """Measure a parser, and return the number of inputs, the worst growth factor of its time, and any problems."""
+    parse, problems, worst, number = FUNCTIONS[name], [], 0.0, 0
     for what, make in worst_case_inputs(name[0]):
         number += 1
-        if seconds(parse, make(SMALL)) > SLOW_S:
-            ratio = growth(seconds, parse, make, SMALL, 3)
+        if cpu_seconds(parse, make(SMALL)) > SLOW_S:
+            ratio = growth_factor(cpu_seconds, parse, make, SMALL, 3)
             worst = max(worst, ratio)
             if ratio > LIMIT:
-                wrong.append(f"time x{ratio:.1f} for four times the text: {what}")
-    for what, make in many(name[0]):
+                problems.append(f"time x{ratio:.1f} for four times the text: {what}")
+    for what, make in many_record_inputs(name[0]):
         number += 1
-        ratio = growth(seconds, parse, make, RECORDS // 4, 1)
+        ratio = growth_factor(cpu_seconds, parse, make, RECORDS // 4, 1)
         if ratio > LIMIT:
-            ratio = growth(seconds, parse, make, RECORDS // 2, 3)
+            ratio = growth_factor(cpu_seconds, parse, make, RECORDS // 2, 3)
         worst = max(worst, ratio)
         if ratio > LIMIT:
-            wrong.append(f"time x{ratio:.1f} for four times the text: {what}")
+            problems.append(f"time x{ratio:.1f} for four times the text: {what}")
         if what in ("records", "nearly"):
-            ratio = growth(peak, parse, make, RECORDS // 4, 1)
+            ratio = growth_factor(peak_bytes, parse, make, RECORDS // 4, 1)
             if ratio > LIMIT:
-                wrong.append(f"memory x{ratio:.1f} for four times the text: {what}")
-    return number, worst, wrong
+                problems.append(f"memory x{ratio:.1f} for four times the text: {what}")
+    return number, worst, problems
 
 
 def main() -> int:
+    """Check the selected parsers, and return 1 if any is superlinear."""
     wanted = os.environ.get("PARSERS", "").split()
     names = [name for name in NAMES if not wanted or name[0] in wanted]
     jobs = int(os.environ.get("JOBS") or os.cpu_count() or 1)
@@ -217,13 +223,13 @@ def main() -> int:
     total, began = 0, time.monotonic()
     print(f"{'':>9} {'parser':46} {'texts':>6} {'worst':>6}  verdict", flush=True)
     with multiprocessing.Pool(jobs) as pool:
-        for at, (name, (number, worst, wrong)) in enumerate(zip(names, pool.imap(looked_at, names), strict=True), 1):
+        for at, (name, (number, worst, problems)) in enumerate(zip(names, pool.imap(check_parser, names), strict=True), 1):
             total += number
-            called = ".".join(name)
-            failed += [called] * bool(wrong)
-            verdict = "SUPERLINEAR" if wrong else "linear"
-            print(f"{at:4}/{len(names):4} {called:46} {number:6} {worst:6.1f}  {verdict}", flush=True)
-            for line in wrong[:5]:
+            label = ".".join(name)
+            failed += [label] * bool(problems)
+            verdict = "SUPERLINEAR" if problems else "linear"
+            print(f"{at:4}/{len(names):4} {label:46} {number:6} {worst:6.1f}  {verdict}", flush=True)
+            for line in problems[:5]:
                 print("          ", line, flush=True)
     print(f"{total} texts of {len(names)} parsers in {time.monotonic() - began:.0f} s; load {os.getloadavg()[0]:.1f}")
     print(

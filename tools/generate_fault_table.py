@@ -5,10 +5,9 @@
 
     python tools/generate_fault_table.py                                       writes the table
     python tools/generate_fault_table.py --check                               exit code 1 when it is stale
-    python tools/generate_fault_table.py --run faults.json DATE COMMIT WORDS   notes a run first, from `lab.py try --json`
+    python tools/generate_fault_table.py --run faults.json DATE COMMIT WORDS   records a run first, from `lab.py try --json`
 
-WORDS are the command and what else is to be known. A later run of some faults in a lab of the same kind replaces what the one before
-told of these.
+WORDS describe the command and the conditions of the run. A result replaces the earlier one for the same fault and kind of lab.
 """
 
 from __future__ import annotations
@@ -35,78 +34,80 @@ sys.path[:0] = [str(ROOT / "testbed"), str(ROOT / ".build")]
 os.environ.pop("FAULTS_DIR", None)
 
 
-def rows() -> list[Mapping[str, Any]]:
-    """Every fault file, singles before compounds."""
+def load_faults() -> list[Mapping[str, Any]]:
+    """Load all fault files, with single faults before compound ones."""
     import faults  # noqa: PLC0415
 
     return sorted((faults.read(path) for path in faults.paths().values()), key=lambda one: (one["id"][0] != "S", one["id"]))
 
 
-def last_run() -> dict[str, Any]:
-    """The runs that were noted, and by fault and kind of lab the verdict and the number of the run that it is from.
+def load_results() -> dict[str, Any]:
+    """Load the recorded lab results.
 
-    A kind is the generation, for the fleet `default`, or the name of the fleet, with the generation when it is A.
+    `runs` lists the runs, and `faults[ID][KIND]` is a verdict with the index of its run. KIND is the generation for the default fleet. For
+    other fleets it is the fleet's name, followed by the generation unless that is v5.
     """
     return dict(json.loads(LAST_RUN.read_text("utf-8"))) if LAST_RUN.exists() else {"runs": [], "faults": {}}
 
 
-def note(results: Path, date: str, commit: str, words: str) -> None:
+def record_run(results: Path, date: str, commit: str, words: str) -> None:
     """Add a run, and drop older runs whose results have all been superseded."""
-    told = last_run()
+    recorded = load_results()
     run = {"date": date, "commit": commit, "words": words}
-    runs = [*told["runs"], run]
-    faults = told["faults"]
-    advice = told.get("advice", {})
-    ours = {row["id"] for row in rows()}
+    runs = [*recorded["runs"], run]
+    faults = recorded["faults"]
+    advice = recorded.get("advice", {})
+    known_ids = {row["id"] for row in load_faults()}
     for one in json.loads(results.read_text("utf-8")):
-        kind = _kind(one["fleet"], one["generation"])
-        if one["id"] in ours:
+        kind = _lab_kind(one["fleet"], one["generation"])
+        if one["id"] in known_ids:
             faults.setdefault(one["id"], {})[kind] = [one["verdict"], len(runs) - 1]
         if one["advice"]:
-            advice[f"{one['id']} {kind}"] = [{key: said[key] for key in ("check", "remedy", "proved", "fixed")} for said in one["advice"]]
+            advice[f"{one['id']} {kind}"] = [{key: result[key] for key in ("check", "remedy", "proved", "fixed")} for result in one["advice"]]
     kept = sorted({number for kinds in faults.values() for _verdict, number in kinds.values()})
     for kinds in faults.values():
         kinds.update({kind: [verdict, kept.index(number)] for kind, (verdict, number) in kinds.items()})
-    faults = dict(sorted(faults.collection_commands()))
-    noted = {"runs": [runs[number] for number in kept], "faults": faults, "advice": dict(sorted(advice.items()))}
-    LAST_RUN.write_text(json.dumps(noted, indent=1) + "\n", "utf-8")
+    faults = dict(sorted(faults.items()))
+    updated = {"runs": [runs[number] for number in kept], "faults": faults, "advice": dict(sorted(advice.items()))}
+    LAST_RUN.write_text(json.dumps(updated, indent=1) + "\n", "utf-8")
 
 
-def _kind(fleet: str, generation: str) -> str:
+def _lab_kind(fleet: str, generation: str) -> str:
     return generation if fleet == "default" else fleet if generation == "v5" else f"{fleet} {generation}"
 
 
-def tried() -> str:
-    """The runs in words, with how many faults came out how."""
-    told = last_run()
+def render_runs() -> str:
+    """Render the list of runs, each with its counts of verdicts."""
+    recorded = load_results()
     lines = []
-    for number, run in enumerate(told["runs"]):
-        verdicts = [verdict for kinds in told["faults"].values() for verdict, where in kinds.values() if where == number]
+    for number, run in enumerate(recorded["runs"]):
+        verdicts = [verdict for kinds in recorded["faults"].values() for verdict, where in kinds.values() if where == number]
         counts = ", ".join(f"{verdicts.count(verdict)} {verdict}" for verdict in sorted(set(verdicts)))
         lines.append(f"- Run {number + 1}, {run['date']}, commit {run['commit']}: {run['words']} {counts}.")
     return "\n".join(lines)
 
 
-def table() -> str:
-    told = last_run()["faults"]
+def render_fault_table() -> str:
+    """Render a row for each fault, with its latest lab results and expected causes."""
+    recorded = load_results()["faults"]
     lines = ["| fault | what is broken | in the lab | 5.x | 2015.06 | other fleets | named as cause, or as warning |", f"|{' --- |' * 7}"]
-    for row in rows():
+    for row in load_faults():
         lab, expect = row.get("lab"), row["expect"]
         # A compound that names nothing has the causes of its parts.
         checks = dict.fromkeys(one.partition("@")[0] for word in ("causes", "warnings", "waits") for one in expect.get(word, ()))
         names = ", ".join(f"`{check}`" for check in checks) or ("nothing" if expect.get("cards") == 0 else "as its parts")
         live = "no" if lab is None else f"no: {lab['impossible']}" if "impossible" in lab else "yes"
-        ran = {kind: f"{verdict} ({number + 1})" for kind, (verdict, number) in told.get(row["id"], {}).items()}
-        last = f"{ran.pop('v5', '')} | {ran.pop('legacy', '')} | {', '.join(f'{kind}: {said}' for kind, said in ran.items())}"
+        ran = {kind: f"{verdict} ({number + 1})" for kind, (verdict, number) in recorded.get(row["id"], {}).items()}
+        last = f"{ran.pop('v5', '')} | {ran.pop('legacy', '')} | {', '.join(f'{kind}: {result}' for kind, result in ran.items())}"
         lines.append(f"| {row['id']} | {row['title']} | {live} | {last} | {names} |")
     return "\n".join(lines) + "\n"
 
 
-def advice_tried() -> str:
-    """How the printed proofs and fixes came out: the totals, then a row for each fix that is a command and each proof that failed."""
+def render_fix_results() -> str:
+    """Render the totals of the tested proofs and fixes, and a row for each fix command and each failed proof."""
     from lab.advice import fixes_in  # noqa: PLC0415
 
-    tried = [(name, one) for name, printed in last_run().get("advice", {}).items() for one in printed]
+    tried = [(name, one) for name, printed in load_results().get("advice", {}).items() for one in printed]
     lines = [
         f"Of {len(tried)} causes that `make lab ARGS='try --advice'` found:\n",
         f"- Proofs: {_tally(one['proved'] for _name, one in tried)}.",
@@ -125,20 +126,21 @@ def _tally(results: Iterable[str]) -> str:
     return "; ".join(f"{result} ({count})" for result, count in Counter(results).most_common())
 
 
-def page() -> str:
-    """The page with a fresh table in it."""
+def render_page() -> str:
+    """Return the page with its generated part replaced."""
     before, _begin, rest = PAGE.read_text("utf-8").partition(BEGIN)
     _stale, end, after = rest.partition(END)
     if not end:
         raise SystemExit(f"{PAGE.relative_to(ROOT)}: the marks of the table are missing")
-    return f"{before}{BEGIN}\n{tried()}\n\n{table()}\n### Proofs and fixes\n\n{advice_tried()}\n{END}{after}"
+    return f"{before}{BEGIN}\n{render_runs()}\n\n{render_fault_table()}\n### Proofs and fixes\n\n{render_fix_results()}\n{END}{after}"
 
 
 def main() -> int:
+    """Record a run if --run is given, then write or check the page."""
     if sys.argv[1:2] == ["--run"]:
         results, date, commit, words = sys.argv[2:6]
-        note(Path(results), date, commit, words)
-    return update({PAGE: page()})
+        record_run(Path(results), date, commit, words)
+    return update({PAGE: render_page()})
 
 
 if __name__ == "__main__":

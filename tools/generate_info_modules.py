@@ -24,7 +24,7 @@ from generated import ROOT, Dumper, update
 
 PLUGINS = ROOT / "plugins"
 RECORD = ROOT / "tests/inventories/demo-record"
-EVERYTHING = "midonet_facts"
+FACTS_MODULE = "midonet_facts"
 # The host of the demo record that gives each module's sample, and the arguments for it.
 SAMPLE_HOSTS = {
     "bgp_info": "gw1",
@@ -80,16 +80,16 @@ Dumper.add_representer(Paragraphs, lambda dumper, parts: dumper.represent_sequen
 
 
 def shared_records() -> dict[tuple[str, str], dict[str, Any]]:
-    """The fields of the records that several modules return, by the module and the return value that document them."""
-    zookeeper = described(schema_of(host_facts.HostFacts)["properties"]["zookeeper"])
+    """Return the fields of the types that several modules share, keyed by the module and return value that document them."""
+    zookeeper = schema_to_doc(schema_of(host_facts.HostFacts)["properties"]["zookeeper"])
     return {
         ("zookeeper_info", "zookeeper.log"): zookeeper["contains"]["log"]["contains"],
-        ("nsdb_info", "about"): described(schema_of(host_facts.CollectionStatus))["contains"],
+        ("nsdb_info", "about"): schema_to_doc(schema_of(host_facts.CollectionStatus))["contains"],
     }
 
 
-def dump(name: str, values: dict[str, Any]) -> str:
-    """RETURN as YAML. A structure that occurs again is written as an alias, or as a link if another module documents it."""
+def render_return(name: str, values: dict[str, Any]) -> str:
+    """Render RETURN as YAML. A repeated structure becomes an alias, or a link if another module documents it."""
     seen: dict[str, Any] = {}
     # actions/query.py follows these links.
     links = {
@@ -111,14 +111,14 @@ def dump(name: str, values: dict[str, Any]) -> str:
 
 
 def document(name: str, part: str) -> Any:
-    """DOCUMENTATION, EXAMPLES or RETURN of a module as it is now."""
+    """Parse a module's current DOCUMENTATION, EXAMPLES or RETURN."""
     return yaml.safe_load(getattr(import_module(f"ansible_collections.midonet.diagnostics.plugins.modules.{name}"), part))
 
 
 # --- what a module returns --------------------------------------------------------------------------------------------
 
 
-def _worded(text: str, kind: str) -> str:
+def _expand_shorthand(text: str, kind: str) -> str:
     """Expand the shorthand of annotations: "Packets sent (count)" to "Number of packets sent", "It is up" to "Whether it is up"."""
     lowered = text if re.match(r"\w\w*[A-Z]|Open vS|Tomcat|Cassandra", text) else text[:1].lower() + text[1:]
     if kind == "boolean" and not re.match(r"Whether|True|False|One of|802", text):
@@ -129,11 +129,11 @@ def _worded(text: str, kind: str) -> str:
     return text + "." if text.endswith(")") else text
 
 
-def described(schema: dict[str, Any], returned: str = "") -> dict[str, Any]:
-    """A value's JSON Schema in the form in which Ansible documents a return value."""
-    kind = _kind(schema)
+def schema_to_doc(schema: dict[str, Any], returned: str = "") -> dict[str, Any]:
+    """Convert a JSON Schema to Ansible's documentation of a return value."""
+    kind = _json_type(schema)
     values = [value for value in schema.get("enum", ()) if value is not None]
-    sentences = [_worded(schema.get("description", "").strip(), kind)]
+    sentences = [_expand_shorthand(schema.get("description", "").strip(), kind)]
     if not all(re.search(rf"\b{value}\b", sentences[0]) for value in values):
         sentences.append("One of " + ", ".join(f"V({value})" for value in values) + ".")
     found: dict[str, Any] = {"description": " ".join(one for one in sentences if one)}
@@ -143,25 +143,25 @@ def described(schema: dict[str, Any], returned: str = "") -> dict[str, Any]:
     inner = schema
     if kind == "array":
         inner = schema["items"]
-        found["elements"] = _TYPES[_kind(inner)]
+        found["elements"] = _TYPES[_json_type(inner)]
     if inner.get("properties"):
-        found["contains"] = {name: described(part) for name, part in inner["properties"].items()}
+        found["contains"] = {name: schema_to_doc(part) for name, part in inner["properties"].items()}
     return found
 
 
-def _kind(schema: dict[str, Any]) -> str:
-    """The type of a value when it is not null. Enumerations are strings."""
-    return next(word for word in _listed(schema.get("type", "string")) if word != "null")
+def _json_type(schema: dict[str, Any]) -> str:
+    """Return a schema's type other than null. Enumerations are strings."""
+    return next(word for word in _as_list(schema.get("type", "string")) if word != "null")
 
 
-def _listed(value: Any) -> list[str]:
+def _as_list(value: Any) -> list[str]:
     return value if isinstance(value, list) else [value]
 
 
-def about(names: tuple[str, ...]) -> dict[str, Any]:
-    """The return value `about`."""
+def about_doc(names: tuple[str, ...]) -> dict[str, Any]:
+    """Document the return value `about` of a module with these subsystems."""
     schema = schema_of(host_facts.CollectionStatus)
-    one = {**described(schema, _HOST_RESPONDED), "description": "How complete the data is, and where it came from."}
+    one = {**schema_to_doc(schema, _HOST_RESPONDED), "description": "How complete the data is, and where it came from."}
     if len(names) == 1:
         return one
     link = "Each entry has the fields of RV(midonet.diagnostics.nsdb_info#module:about)."
@@ -174,8 +174,8 @@ def about(names: tuple[str, ...]) -> dict[str, Any]:
 
 
 @cache
-def result(name: str, host: str) -> dict[str, Any]:
-    """What the module returns for a host of the recorded fleet."""
+def replay_module(name: str, host: str) -> dict[str, Any]:
+    """Run a module on a host of the demo record, and return its result. Exit if it fails."""
     variables = {
         "inventory_hostname": host,
         "group_names": list(Record.open(RECORD).host(host).groups),
@@ -183,7 +183,7 @@ def result(name: str, host: str) -> dict[str, Any]:
         "midonet_pseudonym_key": "documentation",
     }
     action: Any = SimpleNamespace(template=lambda value: value)
-    if name == EVERYTHING:
+    if name == FACTS_MODULE:
         found: dict[str, Any] = midonet_facts.run_module(action, {"gather_subset": ["all"]}, variables)
     else:
         found = info.run_module(action, name, SAMPLE_ARGUMENTS.get(name, {}), variables)
@@ -192,45 +192,45 @@ def result(name: str, host: str) -> dict[str, Any]:
     return found
 
 
-def sample(value: Any) -> Any:
+def shorten_sample(value: Any) -> Any:
     """Shorten a value for the documentation: keep the most complete object of a list, or the first few plain values."""
     if isinstance(value, dict):
-        return {key: sample(part) for key, part in value.items()}
+        return {key: shorten_sample(part) for key, part in value.items()}
     if isinstance(value, list):
         if any(isinstance(part, dict) for part in value):
-            return [sample(max(value, key=_known_values))]
+            return [shorten_sample(max(value, key=_count_values))]
         has_long_texts = any(len(str(part)) > _LONG_TEXT for part in value)
         return value[: 1 if has_long_texts else _SAMPLE_LENGTH]
     return value
 
 
-def _known_values(value: Any) -> int:
-    """How many values are known somewhere in it."""
+def _count_values(value: Any) -> int:
+    """Count the non-null leaves of a value, taking only the first element of each list."""
     if isinstance(value, dict):
-        return sum(_known_values(part) for part in value.values())
+        return sum(_count_values(part) for part in value.values())
     if isinstance(value, list):
-        return sum(_known_values(part) for part in value[:1])
+        return sum(_count_values(part) for part in value[:1])
     return int(value is not None)
 
 
-def returned(name: str) -> dict[str, Any]:
-    """RETURN of a module."""
+def build_return(name: str) -> dict[str, Any]:
+    """Build the RETURN of an _info module, with samples."""
     query = info.QUERIES[name]
     schemas = {**schema_of(host_facts.HostFacts)["properties"], "topology": schema_of(data_type(Topology))}
-    found = document(name, "RETURN") if query.view else {one: described(schemas[one], _HOST_RESPONDED) for one in query.subsystems}
+    found = document(name, "RETURN") if query.view else {one: schema_to_doc(schemas[one], _HOST_RESPONDED) for one in query.subsystems}
     for value in () if query.view else found.values():
         value["description"] += " Null if unavailable; RV(about) says why."
-    found["about"] = about(query.subsystems)
-    given = result(name, SAMPLE_HOSTS[name])
-    return {one: value if one == "about" else {**value, "sample": sample(given[one])} for one, value in found.items()}
+    found["about"] = about_doc(query.subsystems)
+    given = replay_module(name, SAMPLE_HOSTS[name])
+    return {one: value if one == "about" else {**value, "sample": shorten_sample(given[one])} for one, value in found.items()}
 
 
-def everything() -> str:
-    """RETURN of midonet_facts."""
+def render_facts_return() -> str:
+    """Render the RETURN of midonet_facts."""
     schemas = schema_of(host_facts.HostFacts)["properties"]
     facts: dict[str, Any] = {}
     for name in host_facts.SUBSYSTEMS:
-        value = described(schemas[name])
+        value = schema_to_doc(schemas[name])
         module = next((one for one, query in info.QUERIES.items() if name in query.subsystems and not query.view), None)
         if module:
             value.pop("contains", None)
@@ -240,11 +240,11 @@ def everything() -> str:
         "description": "How complete each subsystem's data is, as in RV(midonet.diagnostics.datapath_info#module:about).",
         "type": "dict",
     }
-    known = result(EVERYTHING, "compute1")["ansible_facts"]["midonet"]
+    known = replay_module(FACTS_MODULE, "compute1")["ansible_facts"]["midonet"]
     chosen = ("host", "datapath")
     shown = {**{name: known[name] for name in chosen}, "about": {name: known["about"][name] for name in chosen}}
-    return dump(
-        EVERYTHING,
+    return render_return(
+        FACTS_MODULE,
         {
             "ansible_facts": {
                 "description": "Facts to add to ansible_facts.",
@@ -255,7 +255,7 @@ def everything() -> str:
                         "description": "The subsystems in O(gather_subset). Missing ones are null, and C(about) says why.",
                         "type": "dict",
                         "contains": facts,
-                        "sample": sample(shown),
+                        "sample": shorten_sample(shown),
                     }
                 },
             }
@@ -266,37 +266,37 @@ def everything() -> str:
 # --- files ------------------------------------------------------------------------------------------------------------
 
 
-def files() -> dict[Path, str]:
-    """All files that this writes, with their content."""
+def render_files() -> dict[Path, str]:
+    """Return the content of each generated file, by path."""
     found: dict[Path, str] = {}
     for name, query in info.QUERIES.items():
         path = PLUGINS / "modules" / f"{name}.py"
         commands = ", ".join(f"C({one})" for one in sorted(info.commands_of(query)) if one not in RETIRED)
         note = textwrap.fill(f"  - Runs the commands {commands}.", 136, subsequent_indent="    ")
-        text = _between(path, 'RETURN = r"""\n', '"""\n', dump(name, returned(name)))
+        text = _replace_between(path, 'RETURN = r"""\n', '"""\n', render_return(name, build_return(name)))
         found[path] = re.sub(r"  - Runs the commands .*(\n    .*)*", note, text)
         short = document(name, "DOCUMENTATION")["short_description"]
         found[PLUGINS / "action" / f"{name}.py"] = ACTION.format(head=HEAD, name=name, short=short)
-    path = PLUGINS / "modules" / f"{EVERYTHING}.py"
-    found[path] = _between(path, 'RETURN = r"""\n', '"""\n', everything())
+    path = PLUGINS / "modules" / f"{FACTS_MODULE}.py"
+    found[path] = _replace_between(path, 'RETURN = r"""\n', '"""\n', render_facts_return())
     path = ROOT / "meta" / "runtime.yml"
-    group = "".join(f"    - {name}\n" for name in sorted([*info.QUERIES, EVERYTHING, "reachability_info"]))
-    found[path] = _between(path, "  info:\n", "  run:\n", group)
+    group = "".join(f"    - {name}\n" for name in sorted([*info.QUERIES, FACTS_MODULE, "reachability_info"]))
+    found[path] = _replace_between(path, "  info:\n", "  run:\n", group)
     path = ROOT / "docs/tasks/one-question.md"
-    found[path] = _between(path, "<!-- modules, by tools/generate_info_modules.py -->\n", "<!-- end -->\n", _table())
+    found[path] = _replace_between(path, "<!-- modules, by tools/generate_info_modules.py -->\n", "<!-- end -->\n", _render_module_table())
     return found
 
 
-def _table() -> str:
+def _render_module_table() -> str:
     lines = ["| module | shows | returns |", "| --- | --- | --- |"]
     for name in info.QUERIES:
-        keys = ", ".join(f"`{key}`" for key in returned(name) if key != "about")
+        keys = ", ".join(f"`{key}`" for key in build_return(name) if key != "about")
         lines.append(f"| `{name}` | {document(name, 'DOCUMENTATION')['short_description']} | {keys} |")
     return "\n".join(lines) + "\n"
 
 
-def _between(path: Path, first: str, last: str, text: str) -> str:
-    """The file's content, with the text between two marker lines replaced."""
+def _replace_between(path: Path, first: str, last: str, text: str) -> str:
+    """Return a file's content with the text between two markers replaced."""
     before, start, rest = path.read_text(encoding="utf-8").partition(first)
     _old, end, after = rest.partition(last)
     if not start or not end:
@@ -305,4 +305,4 @@ def _between(path: Path, first: str, last: str, text: str) -> str:
 
 
 if __name__ == "__main__":
-    raise SystemExit(update(files()))
+    raise SystemExit(update(render_files()))

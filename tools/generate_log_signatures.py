@@ -13,9 +13,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError, convert
 
 TARGET = ROOT / "plugins/module_utils/_host/services/signatures.py"
-SIGNS = ("pattern", "exception")
+SIGNATURE_KEYS = ("pattern", "exception")
 # Several rows may share an ID, and must then agree on everything but these.
-MATCHING = (*SIGNS, "regex")
+MATCH_KEYS = (*SIGNATURE_KEYS, "regex")
 KINDS = ("lost", "risk", "routine")
 NO_EXCEPTION = "$"
 MODULE = '''\
@@ -38,7 +38,7 @@ PHRASES = tuple(phrase for signatures in SIGNATURES.values() for _id, phrases, _
 
 
 def read_files() -> dict[str, dict[str, Any]]:
-    """The files by role. Exits with one line if one is invalid."""
+    """Load each role's log_messages.yml, by role name. Exit with a one-line message if one is invalid."""
     files = {}
     meanings: dict[str, dict[str, Any]] = {}
     for path in sorted(ROOT.glob("roles/*/log_messages.yml")):
@@ -47,16 +47,17 @@ def read_files() -> dict[str, dict[str, Any]]:
             convert(content, MessageFile, str(path.relative_to(ROOT)))
         except FileError as error:
             raise SystemExit(str(error)) from None
-        if violation := invalid_regex(content):
+        if violation := find_invalid_regex(content):
             raise SystemExit(f"{path.relative_to(ROOT)}: {violation}")
         for number, row in enumerate(content["messages"], 1):
-            if violation := row_problem(row, meanings):
+            if violation := validate_row(row, meanings):
                 raise SystemExit(f"{path.relative_to(ROOT)}: messages[{number}]: {violation}")
         files[path.parent.name] = content
     return files
 
 
-def invalid_regex(content: dict[str, Any]) -> str | None:
+def find_invalid_regex(content: dict[str, Any]) -> str | None:
+    """Return the error of the first regular expression that does not compile, or None."""
     try:
         for row in (*content["messages"], *content.get("harmless", ())):
             re.compile(row.get("regex", ""))
@@ -66,44 +67,50 @@ def invalid_regex(content: dict[str, Any]) -> str | None:
     return None
 
 
-def row_problem(row: dict[str, Any], meanings: dict[str, dict[str, Any]]) -> str | None:
-    """What the types cannot express. meanings: those of the rows so far, by ID; this row's is added."""
+def validate_row(row: dict[str, Any], meanings: dict[str, dict[str, Any]]) -> str | None:
+    """Check the rules that the schema cannot express, and return the first error or None.
+
+    Args:
+        row: An entry of `messages`.
+        meanings: The shared fields of the earlier rows, by ID. This row's are added.
+    """
     if "regex" in row and "remedy" not in row:
         return '"regex" needs "remedy"'
     if len(row.keys() & KINDS) > 1:
         return f"only one of {', '.join(KINDS)} can be true of a message"
     if "id" not in row:
         return None if row.keys() - {"refuted_by"} == {"regex", "remedy"} else '"id" is missing'
-    if meanings.setdefault(row["id"], lookup_signature(row)) != lookup_signature(row):
+    if meanings.setdefault(row["id"], shared_fields(row)) != shared_fields(row):
         return f"another row with the ID {row['id']} has a different meaning"
     return None
 
 
-def lookup_signature(row: dict[str, Any]) -> dict[str, Any]:
-    """A remedy with a regex belongs to the regex, not to the ID."""
-    left_out = (*MATCHING, "remedy") if "regex" in row else MATCHING
+def shared_fields(row: dict[str, Any]) -> dict[str, Any]:
+    """Return the fields on which all rows with one ID must agree. A remedy beside a regex belongs to that regex alone."""
+    left_out = (*MATCH_KEYS, "remedy") if "regex" in row else MATCH_KEYS
     return {key: value for key, value in row.items() if key not in left_out}
 
 
 def as_list(value: Any) -> list[Any]:
+    """Wrap a value in a list, unless it is one."""
     return value if isinstance(value, list) else [value]
 
 
-def signatures_of(content: dict[str, Any]) -> list[str]:
-    """The source of each Signature, the harmless ones first."""
+def render_signatures(content: dict[str, Any]) -> list[str]:
+    """Return the source of each Signature in a file, the harmless ones first."""
     rows = [*content.get("harmless", ()), *content["messages"]]
-    return [signature(row, as_list(phrases)) for row in rows if row.keys() & SIGNS for phrases in as_list(row.get("pattern", [[]]))]
+    return [render_signature(row, as_list(phrases)) for row in rows if row.keys() & SIGNATURE_KEYS for phrases in as_list(row.get("pattern", [[]]))]
 
 
-def signature(row: dict[str, Any], phrases: list[str]) -> str:
-    """A phrase alone never excuses a record that has an exception."""
+def render_signature(row: dict[str, Any], phrases: list[str]) -> str:
+    """Return the source of one Signature. A phrase alone never marks a message with an exception as harmless."""
     is_harmless = "id" not in row or row.get("routine")
     exception = row.get("exception", NO_EXCEPTION if is_harmless else "")
     return repr((row.get("id"), tuple(phrases), exception))
 
 
-def table(sources_by_role: dict[str, list[str]]) -> str:
-    """The entries of a dict of tuples, for the roles that have any."""
+def render_entries(sources_by_role: dict[str, list[str]]) -> str:
+    """Render the entries of SIGNATURES, omitting roles without any."""
     lines = []
     for role, sources in sources_by_role.items():
         if sources:
@@ -111,9 +118,10 @@ def table(sources_by_role: dict[str, list[str]]) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def module() -> str:
-    return MODULE.format(signatures=table({role: signatures_of(content) for role, content in read_files().items()}))
+def render_module() -> str:
+    """Return the source of signatures.py."""
+    return MODULE.format(signatures=render_entries({role: render_signatures(content) for role, content in read_files().items()}))
 
 
 if __name__ == "__main__":
-    raise SystemExit(update({TARGET: module()}))
+    raise SystemExit(update({TARGET: render_module()}))

@@ -11,9 +11,10 @@ ROOT = Path(__file__).resolve().parent.parent
 
 
 class Dumper(yaml.SafeDumper):
-    """Indents lists below their key, as yamllint expects."""
+    """A YAML dumper that indents lists below their key, as yamllint expects."""
 
     def increase_indent(self, flow: bool = False, indentless: bool = False) -> None:
+        """Indent every block, including lists."""
         super().increase_indent(flow, False)
 
 

@@ -10,6 +10,7 @@ import sys
 
 
 def pip(*arguments: str) -> str:
+    """Run pip and return its output."""
     return subprocess.run([sys.executable, "-m", "pip", *arguments], check=True, capture_output=True, text=True).stdout
 
 

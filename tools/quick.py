@@ -21,24 +21,25 @@ ROOT = Path(__file__).resolve().parents[1]
 
 
 def git(*arguments: str) -> str:
+    """Run git in the repository and return its output."""
     return subprocess.run(["git", *arguments], cwd=ROOT, stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
 def changed_files(base: str) -> list[Path]:
-    """Relative to the root. Deleted files count."""
+    """List the files that were added, changed or deleted since this branch left `base`, relative to the root."""
     names = git("diff", "-z", "--name-only", "--merge-base", base) + git("ls-files", "-z", "--others", "--exclude-standard")
     return sorted(Path(name) for name in names.split("\0") if name)
 
 
 def all_tests() -> list[Path]:
-    """The test files of `make test`, relative to the root."""
+    """List the test files of `make test`, relative to the root."""
     settings = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
     folders = settings["tool"]["pytest"]["ini_options"]["testpaths"]
     return sorted(path.relative_to(ROOT) for folder in folders for path in (ROOT / folder).rglob("test_*.py"))
 
 
 def tests_of(file: Path, tests: list[Path]) -> set[Path]:
-    """The tests that are named after the file, or after its folders up to the first that has a folder of tests."""
+    """Select the tests named after the file or its parent folders, stopping at the first name that matches a test folder."""
     if file in tests:
         return {file}
     names = ["docs"] if file.suffix == ".md" else [file.stem, *reversed(file.parent.parts)]
@@ -51,18 +52,20 @@ def tests_of(file: Path, tests: list[Path]) -> set[Path]:
     return found
 
 
-def show(title: str, paths: Iterable[Path]) -> None:
+def print_paths(title: str, paths: Iterable[Path]) -> None:
+    """Print the paths under a title, or nothing if there are none."""
     lines = [f"  {path}" for path in sorted(paths)]
     if lines:
         print(f"quick: {title}:", *lines, sep="\n", flush=True)
 
 
 def main(base: str, *pytest_arguments: str) -> int:
+    """Run the tests of the changed files, and return pytest's exit code."""
     tests = all_tests()
     by_file = {file: tests_of(file, tests) for file in changed_files(base)}
     chosen = sorted(set().union(*by_file.values()))
-    show("no tests are named after these changed files", (file for file, found in by_file.items() if not found))
-    show(f"running the tests of what changed since {base}", chosen)
+    print_paths("no tests are named after these changed files", (file for file, found in by_file.items() if not found))
+    print_paths(f"running the tests of what changed since {base}", chosen)
     if not chosen:
         print(f"quick: NO TESTS RUN: {len(by_file)} files changed since {base}")
         return 0

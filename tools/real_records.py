@@ -43,12 +43,12 @@ class RealRecord:
             return directory / Path(archive.getnames()[0]).parts[0]
 
     def arguments(self, record: Path) -> list[str]:
-        """The arguments of ansible-playbook that read the unpacked record."""
+        """Return the ansible-playbook arguments that analyse the unpacked record."""
         return [f"midonet.diagnostics.{self.playbook}", "-e", json.dumps({**self.vars, "midonet_record": str(record)})]
 
 
 def real_records() -> dict[str, RealRecord]:
-    """All records, by name."""
+    """Load the entries of all truth.yml files, by record name."""
     records = {}
     for truths in sorted(ROOT.glob("tests/recorded/*/records/truth.yml")):
         for name, entry in yaml.safe_load(truths.read_text("utf-8")).items():
@@ -57,6 +57,7 @@ def real_records() -> dict[str, RealRecord]:
 
 
 def unpack_demo(directory: Path) -> None:
+    """Unpack the records of the README's examples, replacing earlier copies."""
     records = real_records()
     for name, recorded in DEMO.items():
         shutil.rmtree(directory / name, ignore_errors=True)
@@ -64,7 +65,7 @@ def unpack_demo(directory: Path) -> None:
 
 
 def main(name: str = "") -> int:
-    """Returns 0 if the playbook ended as the record's truth demands."""
+    """Diagnose the named record, and return 0 if the playbook's exit code matches truth.yml."""
     if name == "--unpack-demo":
         unpack_demo(ROOT / "records/demo")
         return 0

@@ -20,12 +20,12 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-# Of every file in the tarball: 1 January 1980, the first day that all archivers know.
-_WHEN = 315532800
+# Every file in the tarball is dated 1 January 1980, the earliest date that all archivers support.
+_MTIME = 315532800
 
 
 def main(source: Path, target: Path) -> None:
-    """Write the three files."""
+    """Build the tarball, its bill of materials and SHA256SUMS in `target`."""
     with tempfile.TemporaryDirectory() as directory:
         galaxy = [str(Path(sys.executable).parent / "ansible-galaxy"), "collection", "build", str(source), "--output-path", directory]
         subprocess.run(galaxy, check=True, stdout=subprocess.DEVNULL)
@@ -42,25 +42,25 @@ def main(source: Path, target: Path) -> None:
     files["MANIFEST.json"] = files["MANIFEST.json"][0], _json(manifest)
     target.mkdir(parents=True, exist_ok=True)
     tarball, bill = target / built.name, target / built.name.replace(".tar.gz", ".cdx.json")
-    tarball.write_bytes(_packed(files))
+    tarball.write_bytes(_pack_reproducibly(files))
     locked = "".join((source / "requirements" / name).read_text("utf-8") for name in ("base.txt", "run.txt"))
-    bill.write_bytes(_json(_bill(manifest["collection_info"], locked)))
+    bill.write_bytes(_json(_bill_of_materials(manifest["collection_info"], locked)))
     sums = "".join(f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in (tarball, bill))
     (target / "SHA256SUMS").write_text(sums, "utf-8")
 
 
-def _packed(files: dict[str, tuple[tarfile.TarInfo, bytes | None]]) -> bytes:
+def _pack_reproducibly(files: dict[str, tuple[tarfile.TarInfo, bytes | None]]) -> bytes:
     packed = io.BytesIO()
     with gzip.GzipFile("", "wb", 9, packed, mtime=0) as stream, tarfile.open(None, "w", stream, format=tarfile.PAX_FORMAT) as archive:
         for name, (old, content) in sorted(files.items()):
             member = tarfile.TarInfo(name)
-            member.type, member.mode, member.mtime, member.size = old.type, old.mode, _WHEN, len(content or b"")
+            member.type, member.mode, member.mtime, member.size = old.type, old.mode, _MTIME, len(content or b"")
             archive.addfile(member, io.BytesIO(content or b""))
     return packed.getvalue()
 
 
-def _bill(collection: dict[str, Any], requirements: str) -> dict[str, Any]:
-    """A software bill of materials; of a package that is pinned by Python release, each version."""
+def _bill_of_materials(collection: dict[str, Any], requirements: str) -> dict[str, Any]:
+    """Build the CycloneDX document. A package whose pin depends on the Python version is listed once for each pin."""
     pinned = {f"pkg:pypi/{name}@{version}": (name, version) for name, version in re.findall(r"(?m)^([\w.-]+)==([\w.]+)", requirements)}
     name = f"{collection['namespace']}.{collection['name']}"
     licenses = [{"license": {"id": "GPL-3.0-or-later"}}]

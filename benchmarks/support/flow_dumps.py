@@ -1,10 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Big dumps out of small ones, for the benchmarks: no two flows alike.
+"""Expand a small flow dump into a large one in which no two flows are alike.
 
-A dump repeated as it is would flatter a reader that remembers texts, and one of flows that no packet used a reader that need not
-add. So each copy gets addresses, ports of TCP and UDP, counters and times of its own; what in a real cloud comes again and again
-stays: ports of the datapath, ends of tunnels and their keys, masks. One flow in twelve stays without a packet.
+Plain repetition would favour a reader that caches text, so each copy gets its own addresses, TCP and UDP ports, counters and times. Values
+that also repeat in a real cloud stay: datapath ports, tunnel endpoints, tunnel keys and masks. One flow in twelve has no packets.
 """
 
 from __future__ import annotations
@@ -31,14 +30,14 @@ _CHANGING = re.compile(
 )
 
 
-def opened(path: Path):
-    """A dump, unpacked while it is read."""
+def open_dump(path: Path):
+    """Open a plain, .gz or .xz dump for reading bytes."""
     return {".xz": lzma.open, ".gz": gzip.open}.get(path.suffix, open)(path, "rb")
 
 
 def flows_of(path: Path) -> list[bytes]:
-    """The dump's whole flows."""
-    with opened(path) as stream:
+    """Return the complete flows of a dump."""
+    with open_dump(path) as stream:
         data = stream.read()
     mark = b"\n  Flow:\n" if b"\n  Flow:\n" in data else b"\n  Flow\n"
     pieces = data.split(mark)[1:]
@@ -61,8 +60,8 @@ def template(flow: bytes) -> bytes:
     return _CHANGING.sub(name, flow)
 
 
-def values(number: int) -> dict[bytes, bytes]:
-    """Values for a template, determined by the number."""
+def template_values(number: int) -> dict[bytes, bytes]:
+    """Derive the values for a template from the flow's number."""
     # Knuth's multiplicative hash: neighbours differ in all digits.
     mixed = number * 2654435761 & 0xFFFFFFFF
     packets = 0 if number % 12 == 0 else 1 + mixed % 10 ** (1 + number % 5)
@@ -78,8 +77,8 @@ def values(number: int) -> dict[bytes, bytes]:
     }
 
 
-def rare(flow: bytes) -> bytes | None:
-    """The flow, with the rare address as its inner source; None when it has no IPv4 address."""
+def with_rare_address(flow: bytes) -> bytes | None:
+    """Return the flow with RARE as its inner source address, or None if it has no IPv4 address."""
     # The names of keys also stand in the mask of 5.x, after its match.
     for before in (b"NetworkSrc=", b"KeyIPv4{src=", b"KeyARP{sip="):
         head, found, tail = flow.partition(before)
@@ -88,17 +87,17 @@ def rare(flow: bytes) -> bytes | None:
     return None
 
 
-def dump(flows: list[bytes], count: int) -> Iterator[bytes]:
-    """A dump of so many flows, in pieces. One near the middle has the rare address."""
+def generate_dump(flows: list[bytes], count: int) -> Iterator[bytes]:
+    """Yield the header and `count` flows, of which one near the middle has the address RARE."""
     yield b"%d flows\n" % count
-    place = next(at for at in range(count // 2, count) if rare(flows[at % len(flows)]))
+    place = next(at for at in range(count // 2, count) if with_rare_address(flows[at % len(flows)]))
     templates = [template(flow) for flow in flows[:count]]
     for at in range(count):
-        flow = templates[at % len(templates)] % values(at)
-        yield (rare(flow) or flow) if at == place else flow
+        flow = templates[at % len(templates)] % template_values(at)
+        yield (with_rare_address(flow) or flow) if at == place else flow
 
 
 def write(flows: list[bytes], count: int, path: Path) -> None:
-    """Write one."""
+    """Write a dump of `count` flows that are modelled on the given ones."""
     with path.open("wb", buffering=1 << 20) as stream:
-        stream.writelines(dump(flows, count))
+        stream.writelines(generate_dump(flows, count))

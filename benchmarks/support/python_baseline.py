@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The baseline for the flow reducer: parse each line into a dictionary, then add up.
+"""A plain Python baseline for the flow reducer: `python_baseline.py every|needed FILE`.
 
-`python python_baseline.py every FILE` reads every line; `python python_baseline.py needed FILE` only the lines that are summed. Both know mm-dpctl's
-genuine output only; the plain reference of the tests also knows damaged ones.
+`every` parses each line into a dictionary, and `needed` only the lines that are summed. Both expect undamaged output of mm-dpctl.
 """
 
 from __future__ import annotations
@@ -17,14 +16,14 @@ LINE = re.compile(r"(\w+)\{(.*)\}$")
 MATCH = re.compile(r"(\w+)=(\[[^\]]*\]|[^,\]]*)")
 
 
-def thing(text: str) -> dict:
-    """KeyIPv4{src=10.0.0.1, dst=10.0.0.2}, as a dictionary."""
+def parse_element(text: str) -> dict:
+    """Parse text such as `KeyIPv4{src=10.0.0.1, dst=10.0.0.2}` into a dictionary."""
     found = LINE.match(text)
     assert found, text
     name, inside = found.groups()
     fields: dict = {"name": name}
     if "{" in inside:
-        fields["value"] = [thing(part) for part in re.findall(r"\w+\{[^{}]*\}", inside)]
+        fields["value"] = [parse_element(part) for part in re.findall(r"\w+\{[^{}]*\}", inside)]
     elif "=" in inside:
         for pair in inside.split(", "):
             key, value = pair.split("=", 1)
@@ -34,8 +33,8 @@ def thing(text: str) -> dict:
     return fields
 
 
-def every(path: str):
-    """Flows of a dump, each line of them as a dictionary."""
+def parse_flows(path: str):
+    """Yield each flow of a dump as a dictionary."""
     flow: dict = {}
     with Path(path).open(encoding="utf-8") as stream:
         next(stream)
@@ -47,29 +46,29 @@ def every(path: str):
                 flow = {"keys": [], "masks": [], "actions": []}
                 into = flow["keys"]
             elif text.startswith("mask: "):
-                flow["masks"].append(thing(text[6:]))
+                flow["masks"].append(parse_element(text[6:]))
             elif text.startswith(("match keys:", "TCP flags:", "tcpFlags:")):
                 flow["flags"] = text.partition(":")[2].strip()
             elif text.startswith("Match: "):
                 flow["match"] = dict(MATCH.findall(text))
             elif text.startswith("Mask: "):
-                flow["masks"] = thing(text[6:].strip().replace("[", "{", 1)[:-1] + "}")
+                flow["masks"] = parse_element(text[6:].strip().replace("[", "{", 1)[:-1] + "}")
             elif text.startswith(("actions:", "Actions:")):
                 into = flow["actions"]
             elif text.startswith(("stats: ", "Stats: ")):
-                flow["stats"] = thing(text[7:])
+                flow["stats"] = parse_element(text[7:])
             elif text.startswith(("lastUsedTime: ", "Last used time: ")):
                 flow["used"] = int(text.partition(": ")[2])
             else:
-                into.append(thing(text))
+                into.append(parse_element(text))
     if flow:
         yield flow
 
 
-def summed_every(path: str) -> dict:
-    """The sums, out of dictionaries."""
+def sum_every_line(path: str) -> dict:
+    """Compute the sums from fully parsed flows."""
     sums = new_sums()
-    for flow in every(path):
+    for flow in parse_flows(path):
         match = flow.get("match")
         source = None
         if match is not None:
@@ -92,8 +91,8 @@ def summed_every(path: str) -> dict:
     return sums
 
 
-def summed_needed(path: str) -> dict:
-    """The sums, looking only at the lines that have to do with them."""
+def sum_needed_lines(path: str) -> dict:
+    """Compute the sums, parsing only the lines that contribute to them."""
     sums = new_sums()
     port = kind = source = None
     peers: set = set()
@@ -131,7 +130,7 @@ def summed_needed(path: str) -> dict:
 
 
 def new_sums() -> dict:
-    """Nothing summed yet."""
+    """Return empty sums."""
     return {
         "flows": 0, "packets": 0, "bytes": 0, "never_used": 0, "top": [],
         "in_ports": {}, "out_ports": {}, "tunnel_peers": {}, "ethertypes": {}, "drops": {},
@@ -139,7 +138,7 @@ def new_sums() -> dict:
 
 
 def add_flow(sums, port, kind, source, peers, outputs, dropped, packets, size, never_used) -> None:
-    """Sum up one flow."""
+    """Add one flow to the sums."""
     port = int(port)
     kind = "0x%04x" % (int(kind, 16) & 0xFFFF)
     sums["flows"] += 1
@@ -162,5 +161,5 @@ def add_flow(sums, port, kind, source, peers, outputs, dropped, packets, size, n
 
 
 if __name__ == "__main__":
-    print(json.dumps({"every": summed_every, "needed": summed_needed}[sys.argv[1]](sys.argv[2]), sort_keys=True))
+    print(json.dumps({"every": sum_every_line, "needed": sum_needed_lines}[sys.argv[1]](sys.argv[2]), sort_keys=True))
     sys.stderr.writelines(line for line in Path("/proc/self/status").read_text().splitlines() if line.startswith("VmHWM"))

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Flow dumps read by TextFSM, the template parser of network automation, for the benchmark.
+"""A TextFSM baseline for the flow reducer: `textfsm_baseline.py FILE`.
 
-`python textfsm_baseline.py FILE` prints the sums of what it finds: flows, packets, bytes, flows without output. The templates take from a
-flow what the reducer sums up, nothing more. (TTP, its sibling, has braces of its own that those of this text are in the way of.)
+It prints the number of flows, packets, bytes and flows without output. The templates extract only the fields that the reducer sums. There
+is no baseline for TTP, whose syntax conflicts with the braces in a dump.
 """
 
 from __future__ import annotations
@@ -48,8 +48,8 @@ TEMPLATES = {
   ^    Last used time: ${Used}
 """,
 }
-def flows_of(text: str, layout: str) -> Iterator[dict]:
-    """The flows in a dump."""
+def parse_flows(text: str, layout: str) -> Iterator[dict]:
+    """Yield each flow of a dump as a dictionary. `layout` is OLD or NEW."""
     template = textfsm.TextFSM(io.StringIO(TEMPLATES[layout]))
     for row in template.ParseText(text):
         yield dict(zip(template.header, row, strict=True))
@@ -59,7 +59,7 @@ def main() -> None:
     """Print the sums."""
     text = Path(sys.argv[1]).read_text(encoding="utf-8")
     layout = NEW if "\n  Flow\n" in text else OLD
-    flows = list(flows_of(text, layout))
+    flows = list(parse_flows(text, layout))
     sums = [sum(int(flow[name]) for flow in flows) for name in ("Packets", "Bytes")]
     print(len(flows), *sums, sum(not flow.get("Output") for flow in flows))
 

@@ -37,7 +37,7 @@ def write(folder: Path) -> None:
 
 
 def index(folder: Path) -> Iterator[str]:
-    """A table and a menu for each kind of page."""
+    """Yield a table and a menu for each kind of page."""
     groups: dict[str, list[tuple[str, str, str]]] = {group: [] for group in _HEADINGS}
     for page in sorted(folder.glob("*.rst")):
         if title := _TITLE.search(page.read_text("utf-8")):

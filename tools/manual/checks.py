@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from generate_role_docs import Role, Threshold, load, read
+from generate_role_docs import Role, Threshold, load_role, load_yaml
 from generated import ROOT
 
 from .markup import table
@@ -19,12 +19,12 @@ _CONDITIONS = {"where": "Applies if", "skip_when": "Skipped if", "fails_when": "
 
 @cache
 def roles() -> list[Role]:
-    """The roles that have checks."""
-    return [read(path.parent) for path in sorted(ROOT.glob("roles/*/checks.yml"))]
+    """Load the roles that have checks."""
+    return [load_role(path.parent) for path in sorted(ROOT.glob("roles/*/checks.yml"))]
 
 
 def sections() -> Iterator[str]:
-    """A section for each check, headed by its ID."""
+    """Yield the Markdown blocks of a section for each check, headed by its ID."""
     for role in roles():
         yield f"## Role {role.name}"
         for check in role.checks:
@@ -41,7 +41,7 @@ def _details(check: dict[str, Any]) -> Iterator[str]:
         if key in check:
             yield f"- **{label}** `{_one_line(check[key])}`"
     if "fails_when_all" in check:
-        yield f"- **Fails if** {_prose(check['fails_when_all']['means'])}"
+        yield f"- **Fails if** {_to_markdown(check['fails_when_all']['means'])}"
     effects = {effect for edge in check.get("explains", ()) for effect in edge.get("checks", ())}
     if effects:
         yield "- **Can explain** " + ", ".join(map(_link, sorted(effects)))
@@ -53,17 +53,17 @@ def _details(check: dict[str, Any]) -> Iterator[str]:
             yield f"- **{label}**, the first that applies:"
             yield from (f"  - {_variant(variant)}" for variant in variants)
         elif variants:
-            yield f"- **{label}:** {_prose(variants)}"
+            yield f"- **{label}:** {_to_markdown(variants)}"
 
 
 def _variant(variant: str | dict[str, str]) -> str:
     if isinstance(variant, str):
-        return _prose(variant)
-    return f"If `{_one_line(variant['when'])}`: {_prose(variant['text'])}"
+        return _to_markdown(variant)
+    return f"If `{_one_line(variant['when'])}`: {_to_markdown(variant['text'])}"
 
 
-def _prose(template: str) -> str:
-    """A check's text as Markdown, with its commands in backticks and no other markup."""
+def _to_markdown(template: str) -> str:
+    """Convert a check's text to Markdown, escaping all markup outside backticks."""
     text = _one_line(template)
     if re.fullmatch(r"\{[\w.:]+\}\.?", text):
         return "The report gives one for the case at hand."
@@ -86,9 +86,9 @@ def _link(check_id: str) -> str:
 
 
 def guide_steps() -> Iterator[str]:
-    """A table for each part of the guide. Exits if a step is not covered, or a check names a step that does not exist."""
+    """Yield a table for each part of the guide. Exit if a step is not covered, or a check names an unknown step."""
     links = _links_by_step()
-    for part, steps in load(Path(__file__).with_name("guide_steps.yml")).items():
+    for part, steps in load_yaml(Path(__file__).with_name("guide_steps.yml")).items():
         rows = []
         for number, step in steps.items():
             covered_by = links.pop(number, [])

@@ -34,7 +34,7 @@ def _site_path(file: Path) -> Path:
 
 
 def _menus(index: str) -> str:
-    """A menu for each section of an index, or a single one if it has no sections."""
+    """Render a menu for each section of an index, or a single one if it has no sections."""
     sections = index.split("\n## ")[1:]
     if not sections:
         return menu(_LISTED_PAGE.findall(index))
@@ -42,7 +42,7 @@ def _menus(index: str) -> str:
 
 
 def _site_link(page: Path, source: Path, link: re.Match[str]) -> str:
-    """A link's target in the site. A dead one is left for Sphinx to report."""
+    """Return a link's target in the site. Leave a dead link for Sphinx to report."""
     target = (page.parent / link[0]).resolve()
     if not target.is_file():
         return link[0]

@@ -18,7 +18,7 @@ _COLUMNS = ("field", "type", "meaning")
 
 
 def playbooks() -> Iterator[str]:
-    """A section for each public playbook, from its first comment. Indented lines are commands."""
+    """Yield a section for each public playbook, from its first comment. Indented lines become code blocks."""
     for path in sorted(ROOT.glob("playbooks/[a-z]*.yml")):
         lines = path.read_text("utf-8").removeprefix("---\n").splitlines()
         text = "".join(f"{line[2:]}\n" for line in takewhile(lambda line: line.startswith("#"), lines))
@@ -30,7 +30,7 @@ def playbooks() -> Iterator[str]:
 
 
 def fleet_facts() -> Iterator[str]:
-    """A section for each fleet fact, with its fields."""
+    """Yield a section for each fleet fact, with its fields."""
     for name, fact in sorted(fleet_schema()["properties"].items()):
         if name in ("about", "round_two"):  # bookkeeping, which no check reads
             continue
@@ -38,16 +38,16 @@ def fleet_facts() -> Iterator[str]:
         yield fact["description"]
         entry = fact.get("items", fact)
         if "properties" in entry:
-            yield table(_COLUMNS, _fields(entry, "", {}))
+            yield table(_COLUMNS, _field_rows(entry, "", {}))
 
 
 def diagnosis() -> Iterator[str]:
-    """The fields of diagnosis.json."""
-    yield table(_COLUMNS, _fields(schema_of(Diagnosis), "", {}))
+    """Yield the table of the fields of diagnosis.json."""
+    yield table(_COLUMNS, _field_rows(schema_of(Diagnosis), "", {}))
 
 
-def _fields(schema: dict[str, Any], prefix: str, seen: dict[tuple[str, ...], str]) -> Iterator[tuple[str, str, str]]:
-    """A row for each field. A structure that occurs again refers to its first place."""
+def _field_rows(schema: dict[str, Any], prefix: str, seen: dict[tuple[str, ...], str]) -> Iterator[tuple[str, str, str]]:
+    """Yield the path, type and description of each field, recursively. A repeated structure refers to its first occurrence."""
     for name, field in schema["properties"].items():
         inner = field.get("items", field)
         place = f"{prefix}{name}{'[]' if 'items' in field else ''}"
@@ -55,7 +55,7 @@ def _fields(schema: dict[str, Any], prefix: str, seen: dict[tuple[str, ...], str
         kind = _type(inner) if first == place else f"like `{first}`"
         yield f"`{place}`", kind, field["description"]
         if "properties" in inner and first == place:
-            yield from _fields(inner, f"{place}.", seen)
+            yield from _field_rows(inner, f"{place}.", seen)
 
 
 def _type(schema: dict[str, Any]) -> str:

@@ -25,20 +25,22 @@ from typing import Any, NamedTuple
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("MIDONET_SAME_CACHE") or ROOT / ".cache/same")
 KINDS = ("records", "faults", "cases", "checks", "traces")
-_NOWHERE = "(?!)"
-_SHOWN = 5  # differences of one case
+_MATCH_NOTHING = "(?!)"
+_MAX_SHOWN = 5  # differences of one case
 _PROSE = re.compile(r"[a-z] [a-z]")
 _PLAIN_WORD = re.compile(r"[A-Za-z,;:.'()-]*")
 
 
 class Difference(NamedTuple):
+    """A value that differs between the two trees, with its JSON path."""
+
     where: str
     before: Any
     after: Any
 
 
 def differences(before: Any, after: Any, where: str = "") -> Iterator[Difference]:
-    """The leaves at which two JSON values differ."""
+    """Yield the leaves at which two JSON values differ."""
     if before == after:
         return
     if isinstance(before, dict) and isinstance(after, dict):
@@ -52,7 +54,7 @@ def differences(before: Any, after: Any, where: str = "") -> Iterator[Difference
 
 
 def rewordings(difference: Difference) -> list[tuple[str, str]] | None:
-    """The phrases that were replaced in a sentence. None if it is no sentence, or a number, address or host name changed."""
+    """Return the (old, new) phrases of a reworded sentence, or None if it is not prose or a number, address or host name changed."""
     _where, before, after = difference
     if not all(isinstance(text, str) and _PROSE.search(text) for text in (before, after)):
         return None
@@ -68,7 +70,7 @@ def _values_in(words: Sequence[str]) -> list[str]:
 
 
 def checkout(commit: str) -> Path:
-    """A copy of a commit's tree, in which its snapshots are kept too."""
+    """Export a commit into the cache unless it is already there, and return its directory."""
     sha = subprocess.check_output(["git", "-C", str(ROOT), "rev-parse", "--verify", f"{commit}^{{commit}}"], text=True).strip()
     tree = CACHE / sha
     if not (tree / ".build").exists():
@@ -89,17 +91,17 @@ def start_snapshots(tree: Path, target: Path, subjects: Sequence[str]) -> subpro
     return subprocess.Popen([sys.executable, "tools/same/snapshot.py", str(target), *subjects], cwd=tree, env=environment)
 
 
-def load(directory: Path, subjects: Sequence[str]) -> Iterator[dict[str, Any]]:
-    """For each subject, its results by the name of the case."""
+def load_snapshots(directory: Path, subjects: Sequence[str]) -> Iterator[dict[str, Any]]:
+    """Yield each subject's results, by case name."""
     for subject in subjects:
         yield json.loads(gzip.decompress((directory / f"{Path(subject).name}.json.gz").read_bytes()))
 
 
-def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _NOWHERE) -> int:
+def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _MATCH_NOTHING) -> int:
     """Print the differences between two directories of snapshots, and return the number of cases that differ in more than wording."""
     reworded: Counter[tuple[str, str]] = Counter()
     compared = changed = unmatched = 0
-    for old, new in zip(load(before, subjects), load(after, subjects), strict=True):
+    for old, new in zip(load_snapshots(before, subjects), load_snapshots(after, subjects), strict=True):
         unmatched += len(old.keys() ^ new.keys())
         for name in sorted(old.keys() & new.keys()):
             found = [difference for difference in differences(old[name], new[name]) if not re.search(ignored, difference.where)]
@@ -107,7 +109,7 @@ def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _N
             for _difference, phrases in edits:
                 reworded.update(phrases or ())
             real = [difference for difference, phrases in edits if phrases is None]
-            for difference in real[:_SHOWN]:
+            for difference in real[:_MAX_SHOWN]:
                 print(f"{name}: {difference.where}\n  - {difference.before!r:.300}\n  + {difference.after!r:.300}")
             compared += 1
             changed += bool(real)
@@ -118,11 +120,12 @@ def report(before: Path, after: Path, subjects: Sequence[str], ignored: str = _N
 
 
 def main() -> int:
+    """Snapshot both trees, and return 1 if they differ in more than wording."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("base", help="the commit to compare with")
     parser.add_argument("--only", nargs="+", choices=KINDS, default=KINDS, help="the kinds of cases to compare")
     parser.add_argument("--match", default="", metavar="REGEX", help="only the records with such a name")
-    parser.add_argument("--ignore", default=_NOWHERE, metavar="REGEX", help=r"places that may differ; '^\.(hosts|fleet)' for all facts")
+    parser.add_argument("--ignore", default=_MATCH_NOTHING, metavar="REGEX", help=r"places that may differ; '^\.(hosts|fleet)' for all facts")
     arguments = parser.parse_args()
 
     base = checkout(arguments.base)

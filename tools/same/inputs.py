@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Write the records that `make same` analyses, and print their paths: inputs.py DIRECTORY KIND…
+"""Write the records that `make same` analyses, and print their paths.
+
+usage: inputs.py DIRECTORY KIND…
 
 records  every record that is kept in the repository, and one for each real tree of NSDB
 faults   the smallest generated fleet with each fault, and healthy ones, of both generations
@@ -42,13 +44,15 @@ _HEALTHY_HOSTS = 14
 
 
 class Input(NamedTuple):
+    """A record to analyse, with the digest of its sources and a function that writes it to a path."""
+
     name: str
     digest: str
     write: Callable[[Path], object]
 
 
 def digest_of(*sources: Path) -> str:
-    """Of these files, and all files in these directories."""
+    """Return a short hash of the given files and of all files in the given directories."""
     digest = hashlib.sha256()
     for source in sources:
         for file in sorted([source, *source.rglob("*")]):
@@ -58,11 +62,13 @@ def digest_of(*sources: Path) -> str:
 
 
 def generator_digest() -> str:
+    """Hash the sources that generated fleets depend on."""
     testbed = [ROOT / "testbed" / name for name in ("simulator", "faults", "formats")]
     return digest_of(*testbed, recorded_nsdb.READER.parent, *sorted(ROOT.glob("roles/*/commands.yml")))
 
 
-def kept_records() -> Iterator[Input]:
+def committed_records() -> Iterator[Input]:
+    """Yield the records in the repository, and one for each recorded NSDB tree."""
     for manifest in sorted(ROOT.glob("tests/inventories/*/manifest.json")):
         yield Input(manifest.parent.name, digest_of(manifest.parent), partial(shutil.copytree, manifest.parent))
     for archive in sorted(ROOT.glob("tests/recorded/**/*.tar.xz")):
@@ -85,11 +91,12 @@ def _unpack(archive: Path, target: Path) -> None:
     with tempfile.TemporaryDirectory() as directory, tarfile.open(archive) as tar:
         tar.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
         tar.extractall(directory)
-        manifest = min(Path(directory).rglob("manifest.json"), key=lambda path: len(path.parts))  # each look has one too
+        manifest = min(Path(directory).rglob("manifest.json"), key=lambda path: len(path.parts))  # confirmation rounds have their own
         shutil.copytree(manifest.parent, target)
 
 
 def generated_fleets() -> Iterator[Input]:
+    """Yield a fleet for each fault and each healthy variant, in both MidoNet generations."""
     digest = generator_digest()
     for generation in GENERATIONS:
         for fault in faults_of(generation):
@@ -109,6 +116,7 @@ def _write_healthy(variant: str, generation: Generation, target: Path) -> None:
 
 
 def edited_records() -> Iterator[Input]:
+    """Yield the records of the cases in tests/cases."""
     bases = generator_digest() + digest_of(test_cases.HERE / "healthy-fleet.tar.xz", recorded_cloud.RECORDED)
     with tempfile.TemporaryDirectory() as scratch:
         fleets = test_cases.Fleets(Path(scratch))
@@ -125,7 +133,8 @@ def edited_records() -> Iterator[Input]:
             yield Input(name.replace("/", "-"), bases + digest_of(directory), writer)
 
 
-def fleets_of_checks() -> Iterator[Input]:
+def check_case_fleets() -> Iterator[Input]:
+    """Yield a small fleet for each test case of a check."""
     digest = generator_digest()
     for case in check_cases.CASES:
         if case.get("host_state", "complete"):  # a record cannot hold a host without a state
@@ -147,11 +156,12 @@ def _write_case_of_check(case: dict[str, Any], target: Path) -> None:
 
 
 def main(directory: str, *kinds: str) -> None:
+    """Write the records of these kinds that are not cached yet, and print the paths of all."""
     sources = {
-        "records": kept_records,
+        "records": committed_records,
         "faults": generated_fleets,
         "cases": edited_records,
-        "checks": fleets_of_checks,
+        "checks": check_case_fleets,
     }
     Path(directory).mkdir(parents=True, exist_ok=True)
     for kind in kinds:

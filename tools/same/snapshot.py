@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Write what this tree makes of some subjects, for `make same` to compare: snapshot.py DIRECTORY SUBJECT…
+"""Write this tree's results for some subjects, for `make same` to compare.
+
+usage: snapshot.py DIRECTORY SUBJECT…
 
 A subject is the path of a record, or "traces" for the cases of the unit tests. Each gets DIRECTORY/NAME.json.gz, with its results by the
 name of the case. Keep that format and the order of the random choices when you change this file: other commits are compared with it.
@@ -47,8 +49,8 @@ _TRACED_VMS = 2  # of a real record that is no trace itself
 _MEASURED = ("path_flows", "links", "datapath", "probes")  # the facts that variants change
 
 
-def plain(value: Any) -> Any:
-    """The JSON form of what json.dumps does not know."""
+def to_json(value: Any) -> Any:
+    """Convert a value that json.dumps cannot serialise."""
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return dataclasses.asdict(value)
     if isinstance(value, Mapping):
@@ -60,9 +62,10 @@ def plain(value: Any) -> Any:
 
 
 class TraceRecorder:
-    """Wraps the function that diagnoses a trace, and notes its result for each call and for random variants of the measurements."""
+    """A wrapper for diagnose_trace that records its result for each call, and for random variants of the measurements."""
 
     def __init__(self, variants: int, name: str = "") -> None:
+        """Set the number of variants for each call, and the prefix of the results' names."""
         self.results: dict[str, Any] = {}
         self._variants = variants
         self._name = name
@@ -70,32 +73,35 @@ class TraceRecorder:
         self._diagnose = diagnose.diagnose_trace
 
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
+        """Name the following results after the test that is about to run."""
         self._name, self._calls = item.name, 0
 
     def __call__(
         self, topology: Any, facts: Any, start: Any, goal: Any, service: Any = None, tools: Any = None, link_rule: Any = None
     ) -> Any:
+        """Record the results of the trace and its variants, and return the real diagnosis."""
         service = service or Service()
         self._calls += 1
         for variant in range(self._variants + 1):
             name = f"{self._name} call {self._calls} variant {variant}"
             rng = random.Random(name)
             measured = (_varied_facts(facts, rng), _varied_tools(tools or {}, rng)) if variant else (facts, tools)
-            self.results[name] = self._worded(topology, measured[0], start, goal, service, measured[1], link_rule)
+            self.results[name] = self._render(topology, measured[0], start, goal, service, measured[1], link_rule)
         return self._diagnose(topology, facts, start, goal, service, tools, link_rule)
 
-    def _worded(self, *arguments: Any) -> Any:
+    def _render(self, *arguments: Any) -> Any:
         try:
             return render_result(self._diagnose(*arguments))
         except Exception as error:  # a variant can be one that no host produces
             return type(error).__name__
 
     def installed(self) -> Any:
+        """Return a context manager that replaces diagnose_trace with this recorder."""
         return mock.patch.object(diagnose, "diagnose_trace", self)
 
 
 def _varied_facts(facts: Mapping[str, Any], rng: random.Random) -> dict[str, Any]:
-    """A copy with a few values changed, mostly in flows and counters."""
+    """Copy the facts with a few random changes, mostly in flows and counters."""
     varied = {name: {**host, **{part: copy.deepcopy(host.get(part)) for part in _MEASURED}} for name, host in facts.items()}
     for _change in range(rng.randint(0, 4) if varied else 0):
         host = varied[rng.choice(sorted(varied))]
@@ -110,7 +116,7 @@ def _varied_facts(facts: Mapping[str, Any], rng: random.Random) -> dict[str, Any
 
 
 def _slots(value: Any) -> Iterator[tuple[Any, Any]]:
-    """The container and key of each number, flag and list within a value."""
+    """Yield the container and key of each integer, boolean and list within a value."""
     if not isinstance(value, dict | list):
         return
     for key in sorted(value) if isinstance(value, dict) else range(len(value)):
@@ -128,7 +134,7 @@ def _varied_value(value: int | list[Any], rng: random.Random) -> Any:
 
 
 def _varied_tools(tools: Mapping[str, Any], rng: random.Random) -> dict[str, Any]:
-    """A copy in which some captures are missing, have stopped early or lack packets."""
+    """Copy the tools' results, with some captures missing, stopped early or lacking packets."""
     varied = {}
     for host, results in sorted(tools.items()):
         captures = {}
@@ -142,6 +148,7 @@ def _varied_tools(tools: Mapping[str, Any], rng: random.Random) -> dict[str, Any
 
 
 def snapshot_trace_tests() -> dict[str, Any]:
+    """Run the unit tests of trace, and return the recorded results by case name."""
     recorder = TraceRecorder(_VARIANTS_OF_TEST)
     with recorder.installed():
         if pytest.main([_TRACE_TESTS, "-p", "no:cacheprovider", "--no-header", "--tb=line", "-qq"], plugins=[recorder]):
@@ -176,6 +183,7 @@ def offline_result(record: Path, options: Mapping[str, str]) -> Any:
 
 
 def snapshot_record(source: Path) -> dict[str, Any]:
+    """Analyse a copy of a record, and return its facts, diagnosis and traces by case name."""
     name = source.name.partition("@")[0]
     with tempfile.TemporaryDirectory() as directory:
         path = Path(shutil.copytree(source, Path(directory) / "record"))
@@ -185,12 +193,12 @@ def snapshot_record(source: Path) -> dict[str, Any]:
             name: {"hosts": facts, "fleet": fleet.build(facts.values(), topology_of(record)), "diagnosis": pipeline.diagnose(record)}
         }
         if name in _REAL_RECORDS or name.startswith("nsdb-"):
-            results |= _traces_in(path, name)
-        return json.loads(json.dumps(results, default=plain).replace(directory, ""))  # type: ignore[no-any-return]
+            results |= _snapshot_traces(path, name)
+        return json.loads(json.dumps(results, default=to_json).replace(directory, ""))  # type: ignore[no-any-return]
 
 
-def _traces_in(record: Path, name: str) -> dict[str, Any]:
-    """The trace that a real record was made for, with variants; else some traces that the simulation alone must answer."""
+def _snapshot_traces(record: Path, name: str) -> dict[str, Any]:
+    """Run the trace that a record was made for, with variants. If there is none, simulate some between its VMs and the outside."""
     options = _REAL_RECORDS[name].vars if name in _REAL_RECORDS else {}
     if "midonet_to" in options or "midonet_vm" in options:
         recorder = TraceRecorder(_VARIANTS_OF_RECORD, name)
@@ -205,6 +213,7 @@ def _traces_in(record: Path, name: str) -> dict[str, Any]:
 
 
 def main(directory: str, *subjects: str) -> None:
+    """Write a snapshot for each subject that has none in the directory yet."""
     for subject in subjects:
         target = Path(directory) / f"{Path(subject).name}.json.gz"
         if not target.exists():
