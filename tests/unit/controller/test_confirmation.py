@@ -117,7 +117,7 @@ def test_what_counts(name, tmp_path):
 def test_confirmation_covers_only_hosts_with_unconfirmed_findings(first, hosts, tmp_path):
     plan = next_round_of(record_with(tmp_path, first))
     assert (plan and plan.hosts) == hosts
-    assert not hosts or set(plan.servers) == {edits.VM_ID}
+    assert not hosts or set(plan.vm_ids) == {edits.VM_ID}
 
 
 def test_the_symptoms_of_a_certain_failure_need_no_confirmation(tmp_path):
