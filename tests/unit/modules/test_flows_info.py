@@ -206,7 +206,7 @@ sys.path.insert(0, sys.argv[1])
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows import summary
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.flows.matching import FlowFilter
 for path in sys.argv[2:]:
-    for match in (None, FlowFilter(src="10.0.13.69"), Matching(in_port=3), Matching(address="fe80::1")):
+    for match in (None, FlowFilter(src="10.0.13.69"), FlowFilter(in_port=3), FlowFilter(address="fe80::1")):
         with open(path, "rb") as stream:
             print(json.dumps(summary.reduce(stream, match=match), sort_keys=True))
 """
