@@ -11,9 +11,10 @@ from __future__ import annotations
 import re
 import traceback
 from collections.abc import Sequence
-from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Literal, NamedTuple, get_args
+from typing import Any, Literal, get_args
+
+from msgspec import Struct, field
 
 Status = Literal["pass", "info", "warn", "fail", "unknown", "skipped", "error"]
 
@@ -86,7 +87,7 @@ def crash_text(error: Exception) -> str:
     return f"{text} ({Path(innermost.filename).name} line {innermost.lineno})"
 
 
-class Subject(NamedTuple):
+class Subject(Struct, frozen=True, array_like=True):
     """The one thing that a finding is about.
 
     kind   host, link, filesystem, pair, port, peer, server, zone, ensemble, fleet, …
@@ -109,23 +110,21 @@ class Subject(NamedTuple):
         return where or self.name or "the fleet"
 
 
-class Evidence(NamedTuple):
+class Evidence(Struct, frozen=True, array_like=True):
     """Where a value was read: enough to find it in the record with grep."""
 
     host: str
     command_id: str
 
 
-@dataclass(frozen=True, slots=True)
-class Waiver:
+class Waiver(Struct, frozen=True):
     """An operator's decision not to act on a finding."""
 
     reason: str
     until: str  # the last day it holds, YYYY-MM-DD
 
 
-@dataclass(slots=True)  # not frozen, which would make each of several hundred thousand four times as expensive
-class Finding:
+class Finding(Struct):
     """A check's outcome on one subject."""
 
     check: str
@@ -160,7 +159,7 @@ class Finding:
         return self.values.get(CONFIRMATION) == "unsettled" or self.is_inconclusive or (self.subject.kind == "flow" and self.is_doubt)
 
 
-class UnreportedCount(NamedTuple):
+class UnreportedCount(Struct, frozen=True, array_like=True):
     """How many subjects of a check passed, or were skipped for one reason, on the hosts of one role."""
 
     check: str
@@ -171,7 +170,7 @@ class UnreportedCount(NamedTuple):
     number: int
 
 
-class Symptom(NamedTuple):
+class Symptom(Struct, frozen=True):
     """A finding that another finding explains."""
 
     finding: Finding
@@ -179,16 +178,14 @@ class Symptom(NamedTuple):
     because: str  # the edge's reason
 
 
-@dataclass(frozen=True)
-class PossibleCause:
+class PossibleCause(Struct, frozen=True):
     """An unevaluated finding that could explain a root."""
 
     finding: Finding
     because: str  # the edge's reason
 
 
-@dataclass(frozen=True)
-class Difference:
+class Difference(Struct, frozen=True):
     """A firewall rule that a suspected host has and its peers lack. It is not a finding."""
 
     host: str
@@ -211,7 +208,7 @@ AFFECTED_PORTS = "vm_ports"
 Attachment = Literal["plugged", "unproven", "stopped", "in_transition", "left_out"]
 
 
-class Vm(NamedTuple):
+class Vm(Struct, frozen=True, array_like=True):
     """A port of a VM. host: its inventory name, or empty. interface: empty if the port is not bound."""
 
     port: str
@@ -229,7 +226,7 @@ class Vm(NamedTuple):
     attachment: Attachment = "plugged"
 
 
-class RedundancyGroup(NamedTuple):
+class RedundancyGroup(Struct, frozen=True, array_like=True):
     """Hosts of a run that stand in for each other. The state of a member that neither serves nor is down is unknown."""
 
     kind: str  # their inventory group
@@ -251,8 +248,7 @@ class RedundancyGroup(NamedTuple):
         return self.works_without(host) and (self.kind != "gateway" or host in self.down)
 
 
-@dataclass(frozen=True)
-class Cause:
+class Cause(Struct, frozen=True):
     """A root cause: one or more grouped findings, and their symptoms.
 
     certainty  direct evidence: it was seen; inferred: it was concluded from several findings;

@@ -10,7 +10,6 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import is_dataclass
 from functools import cache
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints, is_typeddict
@@ -30,6 +29,9 @@ class FileError(ValueError):
 class Strict(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A mapping in a file that people write. An unknown key is an error, so that a misspelt one cannot become a silent default."""
 
+
+# The default of a field that is assigned after construction, and before anything reads it.
+SET_LATER: Any = msgspec.UNSET
 
 NOT_EMPTY = msgspec.Meta(min_length=1)
 Text = Annotated[str, NOT_EMPTY]
@@ -185,7 +187,7 @@ def _fields(kind: Any) -> dict[str, Any]:
     for alternative in _unwrap(kind):
         if isinstance(alternative, type(msgspec.Struct)):
             return {field.encode_name: field.type for field in msgspec.structs.fields(alternative)}
-        if is_dataclass(alternative) or is_typeddict(alternative):
+        if is_typeddict(alternative):
             return get_type_hints(alternative, include_extras=True)
     return {}
 

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 import configparser
 from collections.abc import Callable, Mapping
-from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from ansible.module_utils.urls import ConnectionError as TlsError
 from ansible.module_utils.urls import open_url
 from ansible.plugins.loader import inventory_loader
+from msgspec.structs import replace
 
 from ..inventory.client import ApiError, Client, Credentials
 from ..inventory.login import Settings, read_as_administrator

@@ -12,6 +12,7 @@ import shutil
 from pathlib import Path
 
 import msgspec
+from msgspec import Struct
 
 from ..record.names import safe_name
 from ..run.jobs import Job, Result, Step
@@ -19,7 +20,7 @@ from ..run.state import RunState
 from .current_run import private_file
 
 
-class RunInfo(msgspec.Struct):
+class RunInfo(Struct):
     """What a worker needs to know of the run. It does not read the manifest, which can be large."""
 
     record: str = ""
@@ -32,7 +33,7 @@ class RunInfo(msgspec.Struct):
         return cls(run.outcome.record, run.invocation.playbook.name, list(run.invocation.default_groups), list(run.skipped_commands))
 
 
-class PlannerReply(msgspec.Struct):
+class PlannerReply(Struct):
     """The planner's reply. It has no step at the end of the run."""
 
     step: Step | None = None
@@ -41,7 +42,7 @@ class PlannerReply(msgspec.Struct):
     deadline_s: float = 0  # for a host in each round
 
 
-class Assignment(msgspec.Struct):
+class Assignment(Struct):
     """A job for one host."""
 
     run: RunInfo

@@ -8,6 +8,7 @@ Host problems are recorded and never fail the task. The output goes to the recor
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import fnmatch
 import gc
 import math
@@ -15,12 +16,12 @@ import os
 import re
 import time
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
 from msgspec import convert
+from msgspec.structs import replace
 
 from ....module_utils._host.agent.metrics_log import METRICS
 from ....module_utils._host.collector import sources
@@ -126,7 +127,7 @@ class ActionModule(FleetAction):
         return jobs.Result()
 
     def _run_test_command(self, host: TaskHost, job: jobs.RunTestCommand) -> dict[str, Any]:
-        commands = [replace(command, timeout_s=job.timeout_s) for command in loaders.commands() if command.id == job.command]
+        commands = [dataclasses.replace(command, timeout_s=job.timeout_s) for command in loaders.commands() if command.id == job.command]
         params = dict(job.params)
         if job.expires_s:
             params["test_lifetime"] = max(1, int(job.expires_s - time.time()))
@@ -260,7 +261,7 @@ def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Comma
     """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
     kept = [command for command in commands if not command.id.startswith(playbook.skipped_commands)]
     changes = playbook.changed_commands
-    adapted = [replace(command, **changes[command.id]) if command.id in changes else command for command in kept]
+    adapted = [dataclasses.replace(command, **changes[command.id]) if command.id in changes else command for command in kept]
     if playbook.question:
         adapted.sort(key=lambda command: command.id != "overlay.path")
     return adapted

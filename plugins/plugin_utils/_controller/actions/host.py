@@ -4,15 +4,16 @@
 
 from __future__ import annotations
 
+import dataclasses
 import multiprocessing
 import os
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
 from operator import itemgetter
 from typing import Any
 
-from msgspec import structs
+from msgspec import Struct, structs
+from msgspec.structs import asdict, replace
 
 from ....module_utils._host.api.rest import RETIRED, RULES
 from ....module_utils._host.collector import script
@@ -38,8 +39,7 @@ _SECOND_DEADLINE_FACTOR = 3  # overloaded hosts have needed up to 100 s for the 
 _COMMANDS_NAMED = 3  # in the reason for a partial answer
 
 
-@dataclass(frozen=True)
-class HostOutput:
+class HostOutput(Struct, frozen=True):
     """One host's answer in one collection round."""
 
     state: CollectionState
@@ -54,8 +54,7 @@ class HostOutput:
         return sum(output.state in FINISHED for output in self.outputs)
 
 
-@dataclass(frozen=True)
-class TaskHost:
+class TaskHost(Struct, frozen=True):
     """The host that a task runs on. groups: which of the five it is in."""
 
     action: BaseAction
@@ -119,7 +118,7 @@ class TaskHost:
 
     def save(self, record: Record, round_number: int, collected: HostOutput) -> None:
         """Write the host's answer of one round. Raises RecordError."""
-        record.write_host_output(self.name, self.groups, round_number, **vars(collected))
+        record.write_host_output(self.name, self.groups, round_number, **asdict(collected))
 
     def add_to_round_1(self, record: Record, collected: HostOutput) -> tuple[Output, ...]:
         """Save and return further outputs. A host that has answered before keeps its state, because another may stand in for it."""
@@ -253,7 +252,7 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
 def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
     """An older record has Neutron's lists in round 2."""
     late = recorded.get((topology_readers.NEUTRON_COMMAND, 2))
-    return {(late.command_id, 1): replace(late, round=1), **recorded} if late else recorded
+    return {(late.command_id, 1): dataclasses.replace(late, round=1), **recorded} if late else recorded
 
 
 def _with_retired_listings(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
@@ -261,5 +260,5 @@ def _with_retired_listings(recorded: Mapping[tuple[str, int], Output]) -> Mappin
     retired = [output for output in recorded.values() if output.command_id in RETIRED]
     if not retired or (RULES, 1) in recorded:
         return recorded
-    rules = replace(retired[0], command_id=RULES, round=1, stdout="\n".join(output.stdout for output in retired))
+    rules = dataclasses.replace(retired[0], command_id=RULES, round=1, stdout="\n".join(output.stdout for output in retired))
     return {**recorded, (RULES, 1): rules}

@@ -12,10 +12,11 @@ To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_mod
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ansible.errors import AnsibleError
+from msgspec import Struct, field
+from msgspec.structs import asdict, replace
 
 from ....module_utils._host import facts as host_facts
 from ....module_utils._host.collector.command import Command, Output
@@ -61,8 +62,7 @@ class QueryFacts(HostFacts):
     started: str
 
 
-@dataclass(frozen=True)
-class InfoQuery:
+class InfoQuery(Struct, frozen=True):
     """The facts that one module returns, and how it gets them.
 
     subsystems    of the facts; each is a key of the result, unless there is a view
@@ -386,7 +386,7 @@ class QueryRun:
     @without_garbage_collection()
     def build_facts(self, first_round: HostOutput) -> QueryFacts:
         """The facts from all output so far."""
-        host = {**vars(first_round), "name": self._host.name, "groups": self._groups, "address": self._address}
+        host = {**asdict(first_round), "name": self._host.name, "groups": self._groups, "address": self._address}
         facts = host_facts.build(self._outputs, host)
         if facts["host"]:
             # Report only the host's real groups, not those that were added for the query.

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible import constants
+from msgspec.structs import asdict, replace
 
 from ..record.playbooks import playbook_named
 from ..record.untrusted import as_dict
@@ -71,9 +72,9 @@ class ActionModule(PlanAction):
             strategy=strategy if strategy.endswith("linear") else "linear",  # Mitogen has a linear strategy of its own
         )
         if step.counter:
-            counted = step.counter._replace(hosts=list(filter(is_in_play, step.counter.hosts)))
+            counted = replace(step.counter, hosts=list(filter(is_in_play, step.counter.hosts)))
             run = reply.run
-            result["counter"] = {**counted._asdict(), "deadline_s": reply.deadline_s, "playbook": run.playbook, "record": run.record}
+            result["counter"] = {**asdict(counted), "deadline_s": reply.deadline_s, "playbook": run.playbook, "record": run.record}
         return result
 
 

@@ -7,10 +7,12 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
+from msgspec import Struct
+from msgspec.structs import asdict
 
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
@@ -55,7 +57,7 @@ _ALL = "all"
 _UNNEEDED = ("topology.host_bindings", "topology.neutron", "topology.rest_details")
 
 
-class _Asked(NamedTuple):
+class _Asked(Struct, frozen=True):
     """One entry of the option, with a question for each source."""
 
     given: Mapping[str, str]
@@ -207,12 +209,12 @@ def _answer(topology: Topology, explainer: DropExplainer, asked: Question) -> di
     return {
         # Playbooks assert on this, so it must not depend on whether Nova has answered.
         "source": asked.source.label.replace(port.name, names.lasting(topology, port).name),
-        **topology.owner(port.id)._asdict(),
+        **asdict(topology.owner(port.id)),
         "port": asked.source.port,
         "verdict": answer.verdict.value,
         "summary": answer.summary,
         "conditions": list(answer.round_trip.conditions),
-        "decision": explanation and {**explanation.subject._asdict(), "text": explanation.text, "fix": explanation.fix, "is_fault": explanation.is_fault},
+        "decision": explanation and {**asdict(explanation.subject), "text": explanation.text, "fix": explanation.fix, "is_fault": explanation.is_fault},
         "request": [_step(line) for line in narration.request],
         "reply": [_step(line) for line in narration.reply],
     }

@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import dataclasses
 import time
-from dataclasses import replace
 from typing import Literal
+
+from msgspec.structs import replace
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Output
@@ -145,7 +147,7 @@ class TopologyReader:
         elif accepts == "unconfirmed":
             host.add_to_round_1(self._record, collected)
         else:
-            self._store_snapshot(host, accepts, replace(collected, outputs=(replace(output, command_id=topology_readers.NSDB_COMMAND),)), progress)
+            self._store_snapshot(host, accepts, replace(collected, outputs=(dataclasses.replace(output, command_id=topology_readers.NSDB_COMMAND),)), progress)
 
     def _store_snapshot(self, host: TaskHost, source: topology_readers.Source, collected: HostOutput, progress: topology_readers.Progress) -> None:
         progress.add(host.name, "nsdb", host.add_to_round_1(self._record, collected), succeeded=True)

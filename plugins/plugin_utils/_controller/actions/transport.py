@@ -15,11 +15,12 @@ import signal
 import threading
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from types import FrameType
 from typing import Any
 
 from ansible.errors import AnsibleAuthenticationFailure, AnsibleConnectionFailure, AnsibleError
+from msgspec import Struct
 
 from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, Params
@@ -63,8 +64,7 @@ class _Alarm(BaseException):
     """Our own alarm. Not an Exception, because connection plugins catch those and try again."""
 
 
-@dataclass(frozen=True)
-class _Reply:
+class _Reply(Struct, frozen=True):
     """A remote command's result, with the controller's send and receive times in seconds since 1970."""
 
     code: int

@@ -9,8 +9,9 @@ which becomes part of the join key (joins.py). A missing value fails a condition
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any, Literal
+
+from msgspec import Struct
 
 from ..check_files.definition import AllowedValues, ConfirmationRule
 from ..model import Certainty, Finding
@@ -24,8 +25,7 @@ Operator = Literal["in", "not_in", "contains_any", "at_least"]
 DERIVED_VALUES = frozenset({"status", "share", "port", "protocol"})
 
 
-@dataclass(frozen=True)
-class Test:
+class Test(Struct, frozen=True):
     """Compares one value of a finding with a constant."""
 
     side: Side
@@ -48,8 +48,7 @@ class Test:
         return is_number and value >= self.operand
 
 
-@dataclass(frozen=True)
-class AnyOf:
+class AnyOf(Struct, frozen=True):
     """At least one of several tests of the same side."""
 
     side: Side
@@ -59,8 +58,7 @@ class AnyOf:
         return any(test.holds(finding, fleet) for test in self.tests)
 
 
-@dataclass(frozen=True)
-class HostCondition:
+class HostCondition(Struct, frozen=True):
     """Tests another check's result on the finding's host or peer.
 
     asks  failed: it failed there · member: it has a finding there · unanimous: the finding's own check passed nowhere on it
@@ -86,8 +84,7 @@ class HostCondition:
         return fleet.unanimous(finding.check, host)
 
 
-@dataclass(frozen=True)
-class Match:
+class Match(Struct, frozen=True):
     """A value that cause and effect must have in common."""
 
     name: str

@@ -11,12 +11,12 @@ import graphlib
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Any, Protocol, get_args
 
 from msgspec import structs, to_builtins
+from msgspec.structs import replace
 
 from ..check_files import ByCheck, read_yaml
 from ..check_files.definition import CheckId, Clause, Definition, EdgeEntry, Join, Traits

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
 from functools import cached_property
+
+from msgspec import Struct
 
 from ..check_files import ByCheck
 from ..check_files.definition import Traits
@@ -14,8 +15,7 @@ from .conditions import Condition, HostCondition, Match
 from .joins import JOINED_VALUES
 
 
-@dataclass(frozen=True)
-class Edge:
+class Edge(Struct, frozen=True):
     """A failed `cause` explains a failed `effect`.
 
     join           which two findings belong together (joins.py)
@@ -37,8 +37,7 @@ class Edge:
     from_warning: bool = False
 
 
-@dataclass(frozen=True)
-class Edges:
+class Edges(Struct, frozen=True, dict=True):
     """All edges, and the traits of their checks. The edges form no cycle."""
 
     edges: tuple[Edge, ...]

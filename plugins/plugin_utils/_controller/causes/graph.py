@@ -12,7 +12,8 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby
 from operator import attrgetter
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..model import Finding
 from .conditions import Condition, Match
@@ -24,14 +25,14 @@ from .joins import Key, cause_keys, effect_keys
 KeyFunction = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
 
 
-class Effect(NamedTuple):
+class Effect(Struct, frozen=True):
     """A finding reached from a root, and the edge that led to it."""
 
     node: int
     edge: Edge
 
 
-class EffectGroup(NamedTuple):
+class EffectGroup(Struct, frozen=True):
     """The effects that one edge and key lead to. Causes link to it."""
 
     edge: Edge

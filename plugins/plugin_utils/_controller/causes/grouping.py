@@ -26,10 +26,11 @@ from __future__ import annotations
 import json
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from dataclasses import replace
 from functools import partial
 from itertools import chain
 from operator import attrgetter
+
+from msgspec.structs import replace
 
 from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
@@ -128,7 +129,7 @@ def _group_by_shared_value(roots: Sequence[Finding], fleet: Fleet, is_client_che
     """Group by a configured address or name that fails on several hosts and works on none. group_connections() handles known servers."""
     check = roots[0].check
     if not fleet.traits[check].configured_in:
-        return Grouped([], list(roots))
+        return [], list(roots)
     working = {finding.subject.name for finding in fleet.of_check(check) if finding.status in PASSED}
     groups = []
     for value, findings in group_by(roots, attrgetter("subject.name")).items():
@@ -136,7 +137,7 @@ def _group_by_shared_value(roots: Sequence[Finding], fleet: Fleet, is_client_che
         is_known_server = is_client_check and findings[0].subject.peer
         if value and value not in working and len(hosts) > 1 and not is_known_server:
             groups.append(FindingGroup(tuple(findings), "datum", value, tuple(sorted(hosts))))
-    return Grouped(groups, without(roots, findings_of(groups)))
+    return groups, without(roots, findings_of(groups))
 
 
 def _group_by_object(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
@@ -150,7 +151,7 @@ def _group_by_object(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
             groups.append(FindingGroup(tuple(findings), "object", name, hosts))
         else:
             rest += findings
-    return Grouped(groups, rest)
+    return groups, rest
 
 
 def _object_name(root: Finding, fleet: Fleet) -> str:

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from itertools import chain
-from typing import NamedTuple, TypeVar
+from typing import TypeVar
+
+from msgspec import Struct
 
 from ..model import Finding
 
@@ -19,8 +20,7 @@ Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
 
 
-@dataclass(frozen=True)
-class FindingGroup:
+class FindingGroup(Struct, frozen=True):
     """Roots that make one cause.
 
     findings  in their fixed order
@@ -52,11 +52,8 @@ class FindingGroup:
         return self.rule in ("", "host") and len(self.hosts) == 1
 
 
-class Grouped(NamedTuple):
-    """The groups that a step made, and the roots that it left for the next steps."""
-
-    groups: list[FindingGroup]
-    rest: list[Finding]
+# The groups that a step made, and the root findings that it left for the next steps.
+Grouped = tuple[list[FindingGroup], list[Finding]]
 
 
 def merge(groups: Sequence[FindingGroup], rule: str, shared: str) -> FindingGroup:

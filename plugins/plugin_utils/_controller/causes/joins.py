@@ -13,7 +13,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable
 from itertools import product
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..model import Finding
 from .conditions import Match, elements
@@ -26,7 +27,7 @@ Keys = Callable[[Finding, Fleet], "list[Key]"]
 JOINED_VALUES = ("link", "tunnel_link", "port_id", "namespace", "zone")
 
 
-class Join(NamedTuple):
+class Join(Struct, frozen=True):
     """The keys under which a cause is published, and the keys that an effect looks up."""
 
     cause_keys: Keys

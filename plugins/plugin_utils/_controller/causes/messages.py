@@ -8,8 +8,9 @@ PRIVATE to the collection.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
-from dataclasses import replace
 from itertools import chain
+
+from msgspec.structs import replace
 
 from ..model import Cause, Finding, Message
 from .finding_index import Fleet

@@ -9,7 +9,8 @@ not one for each pair. PRIVATE to the collection.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from ..model import Finding
 from ..texts import t

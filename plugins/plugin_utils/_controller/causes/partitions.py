@@ -9,7 +9,8 @@ those that servers report about each other, are then one fault. PRIVATE to the c
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from ..model import EVALUATED, Finding
 from ..texts import t
@@ -22,8 +23,7 @@ from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
 _MIN_HOSTS = 2
 
 
-@dataclass(frozen=True)
-class Partition:
+class Partition(Struct, frozen=True):
     """A group that is cut off.
 
     shown_by  the clearest failures between the two sides, all from one check
@@ -36,8 +36,7 @@ class Partition:
     effects: tuple[Finding, ...]
 
 
-@dataclass(frozen=True)
-class Isolation:
+class Isolation(Struct, frozen=True):
     """One host that is cut off.
 
     shown_by   the clearest of the lost probes, all from one check

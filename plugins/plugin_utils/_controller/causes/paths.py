@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from itertools import chain
+
+from msgspec.structs import replace
 
 from ..model import EVALUATED, Finding
 from ..texts import t
@@ -33,7 +34,7 @@ def group_connections(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
         missed[root.subject.host].add(server_of(root))
     connected = set(chain.from_iterable(reached_by.values()))
     if not connected and len(tried) >= SEVERAL:
-        return Grouped([FindingGroup(tuple(roots), "fleet", t("title.no_server"), tuple(sorted(missed)))], [])
+        return [FindingGroup(tuple(roots), "fleet", t("title.no_server"), tuple(sorted(missed)))], []
 
     # A client that reaches nothing, while others do, is itself the suspect.
     isolated = set()
@@ -46,7 +47,7 @@ def group_connections(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
             rest += failures
         else:
             groups.append(_server_group(server, failures, reached_by[server], fleet.labels))
-    return Grouped(groups, rest)
+    return groups, rest
 
 
 def _server_group(server: str, failures: Sequence[Finding], reached_by: set[str], labels: Labels) -> FindingGroup:
@@ -72,13 +73,13 @@ def group_pairs(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
     all_pairs_fail = len(has_failed) >= SEVERAL and has_failed.keys() == pairs_of(pair_roots)
     if all_pairs_fail and not _have_common_end(has_failed):
         everywhere = FindingGroup(tuple(pair_roots), "path", t("title.everywhere"), sorted_union(has_failed))
-        return Grouped([everywhere], without(roots, pair_roots))
+        return [everywhere], without(roots, pair_roots)
     paths, rest = _group_by_boundary(pair_roots, has_failed, fleet.labels)
     if fleet.traits[check].one_way:
         paths = [_with_direction(path, fleet) for path in paths]
     hosts, rest = _group_by_common_end(rest, has_failed)
     pairs = [_pair_group(pair, findings) for pair, findings in group_by(rest, ends_of).items()]
-    return Grouped(paths + hosts + pairs, without(roots, pair_roots))
+    return paths + hosts + pairs, without(roots, pair_roots)
 
 
 def _pair_results(check: str, fleet: Fleet) -> dict[Pair, bool]:
@@ -118,7 +119,7 @@ def _group_by_common_end(roots: list[Finding], has_failed: Mapping[Pair, bool]) 
         failures = [root for root in rest if host in ends_of(root)]
         groups.append(FindingGroup(tuple(failures), "host", host, (host,)))
         rest = without(rest, failures)
-    return Grouped(groups, rest)
+    return groups, rest
 
 
 def _group_by_boundary(roots: list[Finding], has_failed: Mapping[Pair, bool], labels: Labels) -> Grouped:
@@ -139,7 +140,7 @@ def _group_by_boundary(roots: list[Finding], has_failed: Mapping[Pair, bool], la
             where = t("title.between", one=value, other=far_side)
             groups.append(FindingGroup(tuple(crossing), "path", where, tuple(sorted(inside)), (value, far_side)))
             rest = without(rest, crossing)
-    return Grouped(groups, rest)
+    return groups, rest
 
 
 def _values_cut_off(members: Mapping[str, set[str]], has_failed: Mapping[Pair, bool]) -> Iterator[str]:

@@ -22,8 +22,10 @@ PRIVATE to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Sequence
-from dataclasses import dataclass, replace
 from itertools import chain
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..model import LAYERS, OTHER_HOST, Cause, Certainty, Finding, Message, PossibleCause, Symptom
 from ..texts import t
@@ -44,8 +46,7 @@ from .unevaluated import suspects
 NOT_EVALUATED = frozenset({"unknown", "error"})
 
 
-@dataclass(frozen=True)
-class RootCauses:
+class RootCauses(Struct, frozen=True):
     """The result of find().
 
     causes       to be shown, the most urgent first; those whose roots only warn come last
@@ -284,7 +285,7 @@ class _Analysis:
         nodes = tuple(self.root_nodes[id(root)] for root in group.findings)
         if nodes not in self._symptom_cache:
             steps = self.graph.reach(nodes)
-            self._symptom_cache[nodes] = tuple(Symptom(self.nodes[node], edge.cause, edge.because) for node, edge in steps)
+            self._symptom_cache[nodes] = tuple(Symptom(self.nodes[effect.node], effect.edge.cause, effect.edge.because) for effect in steps)
         return self._symptom_cache[nodes]
 
     def _suspects_of(self, group: FindingGroup) -> list[PossibleCause]:

@@ -7,9 +7,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, Generic, TypeVar
 
 import yaml
+from msgspec import Struct
 
 from .. import COLLECTION
 from ..schema import FileError, convert, name_of_entry
@@ -35,7 +36,7 @@ class ByCheck(Generic[Section]):
         return {check: getattr(section, key) for check, section in self._sections.items() if getattr(section, key)}
 
 
-class Content(NamedTuple):
+class Content(Struct, frozen=True):
     """The thresholds of a valid check file, and its checks, each after its place ("file:line")."""
 
     thresholds: Mapping[str, Threshold]

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
 from typing import Any
+
+from msgspec import Struct, field
 
 from ..check_files.definition import Definition
 from ..model import Layer, Status
@@ -14,8 +15,7 @@ from .expression import Expression
 from .template import Template
 
 
-@dataclass(frozen=True)
-class Check:
+class Check(Struct, frozen=True):
     """One check, with its expressions and texts compiled.
 
     subjects    path of the subjects, split: ("facts", "links"), ("fleet", "agents"), ("facts",)

@@ -6,13 +6,12 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
 from functools import lru_cache, reduce
 from itertools import chain
 from operator import attrgetter
-from typing import Any, NamedTuple
+from typing import Any
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from ..model import AFFECTED_PORTS, CONSEQUENCE, LAST_ERROR, BLOCKER, UNREPORTED, Evidence, Finding, Status, Subject, duration
 from ..texts import t
@@ -37,8 +36,7 @@ _OVERRULED: dict[tuple[Status, Any], tuple[Status, str]] = {
 }
 
 
-@dataclass(slots=True)
-class Context:
+class Context(Struct):
     """What checks look at: the facts of one host, or those of the fleet.
 
     root      where the path of a check's subjects begins
@@ -85,7 +83,7 @@ class Verdict(Struct):
         for expression in self.check.naming:
             value = expression.run(frame) if expression else None
             fields.append("" if value is None else str(value))
-        return Subject._make(fields)
+        return Subject(*fields)
 
     def values(self, paths: Collection[str] | None = None) -> dict[str, Any]:
         """The values that were read, without records and nested lists. paths: only these."""
@@ -107,7 +105,7 @@ class Verdict(Struct):
             return crash_finding(self.check, self.host, error)
 
 
-class Evaluation(NamedTuple):
+class Evaluation(Struct, frozen=True):
     """The outcome of one check. quiet: the subjects that passed or were skipped; findings: all others."""
 
     findings: list[Finding]
@@ -148,7 +146,7 @@ class Evaluator:
         """One for each subject; without any, one for the whole host or fleet."""
         entries = _entries(check, context)
         if isinstance(entries, _NoEntries):
-            return [Verdict(check, context, Frame(context.names, self._thresholds), *entries)]
+            return [Verdict(check, context, Frame(context.names, self._thresholds), entries.status, entries.reason)]
         verdicts = []
         for entry in entries:
             frame = Frame(_names_beside(entry, context), self._thresholds, entry)
@@ -185,7 +183,7 @@ def evaluate(
 # --- deciding
 
 
-class _NoEntries(NamedTuple):
+class _NoEntries(Struct, frozen=True):
     """Why a check has no entries to look at."""
 
     status: Status

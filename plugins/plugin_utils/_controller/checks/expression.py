@@ -16,10 +16,11 @@ from __future__ import annotations
 import ast
 import operator
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
 from functools import partial
 from itertools import pairwise
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct, field
 
 from ..schema import did_you_mean
 from ..three_valued import all_of, any_of
@@ -32,8 +33,7 @@ def field_of(record: Any, name: str) -> Any:
     return record.get(name) if isinstance(record, dict) else getattr(record, name, None)
 
 
-@dataclass(slots=True)
-class Frame:
+class Frame(Struct):
     """The context of one evaluation: variable bindings, and the values that were read.
 
     entry    the record whose fields are meant by all names that `names` lacks
@@ -55,8 +55,7 @@ class Frame:
 Closure = Callable[[Frame], Any]
 
 
-@dataclass(frozen=True)
-class Scope:
+class Scope(Struct, frozen=True):
     """The names that an expression may use, and the thresholds with their default values."""
 
     names: Mapping[str, ValueShape]
@@ -65,8 +64,7 @@ class Scope:
     paths: set[str] = field(default_factory=set)  # collects every path that is compiled in this scope
 
 
-@dataclass(frozen=True)
-class Expression:
+class Expression(Struct, frozen=True):
     """A compiled expression, or a part of one: what it computes and what is known about the result. Empty types means: anything."""
 
     run: Closure
@@ -307,7 +305,7 @@ def _unless_either_null(compute: Callable[[Any, Any], Any], left: Closure, right
     return run
 
 
-class _Side(NamedTuple):
+class _Side(Struct, frozen=True):
     """One side of a comparison."""
 
     node: ast.expr

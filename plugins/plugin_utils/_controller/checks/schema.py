@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from typing import Any
+
+from msgspec import Struct
 
 from ..schema import Schema, types_of
 
 
-@dataclass(frozen=True)
-class ValueShape:
+class ValueShape(Struct, frozen=True):
     """One value as its schema describes it: its types, fields and items. Schemas of facts have no $ref and no anyOf."""
 
     schema: Schema

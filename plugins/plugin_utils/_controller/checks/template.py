@@ -17,9 +17,10 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Sequence
-from dataclasses import dataclass
 from string import Formatter
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
 
 from ..check_files.definition import Sentence, Sentences
 from ..model import duration
@@ -33,7 +34,7 @@ REMEDY_FORMAT = "remedy"
 ASIDE_FORMAT = "aside"
 
 
-class _Piece(NamedTuple):
+class _Piece(Struct, frozen=True):
     """Literal text, and the field in braces that follows it, if there is one."""
 
     literal: str
@@ -41,7 +42,7 @@ class _Piece(NamedTuple):
     spec: str = ""
 
 
-class _Sentence(NamedTuple):
+class _Sentence(Struct, frozen=True):
     when: Expression | None
     pieces: tuple[_Piece, ...]
 
@@ -49,8 +50,7 @@ class _Sentence(NamedTuple):
         return [piece.expression.run(frame) if piece.expression else "" for piece in self.pieces]
 
 
-@dataclass(frozen=True)
-class Template:
+class Template(Struct, frozen=True):
     """A compiled message."""
 
     sentences: tuple[_Sentence, ...]

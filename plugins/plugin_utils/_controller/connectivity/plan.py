@@ -7,9 +7,9 @@ from __future__ import annotations
 import secrets
 from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from itertools import combinations, product
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ....module_utils._host.collector.command import is_word
 from ..fleet.hosts import Host
@@ -34,8 +34,7 @@ class CannotTest(Exception):
     """The message is one line for the operator."""
 
 
-@dataclass(frozen=True)
-class Agent:
+class Agent(Struct, frozen=True):
     """A host in the test, with an endpoint on each of the test networks (sides) "a" and "b".
 
     number: the offset of its test addresses from the gateway's. subnets: the network of each of the host's own addresses.
@@ -53,8 +52,7 @@ class Agent:
         return f"{self.address('a')}@{self.address('b')}"
 
 
-@dataclass(frozen=True)
-class ExternalPort:
+class ExternalPort(Struct, frozen=True):
     """The port on the external network, the host that gets it, and the interfaces of the router's uplinks by host ID."""
 
     host: str
@@ -66,8 +64,7 @@ class ExternalPort:
     uplinks: dict[str, list[str]]
 
 
-@dataclass(frozen=True)
-class Plan:
+class Plan(Struct, frozen=True):
     """run: seven hexadecimal digits, which are in all names and IDs. api_host: empty if none answered."""
 
     run: str
@@ -182,7 +179,7 @@ def _is_gateway_of(port: Port, address: str) -> bool:
     return ip.is_in_network(port.network, port.address) and number in host_addresses
 
 
-class Member(NamedTuple):
+class Member(Struct, frozen=True, order=True):
     """A host in one of its tunnel zones."""
 
     host: str

@@ -9,9 +9,11 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import cast
+
+from msgspec import Struct, field
+from msgspec.structs import asdict, replace
 
 from ..model import CONFIRMATION, EVALUATED, LAYERS, STATUSES, TRANSITIONAL_STATE, Cause, Finding, Message, Status, Subject, Symptom, Vm
 from ..texts import t
@@ -120,14 +122,14 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     evidence = finding.evidence[:_MAX_EVIDENCE] if with_evidence else ()
     return {
         "check": finding.check,
-        "subject": cast(SubjectEntry, {**subject._asdict(), "text": str(subject)}),
+        "subject": cast(SubjectEntry, {**asdict(subject), "text": str(subject)}),
         "status": finding.status,
         "layer": finding.layer,
         "message": finding.message,
         "remedy": finding.remedy,
         "reason": finding.reason,
         "values": finding.values,
-        "evidence": [{"host": host, "item": command_id} for host, command_id in evidence],
+        "evidence": [{"host": source.host, "item": source.command_id} for source in evidence],
         "waiver": {"reason": finding.waiver.reason, "until": finding.waiver.until} if finding.waiver else None,
     }
 
@@ -173,8 +175,7 @@ def _note(finding: Finding) -> Note:
 # ---- the findings, looked at once
 
 
-@dataclass
-class _FindingIndex:
+class _FindingIndex(Struct):
     """Counts of all findings, and the findings that did not pass."""
 
     by_layer: dict[str, Counter[str]] = field(default_factory=dict)
@@ -254,8 +255,8 @@ def _in_order(findings: Iterable[Finding]) -> list[Finding]:
 
 
 def _subject_order(finding: Finding) -> tuple[str, ...]:
-    kind, host, name, peer, key = finding.subject
-    return natural(host), natural(name), natural(peer), key, kind
+    subject = finding.subject
+    return natural(subject.host), natural(subject.name), natural(subject.peer), subject.key, subject.kind
 
 
 def _counts(counter: Counter[str]) -> dict[str, int]:

@@ -9,7 +9,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..model import FUNCTIONS, UNREPORTED, Finding, Function, Vm
 from ..texts import t
@@ -26,7 +27,7 @@ _OPTIONAL_ROLE = "connectivity"
 _MAX_CAUSES = 4
 
 
-class _Assessment(NamedTuple):
+class _Assessment(Struct, frozen=True):
     """The fields of a FunctionStatus that depend on its state."""
 
     state: FunctionState

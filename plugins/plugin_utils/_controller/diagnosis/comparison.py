@@ -11,9 +11,10 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, cast
+
+from msgspec import Struct, field
 
 from ..model import EVALUATED, Finding, Subject, Threshold
 from ..texts import t
@@ -33,8 +34,7 @@ _MAX_HOSTS = 20  # named for a value that changed
 _SECRET = re.compile(r"\*\*\*REDACTED[^*]*\*\*\*")
 
 
-@dataclass(frozen=True)
-class Side:
+class Side(Struct, frozen=True):
     """One of the two records.
 
     path       as the user named it
@@ -57,8 +57,7 @@ class Side:
         return cls(path, cast("Diagnosis", {**nothing, "times": {"started": time.isoformat()}, "tool": {"version": version}}), tuple, ())
 
 
-@dataclass(frozen=True)
-class _Pair:
+class _Pair(Struct, frozen=True):
     """A finding before and after; None if absent. `latest` is the latest one that exists."""
 
     before: Finding | None

@@ -83,10 +83,10 @@ def cause_titles(diagnosis: Diagnosis) -> dict[FindingKey, str]:
 
 
 def change_entry(event: Event) -> RecentChange:
-    kind, uuid, name = event.owner
+    owner = event.owner
     time = None if event.time_ms is None else as_datetime(event.time_ms).isoformat()
     return RecentChange(
-        kind=kind, id=uuid, name=name, age_s=event.age_s, writer=event.writer, text=event.text, time=time, former=event.former
+        kind=owner.kind, id=owner.id, name=owner.name, age_s=event.age_s, writer=event.writer, text=event.text, time=time, former=event.former
     )
 
 

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any, NamedTuple, cast
+from typing import Any, cast
+
+from msgspec import Struct, field
 
 from ..model import AFFECTED_PORTS, FUNCTIONS, Cause, Finding, Function, RedundancyGroup, Subject, Vm
 from ..texts import t
@@ -29,7 +30,7 @@ _FAULTS_BETWEEN_HOSTS = ("partition", "path")
 _FORWARDING: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
 
 
-class FunctionLoss(NamedTuple):
+class FunctionLoss(Struct, frozen=True):
     """A broken function.
 
     host  where it fails; empty for the cloud as a whole
@@ -41,8 +42,7 @@ class FunctionLoss(NamedTuple):
     vms: Sequence[Vm] = ()
 
 
-@dataclass(frozen=True)
-class Impact:
+class Impact(Struct, frozen=True, dict=True):
     """The cloud's VMs and redundant hosts, and what failures mean for them.
 
     unknown_hosts  the hosts that may have VMs that `vms` lacks; None if any host may

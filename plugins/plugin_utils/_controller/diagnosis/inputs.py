@@ -7,9 +7,8 @@ from __future__ import annotations
 import datetime
 import math
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from ..model import EVALUATED, Cause, Finding, Message
 from ..record.manifest import Run
@@ -35,8 +34,7 @@ class HostSummary(Struct, frozen=True):
         return self.state in ("complete", "partial")
 
 
-@dataclass(frozen=True)
-class DiagnosisInput:
+class DiagnosisInput(Struct, frozen=True):
     """The input of a diagnosis.
 
     findings     at least those of every check that did not pass everywhere

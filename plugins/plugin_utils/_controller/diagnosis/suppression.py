@@ -12,9 +12,10 @@ import fnmatch
 import json
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..model import OTHER_HOST, SERVERS, Finding, Subject
 from ..texts import plain, t
@@ -28,7 +29,7 @@ _WORD = re.compile(r"[\w.-]+")
 _HOST_RESPONDED = "meta.host.answered"
 
 
-class _SuppressionScope(NamedTuple):
+class _SuppressionScope(Struct, frozen=True):
     """What the operator has accepted by one waiver, or by declaring maintenance.
 
     host   the host whose services may be down, if any
@@ -40,8 +41,7 @@ class _SuppressionScope(NamedTuple):
     ports: Collection[str] = ()
 
 
-@dataclass(frozen=True)
-class Suppression:
+class Suppression(Struct, frozen=True, dict=True):
     """The waivers and the maintenance of one run.
 
     hosts, planned  all hosts of the run, and those in maintenance
@@ -156,7 +156,7 @@ class Suppression:
 
     def _rejection_reason(self, scope: _SuppressionScope, findings: Sequence[Finding]) -> str:
         """Return why a finding and its symptoms cannot be suppressed, as a key of "objection" in en.yml; empty if they can."""
-        rule, host, _ports = scope
+        host = scope.host
         subject = findings[0].subject
         # That one end of a failed pair is waived does not show that this end is at fault.
         is_either_end = subject.kind == "pair" and not (host and self.impact.is_spare(host))
@@ -164,7 +164,7 @@ class Suppression:
         failures = [finding for finding in findings if finding.status == "fail"]
         if self._is_vital(failures, at_fault):
             return "vital"
-        if rule and rule.accepts_impact_of(findings[0]):
+        if scope.rule and scope.rule.accepts_impact_of(findings[0]):
             return ""
         to_losses = [self._rejection_for_function(loss, scope) for loss in self.impact.losses(failures, at_fault)]
         to_services = [self._rejection_for_service(failure, host) for failure in failures]

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
 from functools import cached_property
 from typing import Annotated, Any, TypeVar, get_args, get_type_hints
+
+from msgspec import Struct
 
 from ..model import crash_text
 from ..topology.model import Topology
@@ -23,8 +24,7 @@ _FactFunction = TypeVar("_FactFunction", bound=Callable[..., Built[Any]])
 _Function = TypeVar("_Function", bound=Callable[..., Any])
 
 
-@dataclass(frozen=True)
-class Builder:
+class Builder(Struct, frozen=True, dict=True):
     """A function that makes one named value. Checks can read a fact, but not an intermediate result."""
 
     name: str

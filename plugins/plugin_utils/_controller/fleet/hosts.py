@@ -6,7 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
-from typing import Any, Literal, NamedTuple, TypeVar, cast
+from typing import Any, Literal, TypeVar, cast
+
+from msgspec import Struct
 
 from ....module_utils._host.agent.config import Config as AgentConfig
 from ....module_utils._host.agent.facts import Agent
@@ -46,7 +48,7 @@ def _or_unknown(record: Record | None, kind: type[Record]) -> Record:
     return record or cast(Record, _unknown(kind))
 
 
-class SourceAddress(NamedTuple):
+class SourceAddress(Struct, frozen=True):
     """An IPv4 address that a host can send from."""
 
     address: str
@@ -56,7 +58,7 @@ class SourceAddress(NamedTuple):
     has_default_route: bool  # a default route uses its interface
 
 
-class OwnAddress(NamedTuple):
+class OwnAddress(Struct, frozen=True):
     """An address that no other host may have."""
 
     host: str

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
 from functools import cached_property
 from sys import intern
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct, field
 
 from ..network import ip
 from ..topology.model import PartialCatalog, PartialListing, Topology
@@ -20,7 +21,7 @@ _NSDB_COMMAND = "topology.nsdb"
 _REST_COMMAND = "topology.rest"
 
 
-class NsdbBinding(NamedTuple):
+class NsdbBinding(Struct, frozen=True, order=True):
     """A virtual port that NSDB binds to an interface of a host."""
 
     host: str  # inventory name; empty when no single host has the ID
@@ -29,7 +30,7 @@ class NsdbBinding(NamedTuple):
     host_id: str
 
 
-class FleetAddress(NamedTuple):
+class FleetAddress(Struct, frozen=True):
     """An IPv4 address of a host."""
 
     position: int  # in the order of the hosts and of their addresses
@@ -37,8 +38,7 @@ class FleetAddress(NamedTuple):
     address: str
 
 
-@dataclass
-class Fleet:
+class Fleet(Struct, dict=True):
     """All hosts and their lookup indexes. Read-only once built."""
 
     hosts: list[Host]

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
 from msgspec import Struct
 
@@ -30,7 +30,7 @@ class LastError(Struct, kw_only=True):
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
 
 
-class _LoggedError(NamedTuple):
+class _LoggedError(Struct, frozen=True):
     message: str
     age_s: float | None = None
     exception: str = ""

@@ -9,8 +9,9 @@ docs/decisions/logs-explain.md gives the reasons.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Annotated, Literal, NamedTuple, cast
+from typing import Annotated, Literal, cast
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from ....module_utils._host.services.log_summary import Log
@@ -48,7 +49,7 @@ class LogMessage(HostEntry, kw_only=True):
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
 
 
-class _Source(NamedTuple):
+class _Source(Struct, frozen=True):
     """A log: who writes it, and on the hosts of which groups."""
 
     writer: str

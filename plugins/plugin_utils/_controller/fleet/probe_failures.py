@@ -17,7 +17,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 from itertools import cycle
-from typing import Any, Literal, NamedTuple, cast
+from typing import Any, Literal, cast
+
+from msgspec import Struct
 
 from ....module_utils._host.bgp.model import Router
 from ....module_utils._host.bgp.routers import forget_daemon
@@ -37,7 +39,7 @@ _BGP_PORT = 179
 _URL_HOST = re.compile(r"//(?:[^/@]*@)?\[?([^/\]]*?)\]?(?::[0-9]+)?(?:/|$)")
 
 
-class _Service(NamedTuple):
+class _Service(Struct, frozen=True):
     """A service with a probe. Its functions return evidence as a clause, or an empty string if there is none."""
 
     name: Literal["zookeeper", "cassandra", "api"]

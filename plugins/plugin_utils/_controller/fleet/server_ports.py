@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from msgspec import Struct
 
 from .hosts import Host
 from .zookeeper.config import own_line
@@ -17,7 +17,7 @@ _LEGACY_API_PORT = 8080
 _API_PORT = 8181
 
 
-class EnsemblePorts(NamedTuple):
+class EnsemblePorts(Struct, frozen=True):
     """Where a ZooKeeper server listens for the other servers."""
 
     peer: int

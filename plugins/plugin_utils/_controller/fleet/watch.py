@@ -6,10 +6,11 @@ from __future__ import annotations
 
 import statistics
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from datetime import datetime, timezone
 from itertools import pairwise
 from typing import Annotated, Any
+
+from msgspec import Struct
 
 from ....module_utils._host.collector.command import is_word
 from ....module_utils._host.connectivity.results import FIRST_BATCH, Probe
@@ -39,8 +40,7 @@ class Watched(PairEntry, kw_only=True):
     meanwhile: Annotated[str | None, "Those things, in words."] = None
 
 
-@dataclass
-class _Timeline:
+class _Timeline(Struct):
     """The samples of one watched thing, with the host that took them and the peer they concern, if any."""
 
     host: str

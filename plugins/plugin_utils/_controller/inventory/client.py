@@ -8,12 +8,13 @@ import base64
 import json
 import re
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
 from http import HTTPStatus
 from http.client import HTTPException
 from typing import Any
 from urllib.error import HTTPError
 from urllib.parse import urlsplit
+
+from msgspec import Struct
 
 from ....module_utils._host.api.server import KEYSTONE_UNREACHABLE
 
@@ -44,11 +45,14 @@ class ApiUnavailable(ApiError):
     """The API or Keystone is down, so no other settings would help."""
 
 
-@dataclass(frozen=True)
-class Credentials:
+class Credentials(Struct, frozen=True):
     username: str
-    password: str = field(repr=False)
+    password: str
     project: str = ""
+
+    def __repr__(self) -> str:
+        """Leave the password out, so that it reaches no traceback or log."""
+        return f"Credentials(username={self.username!r}, project={self.project!r})"
 
 
 class Client:

@@ -10,14 +10,14 @@ import os
 import tempfile
 import time
 from pathlib import Path
-from typing import NamedTuple
 
 import msgspec
+from msgspec import Struct
 
 from .hosts import Host
 
 
-class CachedHosts(NamedTuple):
+class CachedHosts(Struct, frozen=True):
     hosts: list[Host]
     age_s: float
 

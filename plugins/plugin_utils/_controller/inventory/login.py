@@ -9,11 +9,12 @@ import os
 import queue
 import threading
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
 from http import HTTPStatus
 from pathlib import Path
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, TypeVar
 from urllib.parse import urlsplit
+
+from msgspec import Struct
 
 from .client import ApiError, Client, Credentials, ApiUnavailable, Refused
 
@@ -29,21 +30,24 @@ _WHAT_TO_SET = (
 _WHY_REFUSED = "its user needs the admin role in its project, or it has expired, or the API cannot reach Keystone"
 
 
-@dataclass(frozen=True)
-class Settings:
+class Settings(Struct, frozen=True):
     """What the operator has given. Empty: not given."""
 
-    token: str = field(repr=False)
+    token: str
     credentials: Credentials
     cloud: str
     timeout_s: int
+
+    def __repr__(self) -> str:
+        """Leave the token out, so that it reaches no traceback or log."""
+        return f"Settings(credentials={self.credentials!r}, cloud={self.cloud!r}, timeout_s={self.timeout_s})"
 
 
 class _KeystoneDown(ApiUnavailable):
     """Keystone does not answer the controller, or returns a server error."""
 
 
-class _Login(NamedTuple):
+class _Login(Struct, frozen=True):
     name: str  # in a sentence
     token: Callable[[], str]  # raises ApiError
 

@@ -9,14 +9,16 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from datetime import datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
-from typing import Any, NamedTuple
+from typing import Any
 from urllib.parse import quote
+
+from msgspec import Struct
 
 from .login import query_openstack
 from .nova_vms import NovaVm, NovaState
 
 
-class ComputeHosts(NamedTuple):
+class ComputeHosts(Struct, frozen=True):
     """Compute hosts that are out of service, under the names that Nova uses."""
 
     disabled: list[str]  # by an operator

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 from typing import Literal
+
+from msgspec import Struct
 
 from .ip import is_address, is_ipv4_address
 from .packet import METADATA_ADDRESS
@@ -27,8 +28,7 @@ _NOVAS_TAP = r"tap[0-9a-f]{8}-[0-9a-f]{2}"
 _IDENTIFIER = re.compile(f"{_UUID}|{_MAC}|{_NOVAS_TAP}")
 
 
-@dataclass(frozen=True)
-class Endpoint:
+class Endpoint(Struct, frozen=True):
     """One end of a connection.
 
     kind     vm; outside; address: whatever has it, such as a VIP or a router; dhcp; metadata

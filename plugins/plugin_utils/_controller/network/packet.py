@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import TYPE_CHECKING, Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .ip import MalformedAddress
 
@@ -36,7 +38,7 @@ BROADCAST_ADDRESS = "255.255.255.255"
 METADATA_ADDRESS = "169.254.169.254"
 
 
-class IcmpError(NamedTuple):
+class IcmpError(Struct, frozen=True):
     type: int
     code: int
 
@@ -48,7 +50,7 @@ PROHIBITED = IcmpError(3, 13)
 TIME_EXCEEDED = IcmpError(11, 0)
 
 
-class Flow(NamedTuple):
+class Flow(Struct, frozen=True):
     """What identifies a connection. An ICMP identifier stands for both ports."""
 
     protocol: int
@@ -61,8 +63,7 @@ class Flow(NamedTuple):
         return Flow(self.protocol, self.destination, self.destination_port, self.source, self.source_port)
 
 
-@dataclass(frozen=True)
-class DhcpAnswer:
+class DhcpAnswer(Struct, frozen=True):
     """What the agent tells a VM. Routes are (destination, next hop); the MTU is None if only the agent's settings decide it."""
 
     address: str
@@ -74,8 +75,7 @@ class DhcpAnswer:
     routes: tuple[tuple[str, str], ...]
 
 
-@dataclass(frozen=True)
-class Packet:
+class Packet(Struct, frozen=True):
     """The headers that MidoNet looks at, laid out as its rules see them.
 
     source, destination            of ARP: the sender's and the target's address

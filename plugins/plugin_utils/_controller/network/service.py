@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 import re
-from typing import Literal, NamedTuple, cast
+from typing import Literal, cast
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .packet import CLIENT_PORT, ECHO_REQUEST, ICMP, PROTOCOLS_WITH_PORTS, SCTP, TCP, UDP
 
@@ -20,7 +23,7 @@ _PORTS = range(65536)
 _SPELLING = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,snat=(\d+))?(?:,fragment=(first|later))?", re.ASCII)
 
 
-class Service(NamedTuple):
+class Service(Struct, frozen=True):
     """All traffic, or one protocol (its number), or one port of the receiver.
 
     client_port  None: an ephemeral one, CLIENT_PORT
@@ -84,10 +87,10 @@ def parse_service(text: str) -> Service:
     if not port_or_type and not names_source_port:
         return service
     if service.has_ports and not code:
-        return service._replace(port=_port(port_or_type), client_port=_port(client_port), snat_port=_port(snat_port))
+        return replace(service, port=_port(port_or_type), client_port=_port(client_port), snat_port=_port(snat_port))
     has_type = service.protocol == ICMP and fragment != "later"
     if has_type and not names_source_port:
-        return service._replace(icmp=(_number(port_or_type, _BYTES), _number(code or "0", _BYTES)))
+        return replace(service, icmp=(_number(port_or_type, _BYTES), _number(code or "0", _BYTES)))
     raise ValueError(text)
 
 

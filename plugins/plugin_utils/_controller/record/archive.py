@@ -11,7 +11,9 @@ from __future__ import annotations
 import shutil
 import tarfile
 from pathlib import Path, PurePosixPath
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
 
 from .files import Directory
 from .names import is_safe
@@ -23,7 +25,7 @@ _ALWAYS_ALLOWED = 64 * 1024 * 1024
 _COST_PER_HEADER = 4096
 
 
-class _Location(NamedTuple):
+class _Location(Struct, frozen=True):
     """Where a file lies. record: the record's directory in the archive; path: the file's path in the record."""
 
     record: tuple[str, ...]

@@ -6,15 +6,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from dataclasses import dataclass, field
 from typing import Any
 
-import msgspec
+from msgspec import Struct, field
 
 from ..model import Finding, UnreportedCount, RedundancyGroup, Status, Subject, Vm
 
 
-class UnreportedSubject(msgspec.Struct, array_like=True):
+class UnreportedSubject(Struct, array_like=True):
     """A subject that passed or was skipped. values: those that causes and pictures need."""
 
     subject: Subject
@@ -23,16 +22,14 @@ class UnreportedSubject(msgspec.Struct, array_like=True):
     values: dict[str, Any]
 
 
-@dataclass
-class LatestState:
+class LatestState(Struct):
     """Newer states than those of the first collection. vms: by port, None for one that is gone. groups: empty if they are unchanged."""
 
     vms: dict[str, Vm | None] = field(default_factory=dict)
     groups: list[RedundancyGroup] = field(default_factory=list)
 
 
-@dataclass
-class CheckResults:
+class CheckResults(Struct):
     """The results of one role's checks. The mappings are by check ID.
 
     asserts         the sentence that is true when a check passes, for all checks that were evaluated

@@ -13,9 +13,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any, NamedTuple
+from typing import Any
 
-from msgspec import structs
+from msgspec import Struct, structs
 
 from .anonymous import Aliases
 from .archive import unpack
@@ -36,7 +36,7 @@ _DUPLICATE_NOTE = "is in more than one record: the most complete output is used,
 Rewrite = Callable[[str], str]
 
 
-class _RecordedHost(NamedTuple):
+class _RecordedHost(Struct, frozen=True):
     """A host's answer, and the record that holds it."""
 
     record: Record
@@ -180,7 +180,7 @@ def _merged_manifest(records: Sequence[Record], best: Mapping[str, _RecordedHost
     end_times = [record.run.finished or "" for record in records]
     manifest["finished"] = max(end_times) if all(end_times) else None
 
-    manifest["hosts"] = {host: structs.replace(record.planned(host), groups=entry.groups) for host, (record, entry) in best.items()}
+    manifest["hosts"] = {host: structs.replace(best.record.planned(host), groups=best.entry.groups) for host, best in best.items()}
     return manifest
 
 
@@ -199,16 +199,15 @@ def rewrite_json(data: object, rewrite: Rewrite) -> dict[str, Any]:
 
 
 def _copy_output(recorded: _RecordedHost, merged: Record, numbers: SecretNumbers, rewrite: Rewrite) -> None:
-    record, entry = recorded
-    target_directory = safe_name(rewrite(entry.name))
-    for file in filter(is_host_output_file, record.files.names("hosts", entry.directory)):
+    target_directory = safe_name(rewrite(recorded.entry.name))
+    for file in filter(is_host_output_file, recorded.record.files.names("hosts", recorded.entry.directory)):
         cap = JSON_CAP if file == "host.json" else EVIDENCE_CAP
         try:
-            data, _truncated = record.files.read("hosts", entry.directory, file, cap=cap)
+            data, _truncated = recorded.record.files.read("hosts", recorded.entry.directory, file, cap=cap)
         except OSError:
             continue  # a link or directory, which the record's reader reports
         text = data.decode("utf-8", "surrogateescape")
-        text = rewrite(numbers.renumber(text, str(record.path)))
+        text = rewrite(numbers.renumber(text, str(recorded.record.path)))
         try:
             merged.files.write("hosts", target_directory, file, data=text.encode("utf-8", "surrogateescape"))
         except OSError as error:

@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
 from typing import Any
 
+from msgspec import Struct, field
 
-@dataclass(frozen=True)
-class Playbook:
+
+class Playbook(Struct, frozen=True):
     """One kind of run. Its name is the `kind` of manifests, diagnoses and tasks."""
 
     name: str

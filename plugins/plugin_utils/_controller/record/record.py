@@ -18,13 +18,12 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Collection, Iterable, Mapping
-from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import takewhile
 from pathlib import Path
 from typing import Any, Literal, TypeVar, cast, get_args
 
-from msgspec import Struct, structs
+from msgspec import Struct, field, structs
 
 from ....module_utils._host.collector.command import Output
 from ..model import EARLIER_GENERATIONS
@@ -65,8 +64,7 @@ class RecordError(FileError):
     """Why a path cannot be used as a record, in one line."""
 
 
-@dataclass(frozen=True)
-class HostEntry:
+class HostEntry(Struct, frozen=True):
     """How one host answered over all rounds of a run.
 
     state    complete: all rounds; partial: something is missing, see reason; not_reached, failed: no data

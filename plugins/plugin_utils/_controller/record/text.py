@@ -27,8 +27,9 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
-from typing import NamedTuple, cast, get_args
+from typing import cast, get_args
+
+from msgspec import Struct, field
 
 from ....module_utils._host.collector.command import Output, State
 
@@ -50,7 +51,7 @@ _WRITTEN_HEADER = re.compile(
 )
 
 
-class EvidenceText(NamedTuple):
+class EvidenceText(Struct, frozen=True):
     """A parsed evidence file: its outputs in order, its host name (or ""), and any parse errors."""
 
     outputs: tuple[Output, ...]
@@ -173,8 +174,7 @@ def _unescape_line(text: str) -> str:
     return re.sub(r"\\[nr\\]", lambda match: plain[match.group()], text)
 
 
-@dataclass
-class _Reader:
+class _Reader(Struct):
     """Reads any evidence file, section by section.
 
     takes_stderr   the last section was a command's standard output

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..diagnosis.impact import affected_ports
 from ..diagnosis.types import NumberedCause
@@ -21,7 +22,7 @@ _MAX_PROJECTS = 20
 _MAX_PORTS = 4000  # of all drawn projects together
 
 
-class AffectedProjects(NamedTuple):
+class AffectedProjects(Struct, frozen=True):
     """drawings: of those with the most ports hurt. undrawn: the number of the others."""
 
     drawings: Sequence[Drawing]

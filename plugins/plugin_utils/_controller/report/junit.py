@@ -11,9 +11,9 @@ from __future__ import annotations
 import io
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
 
 from junitparser import Error, Failure, JUnitXml, Skipped, SystemOut, TestCase, TestSuite
+from msgspec import Struct, field
 
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
@@ -41,8 +41,7 @@ _KINDS = {"unknown": "not checked", "warn": "warned"}  # outcomes that the statu
 _MAX_LINES = 50  # per case
 
 
-@dataclass
-class _Case:
+class _Case(Struct):
     """The outcomes of one check on the hosts of one role."""
 
     counts: Counter[str] = field(default_factory=Counter)

@@ -6,7 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from itertools import chain
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import astuple
 
 from ..texts import t
 from .spreadsheet import as_csv
@@ -14,7 +17,7 @@ from .spreadsheet import as_csv
 Entry = Mapping[str, Any]
 
 
-class _Row(NamedTuple):
+class _Row(Struct, frozen=True):
     """The columns of the CSV file. source_kind: outside, vms, or the ID of a transit. Server and project are the destination's."""
 
     destination: str
@@ -30,7 +33,8 @@ class _Row(NamedTuple):
 
 def matrix_csv(matrix: Entry) -> str:
     """A row for each entry of each destination, then those of the transits, and then what was not simulated."""
-    return as_csv(_Row._fields, chain(_to_destinations(matrix), _to_transits(matrix), _not_simulated(matrix)))
+    rows = chain(_to_destinations(matrix), _to_transits(matrix), _not_simulated(matrix))
+    return as_csv(_Row.__struct_fields__, map(astuple, rows))
 
 
 def _to_destinations(matrix: Entry) -> Iterator[_Row]:

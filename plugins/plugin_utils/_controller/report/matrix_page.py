@@ -10,6 +10,8 @@ import zlib
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypedDict
 
+from msgspec import to_builtins
+
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.commands import trace_options
 from ..texts import count, t
@@ -68,7 +70,7 @@ def matrix_html(topology: Topology, matrix: Matrix, date: str, given: Mapping[st
 
 def _packed(data: object) -> str:
     """The data as compressed JSON in base64. That is about a tenth of the size, and no name in it can close the HTML element."""
-    return base64.b64encode(zlib.compress(json.dumps(data, separators=(",", ":")).encode())).decode()
+    return base64.b64encode(zlib.compress(json.dumps(data, default=to_builtins, separators=(",", ":")).encode())).decode()
 
 
 def _unloadable_devices(topology: Topology) -> dict[str, str]:
@@ -126,7 +128,7 @@ def _drawn_end(topology: Topology, project: str, node: Node) -> _End:
         is_port=is_port,
         addresses=addresses if is_port else [],
         also=[] if is_port else addresses,
-        marks=[Mark(status, plain(text)) for status, text in node.marks],
+        marks=[Mark(mark.status, plain(mark.text)) for mark in node.marks],
     )
 
 

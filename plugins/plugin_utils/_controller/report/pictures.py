@@ -7,9 +7,10 @@ from __future__ import annotations
 from bisect import bisect
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
 from itertools import chain
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
 
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import unresponsive_hosts, symptoms_of
@@ -39,15 +40,14 @@ _CLOCK_BINS = ("< 10 ms", "< 100 ms", "< 1 s", "< 10 s", "≥ 10 s")
 Labels = Mapping[str, Mapping[str, str]]
 
 
-@dataclass(frozen=True)
-class Row:
+class Row(Struct, frozen=True):
     """Hosts that share a rack or a role, each with its state."""
 
     name: str
     hosts: Sequence[tuple[str, str]]
 
 
-class Cell(NamedTuple):
+class Cell(Struct, frozen=True):
     """The worst state between two ends, a host that measured it, and how many of the tunnels are in that state."""
 
     state: str
@@ -61,8 +61,7 @@ class Cell(NamedTuple):
         return self.state not in _WORKING_STATES and self.number * 2 < self.total
 
 
-@dataclass(frozen=True)
-class Matrix:
+class Matrix(Struct, frozen=True):
     """Tunnels between hosts, or between racks when there are many. ends has a host to link to for each."""
 
     ends: Mapping[str, str]
@@ -70,7 +69,7 @@ class Matrix:
     by_rack: bool
 
 
-class Node(NamedTuple):
+class Node(Struct, frozen=True, order=True):
     """A box in a picture. It links to `host`."""
 
     name: str
@@ -79,7 +78,7 @@ class Node(NamedTuple):
     detail: str
 
 
-class Branch(NamedTuple):
+class Branch(Struct, frozen=True):
     """The symptom group at `place` among those of its cause, and the groups that follow from it."""
 
     place: int

@@ -10,7 +10,10 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..texts import t
 from ..texts.plain import natural
@@ -23,14 +26,14 @@ Broken = Mapping[str, str]  # what is wrong, by the UUID of a port, server, netw
 _DEEPEST = 8  # devices below each other; the next begins a tree of its own
 
 
-class Mark(NamedTuple):
+class Mark(Struct, frozen=True, array_like=True):
     """A note on a node. The status "off" means that it carries no traffic, which its owner may intend."""
 
     status: Literal["fail", "off"]
     text: str
 
 
-class Node(NamedTuple):
+class Node(Struct, frozen=True):
     """A device, or one port of a server.
 
     addresses   a port's fixed addresses, or a network's subnets
@@ -57,7 +60,7 @@ class Node(NamedTuple):
         return any(mark.status == "fail" for mark in self.marks)
 
 
-class Drawing(NamedTuple):
+class Drawing(Struct, frozen=True):
     """One project's trees. project: its ID; empty for objects without one. is_partial: the project may have more than was read."""
 
     project: str
@@ -105,7 +108,7 @@ class Drawings:
         def tree(device_id: str) -> Node:
             device = self._devices[device_id]
             node = self._router(device, parents) if isinstance(device, Router) else self._network(device)
-            return node._replace(
+            return replace(node, 
                 is_foreign=_owner(device) != project,
                 ports=_by_name(map(self._port, ports.get(device_id, ()))),
                 children=_by_name(map(tree, children.get(device_id, ()))),
@@ -246,7 +249,7 @@ class Drawings:
     def _interface_marks(self, port: Port) -> list[Mark]:
         ends = [port, port.peer] if port.peer else [port]
         marks = [mark for end in ends for mark in (*self._faults(end.id), *self._port_state(end))]
-        return [Mark(status, f"{self._interface(port)}: {text}") for status, text in dict.fromkeys(marks)]
+        return [Mark(mark.status, f"{self._interface(port)}: {mark.text}") for mark in dict.fromkeys(marks)]
 
     def _port_state(self, port: Port) -> list[Mark]:
         """At most one mark for why the port is down. Inactive is only "off": the topology cannot tell a stopped server from a lost tap."""

@@ -10,8 +10,9 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from operator import attrgetter, itemgetter
-from typing import NamedTuple
 
+from msgspec import Struct
+from msgspec.structs import replace
 from rich.cells import cell_len
 
 from ..diagnosis.check_details import CheckDetails
@@ -71,7 +72,7 @@ def screen(diagnosis: Diagnosis, width: int = 100, colour: bool = False, report:
     return _Screen(width, colour, CheckDetails.of(diagnosis)).draw(diagnosis, report)
 
 
-class _Fact(NamedTuple):
+class _Fact(Struct, frozen=True):
     """One line under a cause's title."""
 
     where: str
@@ -138,7 +139,7 @@ class _Screen(TerminalPage):
         for first, *others in group_by(facts[:most_facts], attrgetter("check")).values():
             self._fact(first)
             for fact in others:
-                self._fact(fact._replace(check=""))
+                self._fact(replace(fact, check=""))
         self.more("      ", facts[most_facts:], text_key="screen.more_facts")
         for suspect in cause["may_follow_from"][:_SUSPECTS]:
             self.put("    ?   ", perhaps_from(suspect, self._details), "yellow", most=2)

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any
 
+from msgspec import Struct
 from rich.cells import cell_len, set_cell_size
 
 from ..model import duration
@@ -17,7 +18,7 @@ from ..texts.plain import hosts, natural_order, plain, value_text
 Result = Mapping[str, Any]
 
 
-class Table(NamedTuple):
+class Table(Struct, frozen=True):
     """rows: the paths of the entries that each make a row. columns: paths in such an entry, or in one that encloses it."""
 
     rows: str

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
 
 from ..diagnosis.check_details import CheckDetails
 from ..texts import t
@@ -18,7 +20,7 @@ _SIGN_OF_STATUS = {"broken": "fail", "suspect": "warn", "warning": "warn", "unkn
 _SIGN_OF_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"}
 
 
-class Row(NamedTuple):
+class Row(Struct, frozen=True):
     """A line of locate's page. status: pass, warn, fail or unknown; any other gets no sign."""
 
     label: str

@@ -9,11 +9,13 @@ import json
 import re
 import tempfile
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase, translate
 from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .. import causes, texts
 from ..check_files import role_files
@@ -38,8 +40,7 @@ _HOST_RESPONDED = "meta.host.answered"
 _FACTS_OF_EVERY_RULE = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
 
 
-@dataclass(frozen=True)
-class CheckConfig:
+class CheckConfig(Struct, frozen=True, dict=True):
     """Everything that decides a record's findings.
 
     maintenance     patterns of the hosts that the operator has taken out of service, here or in Nova

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from msgspec.structs import replace
 
 from ....module_utils._host.facts import SUBSYSTEMS
 from .. import causes

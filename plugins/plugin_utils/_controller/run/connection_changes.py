@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import product
 from pathlib import Path
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..diagnosis.commands import with_record
 from ..diagnosis.comparison import not_compared, without_topology
@@ -37,7 +38,7 @@ _MAX_NAMED = 4
 _MAX_BLOCKS = 2
 
 
-class _Context(NamedTuple):
+class _Context(Struct, frozen=True):
     """What decides whether a change counts, and what can date it."""
 
     check_config: CheckConfig

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Iterable, Mapping
 
-import msgspec
+from msgspec import Struct
 
 from .. import causes
 from ..diagnosis.entries import FindingKey, entry_key, finding_key, symptoms_of
@@ -28,7 +28,7 @@ from .cache_keys import findings_key
 _MAX_AT_ONCE = 5
 
 
-class _Shown(msgspec.Struct):
+class _Shown(Struct):
     title: str
     roots: list[FindingKey]
 

@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property, partial
 from typing import Any, TypeVar
 
-import msgspec
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .. import fleet
 from ..checks.evaluate import Evaluation
@@ -37,7 +38,7 @@ T = TypeVar("T")
 _LABELS = ("kernel", "os_version", "generation")
 
 
-class HostOverview(msgspec.Struct):
+class HostOverview(Struct):
     """What the diagnosis needs to know about the hosts besides findings. It is kept in the record, so that it needs no facts."""
 
     hosts: dict[str, HostSummary]
@@ -161,7 +162,7 @@ class LoadedFacts:
         if self.topology.last_known is None:
             return []
         vms = all_vms(index_hosts(self.hosts, self.topology.last_known), idle_hosts)
-        return [vm._replace(attachment="unproven") if vm.attachment == "plugged" else vm for vm in vms]
+        return [replace(vm, attachment="unproven") if vm.attachment == "plugged" else vm for vm in vms]
 
     def _timeline(self) -> list[TimelineRow]:
         was_watched = any(host.state("watch") in ("known", "partial") for host in self.hosts)

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import replace
 from functools import partial
+
+from msgspec.structs import replace
 
 from ....module_utils._host.facts import SUBSYSTEMS
 from ..causes import firewall_rules

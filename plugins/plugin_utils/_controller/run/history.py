@@ -11,7 +11,8 @@ import contextlib
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..diagnosis.build import diagnosis as build_diagnosis
 from ..diagnosis.entries import FindingKey, absent_hosts, entry_key, findings_of
@@ -30,7 +31,7 @@ _RECORDS_SEARCHED = 20
 _DAMAGE = (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError)
 
 
-class _Cloud(NamedTuple):
+class _Cloud(Struct, frozen=True):
     hosts: set[str]
     zones: set[str]
 

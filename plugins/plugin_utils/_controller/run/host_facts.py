@@ -11,6 +11,8 @@ from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from typing import Any
 
+from msgspec.structs import asdict
+
 from ....module_utils._host import facts
 from ....module_utils._host.evidence import NOT_COLLECTED, Evidence
 from ....module_utils._host.services.daemons import no_response_reason
@@ -99,4 +101,4 @@ def _read_host_output(record: Record, host: str, skip: Collection[str] = ()) -> 
     with record.files.holding("hosts", record.directory(host)):
         entry = record.host(host)
         outputs = record.outputs(host)
-    return outputs, {**vars(entry), "skip": skip}
+    return outputs, {**asdict(entry), "skip": skip}

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+from typing import Any
 
 from msgspec import Struct
 
@@ -85,7 +85,7 @@ class Result(Struct):
     has_all_vms: bool = False
 
 
-class Counter(NamedTuple):
+class Counter(Struct, frozen=True):
     """The progress counter of a round, which may take several steps."""
 
     label: str

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import json
-from dataclasses import replace
+from dataclasses import asdict, replace
 from typing import Literal
 
 import msgspec
+from msgspec import Struct
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
@@ -20,7 +21,7 @@ from ..topology.model.history import LAST_HOUR, Since
 Accepts = Literal["whole", "shorter", "unconfirmed"]
 
 
-class MemberFiles(msgspec.Struct):
+class MemberFiles(Struct):
     """One member's files."""
 
     serves: bool
@@ -29,7 +30,7 @@ class MemberFiles(msgspec.Struct):
     reach: int  # their oldest state, in milliseconds since 1970
 
 
-class Ensemble(msgspec.Struct):
+class Ensemble(Struct):
     """What the attempts so far have shown."""
 
     size: int = 0  # members in the run
@@ -66,7 +67,7 @@ class Ensemble(msgspec.Struct):
     def requested(self, command: Command, host: str, accepts: Accepts, since: Since | None) -> Command:
         """The reader's command for this member."""
         request = {
-            **(since or LAST_HOUR)._asdict(),
+            **asdict((since or LAST_HOUR)),
             "is_asked": since is not None,
             "generation": self.generation or "-",
             "members": self.size,

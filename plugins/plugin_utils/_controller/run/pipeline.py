@@ -21,7 +21,9 @@ import gc
 import json
 from collections.abc import Callable, Mapping, Sequence
 from itertools import chain
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
 
 from ....module_utils._host.connectivity.results import is_answered
 from ....module_utils._host.facts import SUBSYSTEMS
@@ -54,7 +56,7 @@ _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
 
 
-class Plan(NamedTuple):
+class Plan(Struct, frozen=True):
     """params: by host, what its commands of round 2 need."""
 
     params: Mapping[str, Mapping[str, Any]]

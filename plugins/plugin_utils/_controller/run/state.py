@@ -6,15 +6,17 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+
+from msgspec import Struct, field
 
 from ..connectivity.plan import Plan
 from ..inventory.client import Client
 from ..record.manifest import Criteria, PlannedHost
 from ..record.playbooks import Playbook
 from ..record.record import Record
+from ..schema import SET_LATER
 from ..texts import t
 from .jobs import Round
 from .layers import GROUPS
@@ -26,8 +28,7 @@ Hosts = dict[str, PlannedHost]  # by inventory name
 ParamsByHost = Mapping[str, Mapping[str, Any]]
 
 
-@dataclass(frozen=True)
-class Invocation:
+class Invocation(Struct, frozen=True):
     """What Ansible knows about a run, validated before any host is contacted."""
 
     playbook: Playbook
@@ -64,8 +65,7 @@ class Invocation:
         return math.ceil(host_count / self.forks)
 
 
-@dataclass
-class ConnectivityTest:
+class ConnectivityTest(Struct):
     """A connectivity test whose objects may exist."""
 
     plan: Plan
@@ -74,13 +74,12 @@ class ConnectivityTest:
     is_created_by_controller: bool = False
 
 
-@dataclass
-class RunState:
+class RunState(Struct):
     """One run. It lives in the memory of one process, from the first stage to the last."""
 
     invocation: Invocation
     say: Callable[[str], None]  # prints text
-    record: Record = field(init=False)  # once one is open
+    record: Record = SET_LATER  # once one is open
     hosts: list[str] = field(default_factory=list)  # to collect from, in this order
     skipped_commands: Collection[str] = ()  # IDs of those that its layers do not need
     sample_addresses: Mapping[str, list[str]] = field(default_factory=dict)  # by host, those of the flows to sample first

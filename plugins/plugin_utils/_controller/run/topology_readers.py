@@ -16,11 +16,11 @@ unconfirmed  the server whose files are furthest on reads them without a quorum
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, field
 from itertools import islice
 from typing import Literal, TypedDict
 
 import msgspec
+from msgspec import Struct, field
 
 from ....module_utils._host.collector.command import Command, Output
 from ..record.record import Record
@@ -60,8 +60,7 @@ class Attempt(TypedDict):
     source: Source
 
 
-@dataclass
-class Progress:
+class Progress(Struct):
     """How far the reading has come. It is kept in the record, because each attempt may run in a process of its own."""
 
     outdated: list[str] = field(default_factory=list)  # API hosts whose lists are from an earlier attempt

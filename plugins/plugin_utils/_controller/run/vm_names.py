@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from msgspec.structs import asdict, replace
+
 from ....module_utils._host.evidence import Outputs
 from ....module_utils._host.facts import SUBSYSTEMS, build_subsystem
 from ..inventory.nova_vms import NovaVm
@@ -84,7 +86,7 @@ def with_late_names(vms: Iterable[Vm], record: Record) -> list[Vm]:
     def named(vm: Vm) -> Vm:
         owner = directory.owner(vm.server, vm.project)
         if vm.server_name or not owner.server_name:
-            return vm._replace(project_name=vm.project_name or owner.project_name)
-        return vm._replace(name=names.quoted(*filter(None, (owner.project_name, owner.server_name))), **owner._asdict())
+            return replace(vm, project_name=vm.project_name or owner.project_name)
+        return replace(vm, name=names.quoted(*filter(None, (owner.project_name, owner.server_name))), **asdict(owner))
 
     return list(map(named, vms))

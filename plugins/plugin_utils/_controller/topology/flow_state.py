@@ -9,14 +9,15 @@ either of them (FlowStateReplicator; the same in 2015.06 and 5.x).
 from __future__ import annotations
 
 from functools import cached_property
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..network.ip import is_ipv4
 from .announcements import is_established, is_peer_of
 from .model import Port, Topology
 
 
-class ReturnPath(NamedTuple):
+class ReturnPath(Struct, frozen=True):
     """Another uplink than the request's, to which the upstream routers may send replies for these prefixes."""
 
     uplink: Port

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import textwrap
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
 
 from ....module_utils._host.api.rest import RULES
 from ....module_utils._host.evidence import Output, Outputs, first_line
@@ -20,7 +22,7 @@ _MAX_REASON_LENGTH = 240  # characters for each host: the reason is repeated in 
 _MAX_REASONS = 3
 
 
-class _Attempt(NamedTuple):
+class _Attempt(Struct, frozen=True):
     """What one host has read; `topology` is None if nothing."""
 
     host: str
@@ -100,13 +102,14 @@ def _worth(attempt: _Attempt) -> tuple[int, ...]:
 
 def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> None:
     """Add Neutron's lists, which another host may have fetched, and the VTEPs, whose connection state only the API knows."""
-    for host, _is_api_host, other, *_rest in attempts:
+    for attempt in attempts:
+        other = attempt.topology
         if other is None or other is topology:
             continue
         topology.neutron_answers += other.neutron_answers
         if other.vteps.was_read and not topology.vteps.was_read:
             topology.vteps = other.vteps
-            topology.origin.vteps_host = host
+            topology.origin.vteps_host = attempt.host
 
 
 def _why_incomplete(topology: Topology) -> str:

@@ -8,18 +8,17 @@ import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
 from typing import TypeVar
 
 _Item = TypeVar("_Item")
 _INTERVAL_S = 5.0
 
 
-@dataclass
 class _Reporter:
-    show: Callable[[str], None]
-    clock: Callable[[], float]
-    silent_since: float
+    def __init__(self, show: Callable[[str], None], clock: Callable[[], float]) -> None:
+        self.show = show
+        self.clock = clock
+        self.silent_since = clock()
 
     def report(self, what: str, done: int, total: int) -> None:
         now = self.clock()
@@ -34,7 +33,7 @@ _REPORTER: ContextVar[_Reporter | None] = ContextVar("reporter", default=None)
 @contextmanager
 def shown_by(show: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> Iterator[None]:
     """While the body runs, tracked() calls `show` with a line every five seconds. clock: in seconds."""
-    token = _REPORTER.set(_Reporter(show, clock, clock()))
+    token = _REPORTER.set(_Reporter(show, clock))
     try:
         yield
     finally:

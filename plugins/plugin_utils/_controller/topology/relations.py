@@ -7,14 +7,15 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterable
 from contextlib import suppress
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..network.endpoint import Endpoint
 from ..network.ip import MalformedAddress, contains, parse_network
 from .model import FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Rule, Topology
 
 
-class CloudSubnet(NamedTuple):
+class CloudSubnet(Struct, frozen=True):
     bridge: str | None
     network: str | None
     gateway: str | None

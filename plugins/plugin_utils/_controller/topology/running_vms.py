@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 from functools import cached_property
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..network.endpoint import Endpoint
 from ..network.ip import is_ipv4
@@ -14,7 +15,7 @@ from .explain import names
 from .model import MacEntry, Port, Topology, group_by, is_neutrons_own
 
 
-class RunningVm(NamedTuple):
+class RunningVm(Struct, frozen=True, order=True):
     """One fixed IPv4 address of a running VM."""
 
     port_id: str

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Container, Sequence
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct
 
 from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
 from .explain import names
@@ -16,7 +18,7 @@ ActionOwner = Literal["operator", "tenant", "guest"]
 Outcome = Literal["pass", "info", "warn", "fail", "unknown"]
 
 
-class PortOnHost(NamedTuple):
+class PortOnHost(Struct, frozen=True):
     """A bound port, and what is known about it apart from its own host's libvirt."""
 
     host: str
@@ -29,7 +31,7 @@ class PortOnHost(NamedTuple):
     unseen: Sequence[str] = ()  # other hosts that could run it unnoticed
 
 
-class VmState(NamedTuple):
+class VmState(Struct, frozen=True):
     condition: str  # a key of _CONDITIONS
     outcome: Outcome  # for the fleet, which a tenant's choice or a guest's insides never make faulty
     owner: ActionOwner | None  # None if nobody has to act, or it is not known who
@@ -43,7 +45,7 @@ class VmState(NamedTuple):
         return has_ended(self.domain) or self.condition in ("cut_off", "not_attached", "busy")
 
 
-class _Condition(NamedTuple):
+class _Condition(Struct, frozen=True):
     outcome: Outcome
     owner: ActionOwner | None
     text: str
@@ -182,15 +184,17 @@ def find_vm_state(libvirt: Libvirt | None, port: PortOnHost) -> VmState | None:
     if domain is None:
         return None
     name = _condition(libvirt, domain, interface, port)
-    outcome, owner, text, remedy = _CONDITIONS[name]
+    condition = _CONDITIONS[name]
+    outcome = condition.outcome
+    text = condition.text
     if name in ("stopped", "suspended") and port.unseen:
         outcome = "unknown"
         text += "; whether it runs on {unseen} was not checked"
     words = _words(libvirt, domain, interface, port)
-    remedy = remedy.format_map(words).strip()
+    remedy = condition.remedy.format_map(words).strip()
     if "`" in "".join(map(str, (domain["name"], domain["uuid"], domain["reason"], libvirt["version"], port))):
         remedy = remedy.replace("`", "'")  # a value from a host must not start a command
-    return VmState(name, outcome, owner, text.format_map(words), remedy, domain)
+    return VmState(name, outcome, condition.owner, text.format_map(words), remedy, domain)
 
 
 def _find(libvirt: Libvirt, port: PortOnHost) -> tuple[Domain | None, Interface | None]:

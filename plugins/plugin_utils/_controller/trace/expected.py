@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import NamedTuple
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from ..network.endpoint import DHCP, METADATA, Endpoint, address, outside
 from ..network.ip import is_ipv4
@@ -23,7 +24,7 @@ from .endpoints.resolve import ResolvedEndpoint, has_further_address
 _USUAL_PORTS: dict[int | None, int] = {TCP: 80, UDP: 53}
 
 
-class Traffic(NamedTuple):
+class Traffic(Struct, frozen=True):
     """The packets to simulate. Addresses are given where traffic was seen."""
 
     service: Service
@@ -34,9 +35,9 @@ class Traffic(NamedTuple):
     def simulated(self) -> Service:
         """The service that is simulated: a ping stands in for an unknown protocol, and a usual port for an unknown port."""
         if self.service.protocol is None:
-            return self.service._replace(protocol=ICMP)
+            return replace(self.service, protocol=ICMP)
         if self.service.has_ports and self.service.port is None:
-            return self.service._replace(port=_USUAL_PORTS.get(self.service.protocol))
+            return replace(self.service, port=_USUAL_PORTS.get(self.service.protocol))
         return self.service
 
     @property
@@ -45,8 +46,7 @@ class Traffic(NamedTuple):
         return self.simulated != self.service
 
 
-@dataclass(frozen=True)
-class Expectation:
+class Expectation(Struct, frozen=True):
     """The topology's answer for some traffic."""
 
     traffic: Traffic
@@ -86,8 +86,7 @@ class Expectation:
         return any(termination.rule for termination in request.terminations)
 
 
-@dataclass(frozen=True)
-class PathSimulator:
+class PathSimulator(Struct, frozen=True, dict=True):
     """Simulates traffic from one endpoint to another, and remembers the result for each kind."""
 
     topology: Topology

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..network.endpoint import free_name
 from ..network.ip import is_ipv4_address
@@ -21,7 +23,7 @@ from .vm_prerequisites import simulate_prerequisites
 _FAULTS = (audit.Kind.MISSING_CHAIN, audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.BROKEN)
 
 
-class UserQuery(NamedTuple):
+class UserQuery(Struct, frozen=True):
     """A question in the user's words. names: one VM to locate, or the two ends of a connection."""
 
     names: tuple[str, ...]
@@ -31,7 +33,7 @@ class UserQuery(NamedTuple):
     def with_vm_ids(self, directory: NameDirectory) -> UserQuery:
         """The same question in a form that NSDB can be searched for."""
         free_names = filter(None, map(free_name, self.names))
-        return self._replace(vm_ids=tuple(uuid for name in free_names for uuid in directory.vms_named(name)))
+        return replace(self, vm_ids=tuple(uuid for name in free_names for uuid in directory.vms_named(name)))
 
 
 def needs_whole(topology: Topology, user_queries: Iterable[UserQuery]) -> bool:
@@ -57,9 +59,9 @@ def _is_answered(part: Topology, user_query: UserQuery, explainer: DropExplainer
         answers = _answers_to_needs(part, ends, user_query.service, explainer)
         problems = intent.problems(part)
     else:
-        source, destination, _notes = choose_pair(part, *ports_by_vm)
-        ends = [source, destination]
-        answers = [ask(part, build_question(part, source, destination, Traffic(user_query.service)), explainer=explainer)]
+        pair = choose_pair(part, *ports_by_vm)
+        ends = [pair.source, pair.destination]
+        answers = [ask(part, build_question(part, pair.source, pair.destination, Traffic(user_query.service)), explainer=explainer)]
         problems = explainer.problems
     is_settled = all(_is_settled(round_trip) for answer in answers for round_trip in answer.round_trips)
     return is_settled and not any(_has_fault(end, problems) for end in ends)

@@ -75,7 +75,7 @@ def _ended_by(window: HistoryWindow, earlier: Answer, later: Answer) -> str:
 
 
 def _traffic(answer: Answer) -> str:
-    source, destination, service = answer.question
-    if destination.kind in ("dhcp", "metadata"):
-        return destination.label
-    return f"{service} from {source.label} to {destination.label}"
+    question = answer.question
+    if question.destination.kind in ("dhcp", "metadata"):
+        return question.destination.label
+    return f"{question.service} from {question.source.label} to {question.destination.label}"

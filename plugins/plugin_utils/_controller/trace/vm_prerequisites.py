@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from contextlib import suppress
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import ICMP, TCP, UDP
@@ -22,7 +23,7 @@ from .expected import Traffic, build_question
 _USUAL_SERVICES = (PING, Service(TCP, 22), Service(TCP, 80), Service(TCP, 443))
 
 
-class VmPrerequisites(NamedTuple):
+class VmPrerequisites(Struct, frozen=True):
     """The answers for one port. None or empty: the need does not apply.
 
     gateway  the next hop to the outside, which is not pinged: a tenant's rules may forbid that

@@ -125,16 +125,15 @@ def router_bindings(fleet: Fleet, purposes: Purposes) -> list[Binding]:
 
 
 def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
-    name, interface, port_id, _host_id = bound
-    host = fleet.by_name[name]
-    link = host.link(interface)
-    in_datapath = is_in_datapath(host, interface)
+    host = fleet.by_name[bound.host]
+    link = host.link(bound.interface)
+    in_datapath = is_in_datapath(host, bound.interface)
     binding = Binding(
         host=host.name,
-        interface=interface,
-        key=port_id,
+        interface=bound.interface,
+        key=bound.port,
         purpose=purpose,
-        expected_tap=tap_name(port_id),
+        expected_tap=tap_name(bound.port),
         guest_explains=False,
         in_datapath=in_datapath,
         reason=host.why("datapath") if in_datapath is None else None,
@@ -212,18 +211,20 @@ class _CloudBindings:
         self._is_complete = fleet.knows_bindings
         self._hosts_by_port: dict[str, set[str]] = {}  # host IDs
         self._ports_by_interface: dict[tuple[str, str], set[str]] = {}  # by host ID and interface
-        for _host, interface, port_id, host_id in fleet.bindings:
-            if UUID.fullmatch(port_id):  # an ID that lost a digit when it was copied is not a second port
-                self._hosts_by_port.setdefault(port_id, set()).add(host_id)
-                self._ports_by_interface.setdefault((host_id, interface), set()).add(port_id)
+        for binding in fleet.bindings:
+            if UUID.fullmatch(binding.port):  # an ID that lost a digit when it was copied is not a second port
+                self._hosts_by_port.setdefault(binding.port, set()).add(binding.host_id)
+                self._ports_by_interface.setdefault((binding.host_id, binding.interface), set()).add(binding.port)
         self._host_lists = _HostLists(fleet)
         self._active = {port.id: port.active for port in fleet.topology.ports.values() if port.active is not None}
         self._api_omits_states = bool(fleet.topology.ports) and not self._active  # as some releases do
         self._nsdb_names = {host.id: host.name for host in fleet.topology.hosts.values()}
 
     def compare(self, binding: NsdbBinding) -> BoundPort:
-        name, interface, port_id, host_id = binding
-        host = self._fleet.by_name[name]
+        interface = binding.interface
+        port_id = binding.port
+        host_id = binding.host_id
+        host = self._fleet.by_name[binding.host]
         other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
         dead_hosts = set(filter(self._fleet.is_dead, other_hosts))
         listing_hosts = self._host_lists.hosts_with(port_id, host_id)

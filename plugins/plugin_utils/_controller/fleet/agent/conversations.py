@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import Annotated, NamedTuple
+from typing import Annotated
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.packet import TCP, UDP, Packet
 from ...topology.model import group_by
@@ -20,7 +23,7 @@ _NAT_BLOCK_PORTS = 64  # SNAT leases its ports to the agents in blocks of this s
 _FLOWS_READ = 20_000  # by roles/overlay/files/sample_flows.py
 
 
-class Conversation(NamedTuple):
+class Conversation(Struct, frozen=True):
     """The flows from one port to one address and service that take the same path.
 
     replay     one of these flows
@@ -117,11 +120,11 @@ def _is_reply(candidate: FlowReplay, request: FlowReplay, sent: Packet) -> bool:
 def _with_results(conversation: Conversation, has_no_reply: bool) -> Conversation:
     """Add the results of the handshakes. Older records lack them, and show only whether the one sampled connection has a reply."""
     if handshakes := conversation.replay.handshakes:
-        return conversation._replace(completed=handshakes["completed"], failed=handshakes["failed"])
+        return replace(conversation, completed=handshakes["completed"], failed=handshakes["failed"])
     if not conversation.is_request:
         return conversation
     answered_ports = {reply.flow.received.destination_port for reply in conversation.replies if reply.flow.sent}
-    return conversation._replace(completed=int(conversation.sent.source_port in answered_ports), failed=int(has_no_reply))
+    return replace(conversation, completed=int(conversation.sent.source_port in answered_ports), failed=int(has_no_reply))
 
 
 @fleet_fact("new_connections")

@@ -38,14 +38,14 @@ def build_port_flaps(fleet: Fleet) -> Built[Iterable[PortFlaps] | None]:
 
 def _port_flaps(fleet: Fleet, history: History[Topology]) -> Iterator[PortFlaps]:
     deactivations, agent_exits = _deletion_times_ms(history, "PortActive"), _deletion_times_ms(history, "HostAlive")
-    for host, interface, port_id, host_id in fleet.bindings:
-        if not host or port_id not in deactivations:
+    for binding in fleet.bindings:
+        if not binding.host or binding.port not in deactivations:
             continue
-        expected = [*history.binding_times_ms(port_id), *agent_exits.get(host_id, ())]
-        flaps = [time for time in deactivations[port_id] if all(abs(time - other) > _SAME_EVENT_MS for other in expected)]
-        age_s = max(0, history.until_ms - max(flaps or deactivations[port_id])) // 1000
-        name = names.port(fleet.topology, port_id).name
-        yield PortFlaps(host=host, interface=interface, key=port_id, port=name, flaps=len(flaps), age_s=age_s)
+        expected = [*history.binding_times_ms(binding.port), *agent_exits.get(binding.host_id, ())]
+        flaps = [time for time in deactivations[binding.port] if all(abs(time - other) > _SAME_EVENT_MS for other in expected)]
+        age_s = max(0, history.until_ms - max(flaps or deactivations[binding.port])) // 1000
+        name = names.port(fleet.topology, binding.port).name
+        yield PortFlaps(host=binding.host, interface=binding.interface, key=binding.port, port=name, flaps=len(flaps), age_s=age_s)
 
 
 def _deletion_times_ms(history: History[Topology], kind: str) -> dict[str, list[int]]:

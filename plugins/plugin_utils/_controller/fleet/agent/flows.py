@@ -9,7 +9,7 @@ from collections import ChainMap, Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Annotated, NamedTuple, TypeVar
+from typing import Annotated, TypeVar
 
 from msgspec import Struct, field
 
@@ -69,7 +69,7 @@ class FlowCounts(Struct, kw_only=True):
     undecided: Annotated[int, "Those that depend on state that only the agent has (count)."]
 
 
-class FlowReplay(NamedTuple):
+class FlowReplay(Struct, frozen=True):
     host: Host
     revalidator: Revalidator
     flow: InstalledFlow

@@ -8,7 +8,9 @@ An agent whose packet thread stands still keeps its watchdog and its session, an
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Annotated, Literal, NamedTuple
+from typing import Annotated, Literal
+
+from msgspec import Struct
 
 from .....module_utils._host.agent.metrics_log import Throughput
 from .....module_utils._host.overlay.datapath import Delta
@@ -32,7 +34,7 @@ class PacketProcessing(HostEntry, kw_only=True):
     needs_watch: Annotated[bool, "Only a longer observation can tell whether it works."] = False
 
 
-class _Observation(NamedTuple):
+class _Observation(Struct, frozen=True):
     activity: Activity
     packets: int
     seconds: float
@@ -66,11 +68,11 @@ def needs_watch(host: Host) -> bool:
 def _processing(host: Host) -> PacketProcessing:
     if host.state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why("datapath"))
-    activity, packets, seconds = _observe(host)
-    if activity == "not_shown" and host.is_collected_again and host.datapath["delta"] is None:
+    observation = _observe(host)
+    if observation.activity == "not_shown" and host.is_collected_again and host.datapath["delta"] is None:
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")
-    is_open = activity in ("just_frozen", "no_result")
-    return PacketProcessing(host=host.name, activity=activity, packets=packets, seconds=seconds, needs_watch=is_open)
+    is_open = observation.activity in ("just_frozen", "no_result")
+    return PacketProcessing(host=host.name, activity=observation.activity, packets=observation.packets, seconds=observation.seconds, needs_watch=is_open)
 
 
 def _observe(host: Host) -> _Observation:

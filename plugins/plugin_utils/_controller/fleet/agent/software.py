@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -122,7 +122,7 @@ def _why_missing(host: Host, command_id: str) -> str:
 # --- versions
 
 
-class _Version(NamedTuple):
+class _Version(Struct, frozen=True):
     major: int
     minor: int
     patch: int
@@ -216,7 +216,7 @@ def _is_agent_installed(host: Host) -> bool | None:
 # --- log levels
 
 
-class _ConfiguredLevels(NamedTuple):
+class _ConfiguredLevels(Struct, frozen=True):
     """A program's log level in the two places that can set it. mn-conf overrides the file."""
 
     in_mn_conf: str | None

@@ -8,6 +8,8 @@ from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import Annotated
 
+from msgspec.structs import replace
+
 from ...topology.explain import names
 from ...topology.vm_state import PortOnHost, VmState, Outcome, ActionOwner, find_vm_state, has_ended, is_live, uncollected_hosts
 from ...topology.model import Owner, Port
@@ -59,7 +61,7 @@ class VmLookup:
         topology = self._fleet.topology
         ruled_out = {names.host(topology, host_id) for host_id in topology.directory.absent.get(port.vm_id or "", ())}
         unseen = [other for other in self._unseen if other != host.name and other not in ruled_out]
-        return find_vm_state(libvirt, port._replace(runs_on=sorted(runs_on - {host.name}), unseen=unseen))
+        return find_vm_state(libvirt, replace(port, runs_on=sorted(runs_on - {host.name}), unseen=unseen))
 
     def hosts_running(self, vm_id: str | None, tap: str | None) -> set[str]:
         """Return the hosts on which a VM has a process."""
@@ -69,11 +71,11 @@ class VmLookup:
         port = PortOnHost(host.name, binding.interface)
         neutron_port = self._fleet.topology.neutron.ports.get(binding.port)
         if neutron_port is not None:
-            port = port._replace(vm_id=neutron_port.device_id, mac=neutron_port.mac)
+            port = replace(port, vm_id=neutron_port.device_id, mac=neutron_port.mac)
         link = host.link(port.tap)
         if link is None:
-            return port._replace(tap_exists=False if host.lacks_link(port.tap) else None)
-        return port._replace(tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None)
+            return replace(port, tap_exists=False if host.lacks_link(port.tap) else None)
+        return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None)
 
     @cached_property
     def _running(self) -> dict[str | None, list[str]]:
@@ -142,17 +144,17 @@ def build_vm_copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Tran
 
 
 def _copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[VmCopy]:
-    for bound_host, tap, port_id, _host_id in fleet.bindings:
-        port = fleet.topology.ports.get(port_id)
-        if port is None or not tap.endswith(port_id[:11]):
+    for binding in fleet.bindings:
+        port = fleet.topology.ports.get(binding.port)
+        if port is None or not binding.interface.endswith(binding.port[:11]):
             continue
-        hosts = vm_lookup.hosts_running(port.server, tap)
-        if bound_host not in hosts:
+        hosts = vm_lookup.hosts_running(port.server, binding.interface)
+        if binding.host not in hosts:
             continue
-        for host in sorted(hosts - {bound_host}):
-            name = names.port(fleet.topology, port_id).name
-            is_migrating = port_id in transitional_states or _may_be_migrating(fleet, port, bound_host, host)
-            yield VmCopy(host=host, interface=tap, key=port_id, server=name, bound_host=bound_host, is_migrating=is_migrating)
+        for host in sorted(hosts - {binding.host}):
+            name = names.port(fleet.topology, binding.port).name
+            is_migrating = binding.port in transitional_states or _may_be_migrating(fleet, port, binding.host, host)
+            yield VmCopy(host=host, interface=binding.interface, key=binding.port, server=name, bound_host=binding.host, is_migrating=is_migrating)
 
 
 def _may_be_migrating(fleet: Fleet, port: Port, *hosts: str) -> bool:

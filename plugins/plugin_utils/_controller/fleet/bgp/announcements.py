@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct
 
 from .....module_utils._host.bgp.model import Router as Daemon
 from .....module_utils._host.bgp.model import Routes
@@ -15,12 +17,12 @@ from .daemons import daemons_of, without_prefix_length
 from .route_stages import RouteStop, configured_networks, normalise, outward_stop
 
 
-class ExpectedNetworks(NamedTuple):
+class ExpectedNetworks(Struct, frozen=True):
     networks: list[str]
     source: Literal["nsdb", "gateways", "configuration"]
 
 
-class Announcement(NamedTuple):
+class Announcement(Struct, frozen=True):
     """The networks that one daemon of an agent announces."""
 
     host: Host

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.bgp.model import Peer, Session
 from .....module_utils._host.bgp.model import Router as Daemon
@@ -16,7 +18,7 @@ from ..hosts import Host
 from .daemons import WORKING_STATES, session_details
 
 
-class DownReason(NamedTuple):
+class DownReason(Struct, frozen=True):
     """A reason, matched by text and by direction: "received" if the peer closed the session, "sent" if this host did, "" for either."""
 
     direction: str
@@ -135,7 +137,7 @@ def _with_quoted_message(end: DownReason, message: str) -> DownReason:
     quoted = _QUOTED_MESSAGE.search(message)
     if quoted is None:
         return end
-    return end._replace(reason=f'{end.reason} ("{quoted[1]}")')
+    return replace(end, reason=f'{end.reason} ("{quoted[1]}")')
 
 
 def _other_notification(messages: list[str]) -> DownReason | None:

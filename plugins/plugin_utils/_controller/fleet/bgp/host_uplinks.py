@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.routes import Route
@@ -38,7 +39,7 @@ class HostUplink(HostEntry, kw_only=True):
     unanswered_in_use: Annotated[bool, "It is the floating IP of a VM."]
 
 
-class _Unanswered(NamedTuple):
+class _Unanswered(Struct, frozen=True):
     """An address or network for which the host should answer ARP on a link, and does not."""
 
     target: str | None  # empty if there is none, None if unknown
@@ -175,6 +176,6 @@ def _stopping_rule(host: Host, packet: FirstPacket) -> str:
     firewall = host.facts["firewall"]
     if firewall is None:
         return ""
-    verdicts = [verdict_of(firewall, packet._replace(protocol=protocol, port=port)) for protocol, port in _TRIAL_SERVICES]
+    verdicts = [verdict_of(firewall, replace(packet, protocol=protocol, port=port)) for protocol, port in _TRIAL_SERVICES]
     is_closed = all(verdict.outcome in ("drop", "reject") for verdict in verdicts)
     return verdicts[0].rule if is_closed else ""

@@ -7,7 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from itertools import filterfalse
 from math import exp, lgamma, prod
-from typing import Annotated, NamedTuple
+from typing import Annotated
+
+from msgspec import Struct
 
 from ...topology.announcements import is_peer_of
 from ...topology.flow_state import FlowState
@@ -44,9 +46,13 @@ class UplinkTraffic(HostEntry, kw_only=True):
     sent_mean_bytes: Annotated[int, "Their mean size, in bytes."] = 0
 
 
-class _Results(NamedTuple):
+class _Results(Struct, frozen=True):
     successes: int
     failures: int
+
+    @property
+    def total(self) -> int:
+        return self.successes + self.failures
 
 
 _MIN_LOST = 3  # connections
@@ -157,7 +163,7 @@ def _loses_some(own: Sequence[Conversation], others: Sequence[Conversation]) -> 
     viable = [conversation for conversation in own if _service(conversation) in alive]
     results = _count_connections(viable)
     losers = {conversation.port_id for conversation in viable if conversation.failed}
-    is_lossy = len(losers) > 1 and results.failures >= max(_MIN_LOST, _LOSSY_RATIO * sum(results))
+    is_lossy = len(losers) > 1 and results.failures >= max(_MIN_LOST, _LOSSY_RATIO * results.total)
     return is_lossy and not _is_one_servers_fault(viable)
 
 
@@ -216,7 +222,7 @@ def _fisher_exact(own: _Results, others: _Results) -> float:
     """Return the chance that a group has at least as many failures as it does, if all results were dealt out at random."""
     successes = own.successes + others.successes
     failures = own.failures + others.failures
-    size = sum(own)
+    size = own.total
     all_deals = _log_combinations(successes + failures, size)
     probability = sum(
         exp(_log_combinations(failures, dealt) + _log_combinations(successes, size - dealt) - all_deals)

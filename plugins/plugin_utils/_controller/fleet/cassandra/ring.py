@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from .....module_utils._host.cassandra.cassandra_yaml import Config
@@ -63,14 +64,14 @@ def build_ring(fleet: Fleet) -> Built[list[RingNode]]:
 # --- the ring
 
 
-class _StatusRow(NamedTuple):
+class _StatusRow(Struct, frozen=True):
     """A node's line in the output of `nodetool status` on one host."""
 
     viewer: str
     member: RingMember
 
 
-class _DownReports(NamedTuple):
+class _DownReports(Struct, frozen=True):
     """The hosts that see a node as down, and those that do not list it."""
 
     down_for: list[str]

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
-from typing import Annotated, NamedTuple
+from typing import Annotated
+
+from msgspec import Struct
 
 from .....module_utils._host.connectivity.results import PROBE, STOP
 from ..builders import fleet_fact, intermediate
@@ -16,7 +18,7 @@ from ..index import Fleet
 NO_EXTERNAL_TEST = "needs a connectivity test with midonet_external_address"
 
 
-class Connections(NamedTuple):
+class Connections(Struct, frozen=True):
     """The connections that `host` opened, as sets of their ports. Requests are by gateway and uplink, replies by gateway."""
 
     host: str

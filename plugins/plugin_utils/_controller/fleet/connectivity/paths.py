@@ -8,7 +8,9 @@ The receiver's own list decides, so a loss has a direction, and a slow agent is 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Annotated, Literal, NamedTuple
+from typing import Annotated, Literal
+
+from msgspec import Struct
 
 from .....module_utils._host.connectivity.results import DATAGRAMS_PER_FLOW, PROBE, STOP, Batch, Probe, RoundTrips
 from ..builders import fleet_fact
@@ -44,7 +46,7 @@ class ProbedPath(PairEntry, kw_only=True):
     times: RoundTrips | None = None
 
 
-class _End(NamedTuple):
+class _End(Struct, frozen=True):
     """One host's part in the test. The keys are the addresses of its peers' endpoints."""
 
     host: Host

@@ -8,7 +8,9 @@ import math
 import statistics
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Annotated, NamedTuple
+from typing import Annotated
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.ping import PingRun
 from .....module_utils._host.underlay.probes import PING_HEADERS, Path, Ping
@@ -112,7 +114,7 @@ def payload(endpoint: Endpoint) -> int | None:
 # --- the results
 
 
-class _ProbeResults(NamedTuple):
+class _ProbeResults(Struct, frozen=True):
     """One host's probes, by the address that was probed."""
 
     small: dict[str | None, Ping]

@@ -7,7 +7,7 @@ Two hosts never sample at the same instant, and a whole download fits in between
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from msgspec import Struct
 
 from ..hosts import Host
 
@@ -18,7 +18,7 @@ _RETRY_PAUSE_S = 5.0  # the same for a sender that gets no answer
 _MAX_OFFSET = 0.2  # of their length, by which two periods may differ at either end and still have comparable rates
 
 
-class Period(NamedTuple):
+class Period(Struct, frozen=True):
     """When a host took its two samples, and how long each took."""
 
     start: float
@@ -48,7 +48,7 @@ def period_of(host: Host) -> Period | None:
     )
 
 
-class Timing(NamedTuple):
+class Timing(Struct, frozen=True):
     """The periods of a tunnel's two ends, and how long its flows had been idle at a sample (infinite if they were never used)."""
 
     sender: Period

@@ -11,10 +11,9 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
 from itertools import combinations
 from operator import attrgetter
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
 from msgspec import Struct
 
@@ -84,7 +83,7 @@ _LOSSLESS_RATIO = 0.9
 _NO_DELTA = Delta(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False, idle_before_s=None)
 
 
-class _Received(NamedTuple):
+class _Received(Struct, frozen=True):
     """What a host received from one sender between the samples. active is None if the flows ended in between."""
 
     active: bool | None = False
@@ -113,8 +112,7 @@ class _Received(NamedTuple):
 _NOTHING_RECEIVED = _Received()
 
 
-@dataclass(frozen=True)
-class _TrafficIndex:
+class _TrafficIndex(Struct, frozen=True):
     """The owners of tunnel addresses, and the traffic that each host received."""
 
     owner_by_address: Mapping[str, str]
@@ -168,7 +166,7 @@ class _Ratios:
         return min((self._best[end] for end in ends if self._tunnels[end] >= _MIN_TUNNELS), default=None)
 
 
-class TunnelCounts(NamedTuple):
+class TunnelCounts(Struct, frozen=True):
     """Two facts that are made in one pass over the hosts, and where they came from."""
 
     traffic: Iterable[TunnelTraffic] | None

@@ -7,8 +7,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from operator import attrgetter
-from typing import Annotated, Literal, NamedTuple, cast
+from typing import Annotated, Literal, cast
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from .....module_utils._host.overlay.mm_dpctl import Port
@@ -98,7 +99,7 @@ def index_endpoints(endpoints: list[Endpoint]) -> dict[str, Endpoint]:
 # --- endpoints
 
 
-class _Member(NamedTuple):
+class _Member(Struct, frozen=True):
     """An endpoint, with what is needed to compare it with the others in its zone."""
 
     endpoint: Endpoint
@@ -235,7 +236,7 @@ def _is_in_expected_subnet(address: str, other_addresses: Sequence[str], shared_
 # --- endpoints when the API listed no zones
 
 
-class _NetworkMtu(NamedTuple):
+class _NetworkMtu(Struct, frozen=True):
     """The MTU that the interfaces in a network should have, and how many interfaces it has."""
 
     mtu: int

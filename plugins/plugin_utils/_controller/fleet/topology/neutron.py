@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain
@@ -70,7 +69,7 @@ def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalSta
     if reason:
         return None, about("unknown", reason, (), evidence)
     # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
-    topology = dataclasses.replace(fleet.topology, neutron=response.copy)
+    topology = replace(fleet.topology, neutron=response.copy)
     return _Comparison(fleet, response, topology, transitional_states).differences(), about("known", "", (), evidence)
 
 
@@ -277,15 +276,15 @@ def _grouping_key(drift: Drift) -> str:
 
 def _how_it_differs(drift: Drift, count: int = 1) -> str:
     """The rest of a sentence about `count` such objects; empty if the sides agree."""
-    kind, in_neutron, in_midonet = drift
+    in_neutron = drift.in_neutron
     exists = "exists" if count == 1 else "exist"
     if in_neutron is None:
         return f"{exists} in MidoNet but not in Neutron"
     failed = ", and is in state ERROR" if getattr(in_neutron, "status", None) == "error" else ""
-    if in_midonet is None:
+    if drift.in_midonet is None:
         return f"{exists} in Neutron but not in MidoNet{failed}"
     texts = [
-        (field.label, field.text(in_neutron), field.text(in_midonet)) for field in kinds.differing_fields(kind, in_neutron, in_midonet)
+        (field.label, field.text(in_neutron), field.text(drift.in_midonet)) for field in kinds.differing_fields(drift.kind, in_neutron, drift.in_midonet)
     ]
     clauses = [
         f"{f'{label} {wanted}' if wanted else f'no {label}'} in Neutron but {made or 'none'} in MidoNet" for label, wanted, made in texts

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from copy import copy as shallow_copy
-from dataclasses import replace
 from functools import cached_property
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.ip import is_ipv4
 from ...topology import intent
@@ -22,7 +23,7 @@ _FAULTS = (Kind.NOT_MADE, Kind.TOO_OPEN, Kind.BROKEN)
 _SHARED_BY_PORTS = ("subnet", "security group", "port")
 
 
-class Drift(NamedTuple):
+class Drift(Struct, frozen=True):
     """An object that the two sides disagree on. It is None on a side that lacks it."""
 
     kind: kinds.Kind
@@ -90,14 +91,14 @@ def _has_withdrawn_route(in_neutron: NeutronObject, in_midonet: NeutronObject) -
 def _without_drift(copy: NeutronObjects, drifts: Iterable[Drift]) -> NeutronObjects:
     """MidoNet's copy as it would be if every drifted object matched Neutron."""
     wanted = NeutronObjects(**{name: shallow_copy(objects) for name, objects in copy.catalogs.items()})
-    for kind, in_neutron, in_midonet in drifts:
-        objects = wanted.catalogs[kind.list_name]
-        if in_neutron and in_midonet:
-            objects[in_neutron.id] = kinds.as_wanted(kind, in_neutron, in_midonet)
-        elif in_neutron:
-            objects[in_neutron.id] = in_neutron
-        elif in_midonet:
-            objects.pop(in_midonet.id, None)
+    for drift in drifts:
+        objects = wanted.catalogs[drift.kind.list_name]
+        if drift.in_neutron and drift.in_midonet:
+            objects[drift.in_neutron.id] = kinds.as_wanted(drift.kind, drift.in_neutron, drift.in_midonet)
+        elif drift.in_neutron:
+            objects[drift.in_neutron.id] = drift.in_neutron
+        elif drift.in_midonet:
+            objects.pop(drift.in_midonet.id, None)
     _set_gateway_ports(wanted)
     return wanted
 

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from ...network.ip import contains, is_ipv4
 from ...topology.audit.groups import restore_rule
@@ -41,13 +42,13 @@ class Fixes:
 
     def of(self, together: Sequence[Drift]) -> str:
         """The fix for one object, or for several rules of one group that the same side lacks."""
-        kind, in_neutron, in_midonet = together[0]
+        drift = together[0]
         ids = [drift.either.id for drift in together]
-        if in_neutron is None:
-            return self._left_over(kind, in_midonet, ids)
-        if in_midonet is None:
-            return self._missing(kind, in_neutron, ids)
-        return self._differing(kind, in_neutron, in_midonet)
+        if drift.in_neutron is None:
+            return self._left_over(drift.kind, drift.in_midonet, ids)
+        if drift.in_midonet is None:
+            return self._missing(drift.kind, drift.in_neutron, ids)
+        return self._differing(drift.kind, drift.in_neutron, drift.in_midonet)
 
     def _missing(self, kind: kinds.Kind, wanted: NeutronObject, ids: Sequence[str]) -> str:
         """The fix for an object that only Neutron has: create it. MidoNet would ignore or refuse an update."""
@@ -69,7 +70,7 @@ class Fixes:
     def _create_router(self, router: str) -> list[Request]:
         """Requests that create a router, attach its ports, then update it: extra routes need an update, and ports that exist."""
         interfaces, gateways = self._ports_of(router, kinds.INTERFACE), self._ports_of(router, kinds.GATEWAY)
-        requests = [api_repairs.create(api_repairs.ROUTERS, router)._replace(body={"routes": []})]
+        requests = [replace(api_repairs.create(api_repairs.ROUTERS, router), body={"routes": []})]
         requests += [request for port in (*interfaces, *gateways) for request in self._attach(port)]
         return requests if gateways else [*requests, api_repairs.update(api_repairs.ROUTERS, router)]
 

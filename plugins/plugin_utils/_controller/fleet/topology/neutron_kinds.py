@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import replace
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network import ip
 from ...topology.explain import api_repairs, security_groups
@@ -20,7 +22,7 @@ GATEWAY = "network:router_gateway"
 INTERFACE = "network:router_interface"
 
 
-class Field(NamedTuple):
+class Field(Struct, frozen=True):
     """A field to compare. With may_be_unset, None is a real value; otherwise it means that the release does not report the field."""
 
     name: str
@@ -36,7 +38,7 @@ class Field(NamedTuple):
         return self.read(of) if self.read else getattr(of, self.name)
 
 
-class Kind(NamedTuple):
+class Kind(Struct, frozen=True):
     list_name: ListName
     label: str
     resource: api_repairs.Resource

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from msgspec.structs import asdict, replace
+
 from ...model import Attachment, Vm
 from ...topology.explain import names
 from ...topology.vm_state import has_ended, uncollected_hosts
@@ -33,11 +35,11 @@ def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
     def located(vm: Vm) -> Vm:
         attachment = attachments.get(vm.port, "left_out")
         if attachment in ("plugged", "in_transition"):
-            return vm._replace(attachment=attachment)
+            return replace(vm, attachment=attachment)
         if vm.port in running_on:
-            return vm._replace(host=running_on[vm.port], attachment="unproven")
-        vm = vm._replace(attachment=attachment)
-        return vm._replace(attachment="stopped") if _is_stopped(fleet.topology, vm, of_stopped_vms, live_vm_ids) else vm
+            return replace(vm, host=running_on[vm.port], attachment="unproven")
+        vm = replace(vm, attachment=attachment)
+        return replace(vm, attachment="stopped") if _is_stopped(fleet.topology, vm, of_stopped_vms, live_vm_ids) else vm
 
     return list(map(located, [*in_use, *_unbound_vms(fleet.topology, {vm.port for vm in in_use})]))
 
@@ -97,7 +99,7 @@ def _unbound_vms(topology: Topology, bound: Collection[str]) -> Iterator[Vm]:
         if owner.server and port.id not in bound:
             network = names.device(topology, port.network_id or "")
             addresses = [floating_ip.address for floating_ip in floating_ips(topology, port.id)]
-            yield Vm(port.id, names.port(topology, port.id).name, "", "", network.id, network.name, addresses, **owner._asdict())
+            yield Vm(port.id, names.port(topology, port.id).name, "", "", network.id, network.name, addresses, **asdict(owner))
 
 
 def _vms_in_use(fleet: Fleet, running: Collection[str]) -> list[Vm]:
@@ -120,7 +122,7 @@ def _vms_in_use(fleet: Fleet, running: Collection[str]) -> list[Vm]:
             network=port.device.name or port.device_id,
             floating_ips=addresses,
             has_external_connectivity=is_public or (port.device_id in linked and _may_send_out(topology, port)),
-            **topology.owner(port.id)._asdict(),
+            **asdict(topology.owner(port.id)),
         )
         vms.append(vm)
     return vms

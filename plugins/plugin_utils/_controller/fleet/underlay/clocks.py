@@ -6,7 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from statistics import median_low
-from typing import Annotated, NamedTuple
+from typing import Annotated
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.clock import Clock, is_own_clock
 from ..builders import fleet_fact
@@ -25,7 +27,7 @@ class ClockOffset(HostEntry, kw_only=True):
     timezone: Annotated[str | None, "Name or abbreviation of its time zone."] = None
 
 
-class _MedianSkew(NamedTuple):
+class _MedianSkew(Struct, frozen=True):
     """The least and the greatest value that the fleet's median skew can have, given each host's margin of error."""
 
     least: float

@@ -8,7 +8,9 @@ A counter counts unless it is listed here as harmless, as another program's busi
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from typing import Annotated, Literal, NamedTuple
+from typing import Annotated, Literal
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.links import Delta, Link
 from ..agent.vms import condition_behind
@@ -39,7 +41,7 @@ class DiscardCounter(HostEntry, kw_only=True):
     seconds: Annotated[float | None, "The time in which they were counted, in seconds."] = None
 
 
-class _Delta(NamedTuple):
+class _Delta(Struct, frozen=True):
     counter: str
     place: Place
     victims: Victims

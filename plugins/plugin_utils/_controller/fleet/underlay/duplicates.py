@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
+from msgspec import Struct
 from netaddr import EUI, AddrFormatError, NotRegisteredError
 
 from .....module_utils._host.underlay.ip_neigh import Neighbour
@@ -36,7 +37,7 @@ class Identity(HostEntry, kw_only=True):
     others: Annotated[list[str] | None, "Other hosts that have it."] = None
 
 
-class _Claim(NamedTuple):
+class _Claim(Struct, frozen=True):
     """A value that a host should have for itself alone."""
 
     host: str
@@ -219,12 +220,12 @@ def _claims(host: Host) -> Iterator[_Claim]:
 
 def _shared_identities(claims: list[_Claim], machines: Mapping[str, str]) -> Iterator[Identity]:
     holders: dict[tuple[str, str], list[str]] = {}
-    for name, what, value in claims:
-        holders.setdefault((what, value), []).append(name)
-    for name, what, value in claims:
-        others = _on_other_machines(name, holders[what, value][:_MAX_NAMESAKES], machines)
+    for claim in claims:
+        holders.setdefault((claim.what, claim.value), []).append(claim.host)
+    for claim in claims:
+        others = _on_other_machines(claim.host, holders[claim.what, claim.value][:_MAX_NAMESAKES], machines)
         if others:
-            yield Identity(host=name, what=what, value=value, others=others)
+            yield Identity(host=claim.host, what=claim.what, value=claim.value, others=others)
 
 
 def _nothing_shared(host: Host) -> Identity:

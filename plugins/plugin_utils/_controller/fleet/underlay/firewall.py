@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Annotated, Literal, NamedTuple
+from typing import Annotated, Literal
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall
@@ -48,7 +49,7 @@ class FirewallPort(HostEntry, kw_only=True):
     peers_gap: Annotated[str, "Why the command may not cover all peers; empty if it does."] = ""
 
 
-class _PacketTest(NamedTuple):
+class _PacketTest(Struct, frozen=True):
     """A packet that was tried on the rules."""
 
     packet: FirstPacket
@@ -215,11 +216,11 @@ def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: l
     clients_at = group_by(service.senders, service.senders.__getitem__)
     tests = []
     for addresses in (*source_classes(firewall, tuple(clients_at)), *source_classes(firewall, service.unmeasured)):
-        packet = service.packet._replace(source=min(addresses))
+        packet = replace(service.packet, source=min(addresses))
         clients = [client for address in addresses for client in clients_at.get(address, ())]
         tests.append(_PacketTest(packet, verdict_of(firewall, packet, networks), clients))
     if len({test.verdict.outcome for test in tests}) == 1:
-        return [test._replace(clients=None) for test in tests]
+        return [replace(test, clients=None) for test in tests]
     return tests
 
 
@@ -229,7 +230,7 @@ def _try_guessed_senders(firewall: Firewall, service: RequiredTraffic, networks:
     Rules that block networks outside the fleet are ignored. A rule that allows a specific network or interface is treated as deliberate.
     Otherwise the verdict must be the same for all hosts.
     """
-    packets = [service.packet._replace(source=address) for address in service.senders.values()] or [service.packet]
+    packets = [replace(service.packet, source=address) for address in service.senders.values()] or [service.packet]
     tests = [_PacketTest(packet, verdict_of(firewall, packet, networks)) for packet in packets]
     stopped = next((test for test in tests if test.verdict.outcome != "accept"), None)
     if stopped is None:
@@ -239,7 +240,7 @@ def _try_guessed_senders(firewall: Firewall, service: RequiredTraffic, networks:
         if verdict.outcome == "accept":
             return _PacketTest(packet, verdict)
     if any(test.verdict.outcome != stopped.verdict.outcome for test in tests):
-        return _PacketTest(stopped.packet, stopped.verdict._replace(outcome="undecidable"))
+        return _PacketTest(stopped.packet, replace(stopped.verdict, outcome="undecidable"))
     return stopped
 
 
@@ -247,6 +248,6 @@ def _packets_that_may_be_allowed(firewall: Firewall, packet: FirstPacket, networ
     """The packet from each network that a rule names, and by each of the host's interfaces."""
     for network in source_networks(firewall):
         first_address = re.split("[/-]", network)[0]
-        yield packet._replace(source=first_address)
+        yield replace(packet, source=first_address)
     for _network, link in networks:
-        yield packet._replace(link=link)
+        yield replace(packet, link=link)

@@ -6,7 +6,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Sequence
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall
 from ...network import ip
@@ -28,7 +31,7 @@ _ZONE_CHAIN = re.compile(rf"(?P<prefix>{_FIREWALLD_TABLE}filter_|)IN_(?P<zone>[\
 _FIRST_PRIORITY = -32768
 
 
-class Fix(NamedTuple):
+class Fix(Struct, frozen=True):
     """A command that lets traffic pass."""
 
     command: str
@@ -37,7 +40,7 @@ class Fix(NamedTuple):
     gap: str  # why it may not cover all peers
 
 
-class _InsertionPoint(NamedTuple):
+class _InsertionPoint(Struct, frozen=True):
     """Where an accept rule belongs."""
 
     tool: Literal["iptables", "nft", "firewalld", "ufw"]
@@ -70,7 +73,7 @@ def _packets(host: Host, firewall: Firewall, service: RequiredTraffic) -> Iterat
     for alike in source_classes(firewall, service.peers.addresses):
         by_link = {packet.link: alike} if packet.link else group_by(alike, lambda address: egress(host, address).link)
         for link, addresses in by_link.items():
-            yield packet._replace(source=addresses[0], link=link), addresses
+            yield replace(packet, source=addresses[0], link=link), addresses
 
 
 # --- who owns the rule

@@ -7,7 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from math import isclose
-from typing import Annotated, NamedTuple
+from typing import Annotated
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.links import Delta, Link
 from ...network.ip import host_of
@@ -35,7 +37,7 @@ class UsedLink(HostEntry, kw_only=True):
 _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
 
 
-class RouteLookups(NamedTuple):
+class RouteLookups(Struct, frozen=True):
     """Three facts that are made in one pass over the hosts' routing tables."""
 
     used_links: Iterable[UsedLink]

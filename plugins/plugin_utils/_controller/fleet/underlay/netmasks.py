@@ -7,7 +7,9 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Annotated, NamedTuple
+from typing import Annotated
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.routes import Route
 from ...network import ip
@@ -26,7 +28,7 @@ class Netmask(HostEntry, kw_only=True):
     odd_routes: Annotated[list[str] | None, "Routes to the fleet's networks with a next hop or type that no other host uses."] = None
 
 
-class _UsedAddress(NamedTuple):
+class _UsedAddress(Struct, frozen=True):
     """An IPv4 address on an interface in use."""
 
     host: Host

@@ -16,6 +16,8 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from itertools import chain
 
+from msgspec.structs import astuple
+
 from .....module_utils._host.underlay.links import Delta as LinkDelta
 from ...network.ip import host_of
 from ..agent import agents
@@ -112,7 +114,7 @@ class Traffic:
         if zookeeper["clients"]:
             self._live_sessions[host.name, f"tcp/{zookeeper_port(host)}"] = f"{len(zookeeper['clients'])} clients are still connected"
         if zookeeper["mode"] in ("leader", "follower", "observer"):
-            for port in ensemble_ports(host):
+            for port in astuple(ensemble_ports(host)):
                 self._live_sessions[host.name, f"tcp/{port}"] = "the server still takes part in the ensemble"
 
     def clients(self, host: str, key: str) -> Collection[str]:

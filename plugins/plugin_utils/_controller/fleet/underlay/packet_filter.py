@@ -10,9 +10,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
 from functools import lru_cache
-from typing import Literal, NamedTuple, cast
+from typing import Literal, cast
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from .....module_utils._host.underlay.firewall import Firewall, Nftables
 from .....module_utils._host.underlay.packet_filter import Chain, Match, Rule
@@ -39,7 +41,7 @@ _MAX_JUMPS = 32  # the kernel refuses loops, evidence may not
 _MAX_MARKS = 16
 
 
-class FilterResult(NamedTuple):
+class FilterResult(Struct, frozen=True):
     """The outcome, with the deciding rule or chain policy and its packet count."""
 
     outcome: Outcome
@@ -50,7 +52,7 @@ class FilterResult(NamedTuple):
     visited: frozenset[str] = frozenset()  # the chains that a stopped packet may have entered
 
 
-class _ChainResult(NamedTuple):
+class _ChainResult(Struct, frozen=True):
     """A chain's verdict on a packet."""
 
     outcome: Outcome
@@ -60,8 +62,7 @@ class _ChainResult(NamedTuple):
     chain: str = ""  # only needed if it stops the packet
 
 
-@dataclass(slots=True)
-class _Branches:
+class _Branches(Struct):
     """Everything that may have become of a packet at some point in a chain."""
 
     decisions: list[_ChainResult] = field(default_factory=list)
@@ -305,7 +306,7 @@ class _Traversal:
                 self._apply_target(rule, packet, branches, jumps_left)
         # Each undecidable MARK rule can double the number of branches.
         if len(branches.continuing) > _MAX_MARKS:
-            branches.continuing = {packet._replace(mark=None) for packet in branches.continuing}
+            branches.continuing = {replace(packet, mark=None) for packet in branches.continuing}
 
     def _apply_target(self, rule: Rule, packet: FirstPacket, branches: _Branches, jumps_left: int) -> None:
         """Add what a matching rule does with a packet to the branches."""
@@ -340,15 +341,15 @@ class _Traversal:
     def _redirect(self, packet: FirstPacket, new_destination: str) -> FirstPacket:
         """A packet after DNAT ("172.17.0.2:2181") or REDIRECT (":8080", "8080")."""
         address, port = _split_destination(new_destination)
-        packet = packet._replace(state="DNAT")
+        packet = replace(packet, state="DNAT")
         if port.isdecimal():
-            packet = packet._replace(port=int(port))
+            packet = replace(packet, port=int(port))
         if not address:
             return packet
         if packet.outgoing:
-            return packet._replace(destination=address)
+            return replace(packet, destination=address)
         link = next((link for network, link in self._networks if ip.is_in_range(address, network)), "")
-        return packet._replace(destination=address, forwarded_by=link)
+        return replace(packet, destination=address, forwarded_by=link)
 
 
 def _split_destination(destination: str) -> tuple[str, str]:
@@ -363,7 +364,7 @@ def _mangle(rule: Rule, packet: FirstPacket) -> FirstPacket:
     """The packet after a rule that lets it continue."""
     target = rule["target"]
     if target == "MARK":
-        return packet._replace(mark=set_mark(packet.mark, rule["option"] or ""))
+        return replace(packet, mark=set_mark(packet.mark, rule["option"] or ""))
     if target == "NOTRACK" or (target == "CT" and "--notrack" in rule["text"]):
-        return packet._replace(state="UNTRACKED")
+        return replace(packet, state="UNTRACKED")
     return packet

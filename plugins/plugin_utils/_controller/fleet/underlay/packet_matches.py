@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.packet_filter import Match, Rule
 from ...network import ip
@@ -23,7 +24,7 @@ _ECHO_REQUEST = ("any", "8", "8/0", "echo-request", "ping")
 _ECHO_REPLY = ("any", "0", "0/0", "echo-reply", "pong")
 
 
-class FirstPacket(NamedTuple):
+class FirstPacket(Struct, frozen=True):
     """The first packet of a connection, whole and unmarked: from another host to this one, or the other way round.
 
     An empty source, destination or link is not known.

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Annotated, NamedTuple
+from typing import Annotated
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.routes import Route
 from ...network import ip
@@ -33,7 +35,7 @@ class RouteTo(PairEntry, kw_only=True):
     measured: Annotated[Measured, "Whether anything answers at an address to which no usable route leads."]
 
 
-class Target(NamedTuple):
+class Target(Struct, frozen=True):
     """An address that a host must reach."""
 
     address: str

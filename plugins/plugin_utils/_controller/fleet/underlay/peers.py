@@ -9,7 +9,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import cached_property
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...network import ip
 from ...topology.model import Host as NsdbHost
@@ -22,7 +23,7 @@ from .routing import routable_addresses, source_towards
 _SHOWN_NAMES = 3
 
 
-class Peers(NamedTuple):
+class Peers(Struct, frozen=True):
     """The IPv4 addresses of a service's peers or clients."""
 
     addresses: tuple[str, ...] = ()

@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
 from functools import lru_cache
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from .....module_utils._host.overlay.mm_dpctl import Port
 from ...network.ip import host_of, is_address
@@ -33,8 +35,7 @@ _CLIENT_GROUPS = {
 }
 
 
-@dataclass(slots=True)
-class RequiredTraffic:
+class RequiredTraffic(Struct):
     """Traffic that a host must receive or send, and its peers.
 
     packet            the packet of a typical client; without a source, from anywhere
@@ -154,7 +155,7 @@ def server_services(fleet: Fleet, host: Host, traffic: Traffic, lists: PeerLists
 
 def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, lists: PeerLists) -> RequiredTraffic:
     """ZooKeeper or Cassandra, with the hosts that tried to connect as senders."""
-    packet = _client_packet(fleet, host, _configured_addresses(fleet, name, lists), _CLIENT_GROUPS[name])._replace(port=port)
+    packet = replace(_client_packet(fleet, host, _configured_addresses(fleet, name, lists), _CLIENT_GROUPS[name]), port=port)
     senders = {}
     for client in traffic.clients(host.name, f"tcp/{port}"):
         if client == host.name or client not in fleet.by_name:
@@ -174,8 +175,8 @@ def _ensemble_services(fleet: Fleet, host: Host, lists: PeerLists) -> Iterator[R
     peers = lists.of_servers(host, servers)
     packet = _client_packet(fleet, host, {*servers, *peers.addresses}, ("zookeeper",))
     ports = ensemble_ports(host)
-    yield _between_servers(fleet, host, "zookeeper_peers", packet._replace(port=ports.peer), peers)
-    yield _between_servers(fleet, host, "zookeeper_election", packet._replace(port=ports.election), peers)
+    yield _between_servers(fleet, host, "zookeeper_peers", replace(packet, port=ports.peer), peers)
+    yield _between_servers(fleet, host, "zookeeper_election", replace(packet, port=ports.election), peers)
 
 
 def _gossip(fleet: Fleet, host: Host, lists: PeerLists) -> Iterator[RequiredTraffic]:
@@ -185,7 +186,7 @@ def _gossip(fleet: Fleet, host: Host, lists: PeerLists) -> Iterator[RequiredTraf
     if len(members) == len(host.cassandra["ring"] or ()):  # no other node has given its view, as under --limit
         down_at |= _address_if_alone(host)
     if down_at and host.cassandra["running"]:
-        packet = _client_packet(fleet, host, down_at, ("cassandra",))._replace(port=gossip_port(host))
+        packet = replace(_client_packet(fleet, host, down_at, ("cassandra",)), port=gossip_port(host))
         yield _between_servers(fleet, host, "cassandra_gossip", packet, lists.of_servers(host, (member["address"] for member in members)))
 
 
@@ -268,9 +269,9 @@ def client_services(host: Host, one_per_port: bool) -> Iterator[list[RequiredTra
             address, port = _split_server(server, default_port)
             if one_per_port and port in by_port:
                 continue
-            source, link = egress(host, address)
+            route = egress(host, address)
             destination = address if is_address(address) else ""
-            packet = FirstPacket("tcp", port, source, destination, link, outgoing=True)
+            packet = FirstPacket("tcp", port, route.source, destination, route.link, outgoing=True)
             by_port.setdefault(port, []).append(RequiredTraffic(name, packet))
         yield from by_port.values()
 

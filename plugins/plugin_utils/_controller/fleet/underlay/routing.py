@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import cached_property, lru_cache
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from .....module_utils._host.underlay.routes import Route
 from .....module_utils._host.underlay.routing_rules import RoutingRule
@@ -21,7 +22,7 @@ UNKNOWN_TABLES = "routing rules refer to unknown tables"
 _NO_SELECTORS = ("suppress_prefixlength", "protocol", "proto")
 
 
-class Egress(NamedTuple):
+class Egress(Struct, frozen=True):
     """The address and interface that a host sends from; empty if unknown."""
 
     source: str = ""

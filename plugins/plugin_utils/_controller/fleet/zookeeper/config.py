@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from .....module_utils._host.zookeeper.zoo_cfg import Server
@@ -32,7 +33,7 @@ class EnsembleServer(HostEntry, kw_only=True):
     loopback: Annotated[str, "The loopback address that its own server line resolves to on this host; empty if it does not."]
 
 
-class _ServerLine(NamedTuple):
+class _ServerLine(Struct, frozen=True, order=True):
     """A server.N line of zoo.cfg. Numbers are text, so that lines with missing values can be sorted."""
 
     id: str
@@ -182,6 +183,6 @@ def _is_same_list(fleet: Fleet, lines: _ServerList | None, common: _ServerList |
 
 
 def _differ_only_in_unresolved_name(fleet: Fleet, line: _ServerLine, other: _ServerLine) -> bool:
-    if line._replace(host=other.host) != other:
+    if replace(line, host=other.host) != other:
         return False
     return None in (fleet.whose(line.host), fleet.whose(other.host))

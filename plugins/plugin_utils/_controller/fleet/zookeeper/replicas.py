@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Annotated, Literal, NamedTuple
+from typing import Annotated, Literal
+
+from msgspec import Struct
 
 from .....module_utils._host.zookeeper.facts import Sample
 from ..builders import fleet_fact
@@ -31,7 +33,7 @@ class Replica(HostEntry, kw_only=True):
     twins: Annotated[list[str] | None, "The peers whose data differs from this member's."] = None
 
 
-class _Member(NamedTuple):
+class _Member(Struct, frozen=True):
     """A server of the ensemble with its two samples."""
 
     host: Host
@@ -56,7 +58,7 @@ class _Member(NamedTuple):
         return self.second["zxid"] == other.second["zxid"] and (are_steady or self.first["zxid"] == other.first["zxid"])
 
 
-class _Disagreement(NamedTuple):
+class _Disagreement(Struct, frozen=True):
     differs_in: str
     amount: int
     usual_amount: int

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
 from msgspec import Struct
 
@@ -125,7 +125,7 @@ def _recent_refusal(host: Host) -> str:
 # --- clients that the servers report
 
 
-class _Connections(NamedTuple):
+class _Connections(Struct, frozen=True):
     """The clients of all servers, and the gaps in that list."""
 
     clients: set[str]  # addresses, and the names of servers that have a client on their own host

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import cache, cached_property
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from .....module_utils._host.evidence import epoch_seconds
 from .....module_utils._host.facts import SUBSYSTEMS, build_subsystem
@@ -19,7 +20,7 @@ from ..host_facts import topology_of
 (_LINKS_COMMAND,) = SUBSYSTEMS["links"].commands
 
 
-class _Tap(NamedTuple):
+class _Tap(Struct, frozen=True):
     ifindex: int | None = None  # None if it does not exist
     has_vm: bool = False
     is_in_datapath: bool = False

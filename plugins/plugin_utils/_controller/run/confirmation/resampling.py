@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from dataclasses import dataclass, field
+
+from msgspec import Struct, field
 
 from ...diagnosis.entries import FindingKey
 from ...model import SAMPLE_ADDRESSES, SAMPLE_HOSTS, Finding
@@ -14,8 +15,7 @@ _MAX_PASSES = 2
 _MAX_HOSTS = 50
 
 
-@dataclass
-class Resampling:
+class Resampling(Struct):
     """The inconclusive findings of a run. One that no confirmation pass decides stays unknown, and makes the run incomplete."""
 
     open: dict[FindingKey, Finding] = field(default_factory=dict)

@@ -10,10 +10,11 @@ cannot come from a change in between. No clocks are compared.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain, product
-from typing import NamedTuple
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key
@@ -54,7 +55,7 @@ from .unconfirmed import (
 MAX_HOSTS = 100  # in one look
 
 
-class RoundPlan(NamedTuple):
+class RoundPlan(Struct, frozen=True):
     """What the next look asks."""
 
     problem_count: int
@@ -69,7 +70,7 @@ class RoundPlan(NamedTuple):
     part: list[str]  # the UUIDs of the ports and hosts to read, without asking Neutron; empty to read everything
 
 
-class PortState(NamedTuple):
+class PortState(Struct, frozen=True):
     host_id: str | None
     is_active: bool
 
@@ -103,7 +104,7 @@ class ConfirmationRound:
             return vms
         # A part does not show whether a network is linked to the outside.
         earlier = self._earlier_vms
-        read = {port: vm._replace(has_external_connectivity=earlier.get(port, vm).has_external_connectivity) for port, vm in vms.items()}
+        read = {port: replace(vm, has_external_connectivity=earlier.get(port, vm).has_external_connectivity) for port, vm in vms.items()}
         return {port: vm for port, vm in earlier.items() if port not in self.topology.ports} | read
 
     @property
@@ -186,8 +187,7 @@ class ConfirmationRound:
         return coverage_of(self.topology).complete
 
 
-@dataclass
-class Confirmation:
+class Confirmation(Struct):
     """The results of a record while its suspicions are settled."""
 
     results: dict[str, CheckResults]  # by role

@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
 from itertools import chain
 from typing import Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ... import causes
 from ...checks import Check
@@ -26,8 +28,7 @@ _OF_TOPOLOGY = ("object", "fleet")  # the kinds of subject that rest on one read
 _NEEDS_WATCH = "needs_watch"
 
 
-@dataclass
-class UnconfirmedProblem:
+class UnconfirmedProblem(Struct):
     """All findings about one topic: a port, an object of the topology or a pair of hosts."""
 
     findings: list[Finding]  # as last seen

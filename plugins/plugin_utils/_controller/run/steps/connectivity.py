@@ -17,6 +17,8 @@ from collections.abc import Generator, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
+from msgspec.structs import asdict
+
 from .....module_utils._host.collector.command import Output
 from .....module_utils._host.connectivity.results import PROBE, START, STOP
 from ...connectivity.plan import NONE, CannotTest, Member, Plan, choose_peers
@@ -128,7 +130,8 @@ def _create_network(run: RunState, test: ConnectivityTest, lifetime_s: int) -> G
 def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -> Iterator[Step]:
     """Start the endpoints, and let them send. Only hosts with a working agent are paired, so that a dead one spoils no other test."""
     plan = test.plan
-    for host, _zone, _rack in members:
+    for member in members:
+        host = member.host
         test.params[host] = {
             "test_run": plan.run,
             "test_endpoints": plan.endpoints_parameter(host),
@@ -177,7 +180,7 @@ def _announce(run: RunState, plan: Plan) -> None:
     _tell(run, t("connectivity.objects", verb=verb, run=plan.run, ports=2 * len(plan.agents)))
     _tell(run, t("connectivity.endpoints", verb=verb, run=plan.run, hosts=plain.hosts(plan.agents)))
     if plan.external:
-        _tell(run, t("connectivity.external", verb=verb, **vars(plan.external)))
+        _tell(run, t("connectivity.external", verb=verb, **asdict(plan.external)))
 
 
 def _tell_of_earlier_tests(run: RunState, lines: list[list[str]]) -> None:

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from itertools import chain
 from typing import Any
 
 from msgspec import structs
+from msgspec.structs import replace
 
 from .....module_utils._host.collector.command import is_word
 from ...diagnosis.commands import with_login
@@ -308,16 +308,16 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[R
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
     if len(ports_by_vm) == 1:
         return with_missing_ports(topology, ports_by_vm[0]), []
-    source, destination, choices = choose_pair(topology, *ports_by_vm)
-    if source["kind"] == "address":
-        raise UserError(f"{names[0]} is {source['role']}; a trace starts at a VM or outside the cloud")
-    if source["outside"] and destination["kind"] in ("dhcp", "metadata"):
+    pair = choose_pair(topology, *ports_by_vm)
+    if pair.source["kind"] == "address":
+        raise UserError(f"{names[0]} is {pair.source['role']}; a trace starts at a VM or outside the cloud")
+    if pair.source["outside"] and pair.destination["kind"] in ("dhcp", "metadata"):
         raise UserError(f"only a VM can reach {names[1]}")
-    targets_floating_ip = destination["asked"] in destination["floating"]
-    if (source["kind"], source["port"]) == (destination["kind"], destination["port"]) and not targets_floating_ip:
-        problem = "both outside the cloud" if source["outside"] else "the same VM"
+    targets_floating_ip = pair.destination["asked"] in pair.destination["floating"]
+    if (pair.source["kind"], pair.source["port"]) == (pair.destination["kind"], pair.destination["port"]) and not targets_floating_ip:
+        problem = "both outside the cloud" if pair.source["outside"] else "the same VM"
         raise UserError(f"{' and '.join(names)} are {problem}")
-    return [source, destination], choices
+    return [pair.source, pair.destination], pair.notes
 
 
 def _host_of(endpoint: ResolvedEndpoint, hosts_by_id: Mapping[str, str | None]) -> str | None:

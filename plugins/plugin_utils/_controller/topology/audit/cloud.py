@@ -5,9 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
-from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property
+
+from msgspec import Struct
 
 from ...model import Function
 from ...network.ip import contains
@@ -32,8 +33,7 @@ class Kind(Enum):
     NOT_COMPUTED = "not_computed"  # a whole promise, or all of them
 
 
-@dataclass(frozen=True)
-class Problem:
+class Problem(Struct, frozen=True):
     """Something that is wrong with one object.
 
     text       a clause that names the object

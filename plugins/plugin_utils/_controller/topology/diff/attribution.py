@@ -12,7 +12,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cache
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.ip import MalformedAddress
 from ..model import Rule
@@ -28,7 +30,7 @@ CONTRADICTED = Edit("", "the simulator sees no difference")
 _ANYWHERE = (None, "0.0.0.0/0")
 
 
-class AttributedPart(NamedTuple):
+class AttributedPart(Struct, frozen=True):
     """The labelled connections that one cause has changed for each of these senders."""
 
     cause: Cause
@@ -36,7 +38,7 @@ class AttributedPart(NamedTuple):
     connections: Connections
 
 
-class _Scope(NamedTuple):
+class _Scope(Struct, frozen=True):
     """The connections that a cause can account for. is_for_any_sender: the edit is near the receiver, and ignores who sends."""
 
     cause: Cause
@@ -70,7 +72,7 @@ class Attribution:
                 rest -= part
                 yield AttributedPart(scope.cause, senders[index:] if scope.is_for_any_sender else [sender], part)
                 if scope.is_for_any_sender:
-                    self._for_any_sender.append(scope._replace(connections=part))
+                    self._for_any_sender.append(replace(scope, connections=part))
                     difference -= part
 
     def _scope_of(self, sender: Sender, witness: Witness) -> _Scope:

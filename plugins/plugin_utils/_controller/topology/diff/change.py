@@ -7,7 +7,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.ip import PRIVATE_NETWORKS
 from ..explain import names
@@ -25,7 +28,7 @@ Kind = Literal["lost", "opened", "gained", "unknown"]
 _MAX_CLASSES = 20  # of senders, that are searched for blocks
 
 
-class NamedEndpoint(NamedTuple):
+class NamedEndpoint(Struct, frozen=True, order=True):
     """A source or destination of a change, as the operator reads it.
 
     id        UUID of the port or router; empty for addresses outside, or of no known owner
@@ -49,7 +52,7 @@ class NamedEndpoint(NamedTuple):
         return cls(name, "", addresses, f"{name} but {names.listing(addresses.excepted)}" if addresses.excepted else name, services)
 
 
-class Block(NamedTuple):
+class Block(Struct, frozen=True):
     """A part of a change that holds for each source, each destination but the source itself, and each service."""
 
     sources: Sequence[NamedEndpoint]
@@ -57,7 +60,7 @@ class Block(NamedTuple):
     services: tuple[str, ...]
 
 
-class Change(NamedTuple):
+class Change(Struct, frozen=True):
     """Connections that changed in one way for one reason.
 
     kind           opened: gained from the outside. unknown: they can no longer be computed
@@ -120,7 +123,7 @@ class Describer:
     def _most_significant(self, parts: list[AttributedPart]) -> list[AttributedPart]:
         """Without the fragments and ICMP errors that go with a change, unless they are all of it."""
         for kept in (~self._space.one_way, self._space.unfragmented):
-            narrowed = [part._replace(connections=part.connections & kept) for part in parts if part.connections & kept]
+            narrowed = [replace(part, connections=part.connections & kept) for part in parts if part.connections & kept]
             if narrowed:
                 return narrowed
         return parts

@@ -6,7 +6,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
-from typing import NamedTuple, get_args
+from typing import get_args
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..explain import names
 from ..running_vms import RunningVm
@@ -22,7 +25,7 @@ from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import WitnessSimulator, Sender, explain_unknown
 
 
-class Changes(NamedTuple):
+class Changes(Struct, frozen=True):
     """All that differs between two topologies.
 
     changes        lost ones first
@@ -105,7 +108,7 @@ class _Differences:
             attribution = Attribution(self._simulator)
             classes = tracked(differences.items(), "explaining the differences")
             parts = (part for difference, senders in classes for part in attribution.parts(difference, senders))
-            yield from (change._replace(on_some_paths=on_some_paths) for change in self._describer.changes(self._kind, parts))
+            yield from (replace(change, on_some_paths=on_some_paths) for change in self._describer.changes(self._kind, parts))
 
 
 class _Comparison:

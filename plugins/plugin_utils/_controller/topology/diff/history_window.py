@@ -9,6 +9,8 @@ from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from functools import cached_property, lru_cache
 
+from msgspec.structs import replace
+
 from ...texts import t
 from ..explain.events import Event, TransactionDescriber, may_matter
 from ..running_vms import RunningVm, RunningVms
@@ -85,7 +87,7 @@ class HistoryWindow:
             turning = self._last_turning(candidates, question) if candidates else self._any_turning(question)
             candidates = turning or candidates
         events = list(map(self._describer.event, candidates[-_MAX_NAMED:]))
-        return [event._replace(text=t("past.perhaps", change=event.text, n=len(candidates))) for event in events] if events[1:] else events
+        return [replace(event, text=t("past.perhaps", change=event.text, n=len(candidates))) for event in events] if events[1:] else events
 
     def last_ending(self, holds: Callable[[Topology], bool], uuids: Sequence[str]) -> Event | None:
         """The last change to these objects before which something held, and after which it did not."""

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
-from dataclasses import replace
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network import ip
 from ...network.packet import IPV6, REMOTE_MAC, Packet, first_packet
@@ -29,7 +30,7 @@ from .witness import Cause
 _GLOBAL_UNICAST = Prefix("2000::/3")
 
 
-class _Filter(NamedTuple):
+class _Filter(Struct, frozen=True, order=True):
     """One direction of one IPv6 address of a VM. is_inbound: from the VM into its network."""
 
     port_id: str
@@ -43,7 +44,7 @@ class _Filter(NamedTuple):
         return replace(first_packet(REMOTE_MAC, self.mac, remote, self.address, service), ether_type=IPV6)
 
 
-class _Difference(NamedTuple):
+class _Difference(Struct, frozen=True):
     kind: Kind
     cause: Cause
     connections: Connections
@@ -121,7 +122,7 @@ class _FilterComparison:
         others = [NamedEndpoint.of_addresses(addresses, everywhere="any IPv6 address") for addresses in networks if addresses not in named]
         remote = [*others, *neighbours] or local
         sources, destinations = (local, remote) if filters[0].is_inbound else (remote, local)
-        destinations = [endpoint._replace(services=services) for endpoint in destinations]
+        destinations = [replace(endpoint, services=services) for endpoint in destinations]
         is_opened = difference.kind == "gained" and not filters[0].is_inbound and bool(connections & self._outside)
         kind: Kind = "opened" if is_opened else difference.kind
         return Change(kind, sources, destinations, services, difference.cause, is_uniform=len(classes) == 1)

@@ -7,7 +7,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cached_property
 from itertools import product
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.endpoint import Endpoint, address, outside
 from ..running_vms import RunningVm
@@ -19,14 +21,14 @@ from .edits.neutron import floating_ip_updates
 from ..matrix.symbolic_cloud import SymbolicCloud
 
 
-class Sender(NamedTuple):
+class Sender(Struct, frozen=True):
     """A guest in the version in which its connections pass, and in that in which they fail. Both are None for the outside."""
 
     passing: RunningVm | None
     failing: RunningVm | None
 
 
-class Witness(NamedTuple):
+class Witness(Struct, frozen=True):
     """One connection that stands for a set. receiver: a UUID, or OUTSIDE. connection: the example as a labelled set."""
 
     example: Example
@@ -34,7 +36,7 @@ class Witness(NamedTuple):
     connection: Connections
 
 
-class Cause(NamedTuple):
+class Cause(Struct, frozen=True):
     """An edit with one connection that it changed. command: empty if trace cannot follow that."""
 
     edit: Edit
@@ -44,8 +46,7 @@ class Cause(NamedTuple):
 
     @classmethod
     def shown_by(cls, edit: Edit, question: Question, example: Example) -> Cause:
-        source, _destination, service = question
-        connection = f"{service} from {source.address} to {example.server}"
+        connection = f"{question.service} from {question.source.address} to {example.server}"
         return cls(edit, connection, trace_command(question, example.snat_port), question)
 
 
@@ -88,7 +89,7 @@ class WitnessSimulator:
         """An edit with its example and trace command. A VIP is traced by address: a trace to one member fails if another is picked."""
         question = _question(self.passing, running_vm, witness)
         if witness.example.server in self._vip_addresses:
-            question = question._replace(destination=address(witness.example.server))
+            question = replace(question, destination=address(witness.example.server))
         return Cause.shown_by(edit, question, witness.example)
 
     @cached_property

@@ -12,7 +12,10 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..model import Rule, Subnet, Topology
 from .remedies import Command, remedy
@@ -22,7 +25,7 @@ Name = Literal["copy", "update", "rebuild", "delete", "dhcp", "arp", "nat", "add
 _PLAYBOOK = Command("ansible-playbook midonet.diagnostics.repair -i INVENTORY")
 
 
-class Resource(NamedTuple):
+class Resource(Struct, frozen=True):
     """A kind of Neutron object."""
 
     path: str  # below /neutron in MidoNet's API
@@ -42,7 +45,7 @@ SECURITY_GROUPS = Resource("security_groups", "SecurityGroup")
 SECURITY_GROUP_RULES = Resource("security_group_rules", "SecurityGroupRule")
 
 
-class Request(NamedTuple):
+class Request(Struct, frozen=True):
     """A request to MidoNet's API. Its body is `body`, what Neutron returns for the path `source`, or both merged."""
 
     method: str
@@ -55,7 +58,7 @@ class Request(NamedTuple):
     is_for_neutron: bool = False
 
 
-class RepairOffer(NamedTuple):
+class RepairOffer(Struct, frozen=True):
     """A repair that a fix names by `command`."""
 
     name: Name
@@ -110,7 +113,7 @@ def create(resource: Resource, uuid: str) -> Request:
 
 
 def update(resource: Resource, uuid: str) -> Request:
-    return create(resource, uuid)._replace(method="PUT", path=f"neutron/{resource.path}/{uuid}")
+    return replace(create(resource, uuid), method="PUT", path=f"neutron/{resource.path}/{uuid}")
 
 
 def delete(resource: Resource, uuid: str) -> Request:
@@ -119,7 +122,7 @@ def delete(resource: Resource, uuid: str) -> Request:
 
 def delete_leftover(resource: Resource, uuid: str) -> Request:
     """Neutron is asked once more, because the object may be newer than its lists."""
-    return delete(resource, uuid)._replace(unless=(f"{resource.neutron_path}/{uuid}", uuid))
+    return replace(delete(resource, uuid), unless=(f"{resource.neutron_path}/{uuid}", uuid))
 
 
 def recreate(resource: Resource, uuid: str) -> list[Request]:
@@ -144,12 +147,12 @@ def recreate_gateway(router: str, port: str) -> list[Request]:
 
 def set_gateway(router: str, port: str) -> Request:
     """The update that makes MidoNet create the router's gateway port. It needs gw_port_id, which Neutron hides from clients."""
-    return update(ROUTERS, router)._replace(body={"gw_port_id": port})
+    return replace(update(ROUTERS, router), body={"gw_port_id": port})
 
 
 def switch_snat_off_and_on(router: str, port: str) -> list[Request]:
     as_in_neutron = set_gateway(router, port)
-    without_snat = as_in_neutron._replace(body={"gw_port_id": port, "external_gateway_info": {"enable_snat": False}})
+    without_snat = replace(as_in_neutron, body={"gw_port_id": port, "external_gateway_info": {"enable_snat": False}})
     return [without_snat, as_in_neutron]
 
 

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from ...network.ip import parse_network
 from ...network.packet import ARP
@@ -20,8 +21,7 @@ from .names import NamedObject
 from .remedies import Command, delete_route, delete_rule, midonet_cli, remedy, route_addition
 
 
-@dataclass(frozen=True)
-class DropExplanation:
+class DropExplanation(Struct, frozen=True):
     """What decides a packet's fate.
 
     text       a clause that names the subject

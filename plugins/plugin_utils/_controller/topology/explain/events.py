@@ -7,7 +7,8 @@ from __future__ import annotations
 import re
 import textwrap
 from collections.abc import Container, Iterable, Sequence
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from .....module_utils._host.connectivity.probe_resources import has_test_id
 from .....module_utils._host.parsing.json_text import get_objects, get_str, get_strings
@@ -44,7 +45,7 @@ _MAX_VALUE_LENGTH = 240
 _TOGETHER_MS = 30_000  # agents that are cut off at once expire within their session timeout
 
 
-class Event(NamedTuple):
+class Event(Struct, frozen=True):
     """A change. owner: the port, network, router, group or host that it is about. text: a clause, as is former, if there was a value."""
 
     owner: NamedObject
@@ -133,7 +134,7 @@ def _rank(write: Write) -> tuple[bool, int, str, str]:
     return is_only_reference, position, write.kind, str(write.node["at"])
 
 
-class TransactionDescriber(NamedTuple):
+class TransactionDescriber(Struct, frozen=True):
     """Describes transactions with the names that objects have in this topology."""
 
     topology: Topology

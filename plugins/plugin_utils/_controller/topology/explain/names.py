@@ -6,7 +6,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.ip import network_or_none
 from ...network.packet import ARP, ECHO_REPLY, ECHO_REQUEST, ICMP, IPV4, IPV6, TCP, UDP, Packet
@@ -46,7 +49,7 @@ _MAX_NAME_LENGTH = 64
 _ESCAPES = {'"': '\\"', "\\": "\\\\", "`": "\\x60"}
 
 
-class NamedObject(NamedTuple):
+class NamedObject(Struct, frozen=True):
     """An object. kind: network, router, load balancer, port, security group, firewall, floating IP, subnet, chain, …"""
 
     kind: str
@@ -95,7 +98,7 @@ def _port_name(neutron_port: NeutronPort, whose: Owner) -> str:
 def lasting(topology: Topology, named: NamedObject) -> NamedObject:
     """A name that is stable across runs, for waivers and comparisons. It omits a port's server, which is unknown if its host is down."""
     neutron_port = topology.neutron.ports.get(named.id) if named.kind == "port" else None
-    return named._replace(name=_port_name(neutron_port, Owner())) if neutron_port else named
+    return replace(named, name=_port_name(neutron_port, Owner())) if neutron_port else named
 
 
 def spellings(topology: Topology, port_id: str) -> list[str]:
@@ -166,7 +169,7 @@ def of_kind(topology: Topology, identity: str, kind: str) -> NamedObject:
         return NamedObject("host", identity, host(topology, identity))
     if kind == "IPAddrGroup":
         listed = group(topology, identity)
-        return listed if topology.chain_for("OS_SG_INGRESS", identity) else listed._replace(kind="address group")
+        return listed if topology.chain_for("OS_SG_INGRESS", identity) else replace(listed, kind="address group")
     if kind in ("TunnelZone", "ZoneMember"):
         return from_list("tunnel zone", identity, topology.zones)
     if kind == "Dhcp":

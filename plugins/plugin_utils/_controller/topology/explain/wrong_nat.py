@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
@@ -20,7 +21,7 @@ from .remedies import midonet_cli, remedy, rules_query
 _INVERSE_TYPES = {"snat": ("dnat", "rev_snat"), "dnat": ("snat", "rev_dnat")}
 
 
-class _RouterTraversal(NamedTuple):
+class _RouterTraversal(Struct, frozen=True):
     """A packet's steps through one router, from the port by which it enters."""
 
     steps: list[Step]

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct
 
 from ...network.ip import is_ipv4
 from ...network.packet import ICMP
@@ -19,7 +21,7 @@ from ..symbolic.sets import AddressVariable
 Direction = Literal["ingress", "egress"]
 
 
-class AllowedTraffic(NamedTuple):
+class AllowedTraffic(Struct, frozen=True):
     """required: what must pass. permitted: what may, such as stopped or deleted members of groups, and rules that are not understood."""
 
     required: Connections

@@ -7,8 +7,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 from itertools import product
+
+from msgspec.structs import replace
 
 from ...network.endpoint import outside
 from ...network.ip import MalformedAddress, contains, is_ipv4

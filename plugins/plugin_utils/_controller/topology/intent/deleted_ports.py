@@ -7,10 +7,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from copy import copy
-from dataclasses import replace
 from functools import cached_property
 from itertools import filterfalse, product
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..audit import Kind, Problem
 from ..explain import api_repairs, names
@@ -23,7 +24,7 @@ _SUBJECT = names.NamedObject("address lists", "address-lists", "of security grou
 _PUBLIC = "public"
 
 
-class _AddressReuse(NamedTuple):
+class _AddressReuse(Struct, frozen=True, order=True):
     """A port that now has a leftover address of a group, as a fixed or floating one or by its router's SNAT."""
 
     group: str

@@ -39,10 +39,10 @@ class BlockedRoundTrip:
         """Such as "web1 gets no reply from db1 on tcp/5432"."""
         if self.round_trip.lacks_state:
             return "some connections to the outside fail: their replies return by a gateway that has no flow state for them"
-        source, destination, service = self.question
+        destination = self.question.destination
         verb = "gets no reply from" if self.round_trip.reply else "cannot reach"
         target_address = "" if destination.target_address in (None, destination.address) else f" at {destination.target_address}"
-        return f"{source.label} {verb} {destination.label}{target_address} on {service}"
+        return f"{self.question.source.label} {verb} {destination.label}{target_address} on {self.question.service}"
 
     @property
     def detour(self) -> Route | None:

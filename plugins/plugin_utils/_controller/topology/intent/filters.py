@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 from functools import cached_property
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.endpoint import Endpoint, address, outside
 from ...network.ip import MalformedAddress, is_ipv4, parse_network
@@ -34,7 +35,7 @@ from .violations import SimulatorMismatch, Violation, not_simulated
 _MAX_SERVICES = 4
 
 
-class _Part(NamedTuple):
+class _Part(Struct, frozen=True):
     """Connections that one rule of a VM's filter decides. rule: None if they pass without one."""
 
     vm: RunningVm
@@ -48,10 +49,10 @@ class _Part(NamedTuple):
         return self.port.in_filter if self.direction == "egress" else self.port.out_filter
 
     def only(self, connections: Connections) -> _Part:
-        return self._replace(connections=self.connections & connections)
+        return replace(self, connections=self.connections & connections)
 
 
-class _Witness(NamedTuple):
+class _Witness(Struct, frozen=True):
     """One connection of a part. traffic: all of the part with this far end, such as "tcp/22 in from 192.0.2.1"."""
 
     packet: Packet
@@ -112,18 +113,18 @@ class Filters:
     def _witness(self, part: _Part) -> _Witness:
         """An example of a part. Raises Disagreement unless the simulator finds that the same rule decides it."""
         space, vm = self._space, part.vm
-        client, server, service, _snat_port = space.example(part.connections)
+        example = space.example(part.connections)
         if part.direction == "egress":
-            remote, way = server, "out to"
-            packet = first_packet(vm.mac, REMOTE_MAC, vm.address, server, service)
-            question = Question(vm.endpoint(), address(server), service)
+            remote, way = example.server, "out to"
+            packet = first_packet(vm.mac, REMOTE_MAC, vm.address, example.server, example.service)
+            question = Question(vm.endpoint(), address(example.server), example.service)
         else:
-            remote, way = client, "in from"
-            packet = first_packet(REMOTE_MAC, vm.mac, client, vm.address, service)
-            question = Question(self._sender(part.port, client), replace(vm.endpoint(), target_address=None), service)
+            remote, way = example.client, "in from"
+            packet = first_packet(REMOTE_MAC, vm.mac, example.client, vm.address, example.service)
+            question = Question(self._sender(part.port, example.client), replace(vm.endpoint(), target_address=None), example.service)
         if deciding_rule(self._topology, part.port, packet, is_inbound=part.direction == "egress") is not part.rule:
             raise SimulatorMismatch(question)
-        services = self._formatter.services(space.server.given(space.client.given(part.connections, client), server))
+        services = self._formatter.services(space.server.given(space.client.given(part.connections, example.client), example.server))
         return _Witness(packet, remote, f"{names.listing(services, _MAX_SERVICES)} {way} {remote}", trace_command(question))
 
     def _sender(self, receiver: Port, client: str) -> Endpoint:
@@ -259,7 +260,7 @@ class Filters:
             if spoofed:
                 source = space.example(spoofed).client
                 # Called only to have the simulator confirm the example.
-                self._witness(_Part(vm._replace(address=source), port, "egress", rule, space.client.given(spoofed, source)))
+                self._witness(_Part(replace(vm, address=source), port, "egress", rule, space.client.given(spoofed, source)))
                 subject = names.port(topology, port.id)
                 text = f"anti-spoofing of {subject} lets it send from {source}, which Neutron does not allow it"
                 fix = resend("port", [port.id])

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
 from functools import cache, reduce
 from operator import and_
+
+from msgspec import Struct, field
 
 from ...network.endpoint import Endpoint
 from ...network.ip import PRIVATE_NETWORKS, contains, is_ipv4
@@ -24,8 +25,7 @@ from ..symbolic.sets import AddressVariable
 from .allowed_traffic import SecurityGroupPolicy
 
 
-@dataclass(frozen=True)
-class Intent:
+class Intent(Struct, frozen=True):
     """Connections that must arrive. Whole TCP and UDP packets and pings must also get their replies.
 
     source        None: the outside

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import replace
 from functools import cache, cached_property, partial
+
+from msgspec.structs import replace
 
 from ...model import Function
 from ...network.endpoint import Endpoint, outside
@@ -168,8 +169,8 @@ class Paths:
                 if not losses or losses[0].is_exempt(intent, self._policy):
                     continue
                 self._of_rule[rule.id, kind] = self._violation(intent, losses[0], assumptions, kind)
-            problem, suspects = self._of_rule[rule.id, kind]
-            yield Violation(replace(problem, vms=self._vms_of(intent, question.destination)), suspects)
+            violation = self._of_rule[rule.id, kind]
+            yield Violation(replace(violation.problem, vms=self._vms_of(intent, question.destination)), violation.suspects)
 
     def _explain_lost(self, intent: Intent, lost: Connections) -> Iterator[Violation]:
         """Simulate an example for each lost destination. Stop when a culprit repeats, because it is then on the sender's side."""

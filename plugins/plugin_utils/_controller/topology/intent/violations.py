@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence, Set
-from dataclasses import replace
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.ip import MalformedAddress
 from ..audit import Kind, Problem
@@ -21,7 +22,7 @@ _SEVERITY = {Kind.NOT_SIMULATED: 0, Kind.CHOICE: 1, Kind.DRIFT: 2, Kind.DEAD_END
 _FAULT = 3
 
 
-class Violation(NamedTuple):
+class Violation(Struct, frozen=True):
     """problem: as it is reported unless a difference explains it. suspects: UUIDs of further objects whose difference would."""
 
     problem: Problem
@@ -59,14 +60,14 @@ def join(violations: Iterable[Violation], differences: Sequence[Problem], verifi
     examples: dict[int, str] = {}  # by index of a difference, the example of the first violation that it explains
     superseded: set[int] = set()  # indexes of the differences that an unexplained violation with the same fix replaces
     unexplained = []
-    for problem, suspects in violations:
-        related = [index for uuid in filter(None, (problem.subject.id, *suspects)) for index in by_object.get(uuid, ())]
-        explaining = [index for index in related if _explains(differences[index], problem)]
+    for violation in violations:
+        related = [index for uuid in filter(None, (violation.problem.subject.id, *violation.suspects)) for index in by_object.get(uuid, ())]
+        explaining = [index for index in related if _explains(differences[index], violation.problem)]
         for index in explaining:
-            examples.setdefault(index, problem.example)
+            examples.setdefault(index, violation.problem.example)
         if not explaining:
-            unexplained.append(problem)
-            superseded.update(index for index in related if differences[index].fix == problem.fix)
+            unexplained.append(violation.problem)
+            superseded.update(index for index in related if differences[index].fix == violation.problem.fix)
     kept = (_graded(one, examples.get(index), verified) for index, one in enumerate(differences) if index not in superseded)
     return _one_per_lost_object([*kept, *_merged(unexplained)])
 

@@ -9,9 +9,10 @@ but it makes sense only for a connection that is known to be wanted. It cannot f
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from functools import cache, partial
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.ip import contains
 from ..explain import drops, names
@@ -29,7 +30,7 @@ _DEFINING_FIELDS = ("forward_flow", "return_flow", "destination_rewritten", "out
 _ADDRESS_FIELDS = ("source", "source_group", "destination", "destination_group")
 
 
-class _Experiment(NamedTuple):
+class _Experiment(Struct, frozen=True):
     """world: with the change. decision: what it shows if the connection then works."""
 
     assumptions: Assumptions
@@ -59,9 +60,9 @@ class Experiments:
         symptom = known.subject.id, known.text
         if known.is_fault or known.subject.kind in ("route", "rule") or symptom in self._fruitless:
             return known
-        for changed, explanation in self._experiments(loss, assumptions):
-            if verdict_of(round_trips(self._topology, loss.question, NullExplainer(self._topology), changed)) is Reachability.REACHES:
-                return explanation
+        for experiment in self._experiments(loss, assumptions):
+            if verdict_of(round_trips(self._topology, loss.question, NullExplainer(self._topology), experiment.assumptions)) is Reachability.REACHES:
+                return experiment.explanation
         self._fruitless.add(symptom)
         return known
 

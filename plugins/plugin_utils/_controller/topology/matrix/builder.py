@@ -10,7 +10,8 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...texts import t
 from ..explain import names
@@ -29,7 +30,7 @@ from .symbolic_cloud import SymbolicCloud
 _MAX_PAIRS_PER_ENDPOINT = 16  # a fan-out with more is crowded
 
 
-class _VmBranch(NamedTuple):
+class _VmBranch(Struct, frozen=True):
     """A branch of a VM's reach, with the VM's name."""
 
     vm: str
@@ -156,7 +157,7 @@ class _MatrixBuilder:
     def _list_fan_out(self, fan_out_id: str, fan_out: FanOut, incoming: Sequence[_VmBranch]) -> LargeFanOut:
         """Add to each destination what it accepts from a crowded fan-out. Returns the other half: what each VM gets to the fan-out."""
         disposition = incoming[0].branch.disposition  # all branches into one fan-out have the same
-        sender_addresses = self._space.client.within(frozenset(branch.seen_as for _vm, branch in incoming))
+        sender_addresses = self._space.client.within(frozenset(member.branch.seen_as for member in incoming))
         accepted = list(self._results_by_receiver(disposition, _without_outside(fan_out.by_location)))
         for receiver, result, connections in tracked(accepted, "listing what shared networks reach"):
             for destination, traffic in self._by_client(receiver, result, connections, sender_addresses):
@@ -170,8 +171,8 @@ class _MatrixBuilder:
         for vm_branch in incoming:
             classes[vm_branch.branch.connections & served].append(vm_branch)
         for connections, members in classes.items():
-            vms = [vm_name for vm_name, _branch in members]
-            seen_as = [str(branch.seen_as) for _vm, branch in members]
+            vms = [member.vm for member in members]
+            seen_as = [str(member.branch.seen_as) for member in members]
             for result, part in self._results(disposition, connections, connections):
                 for block in self._formatter.blocks(self._without_gaps(part, served), all_servers=served):
                     yield {"vms": vms, "seen_as": seen_as, **_traffic(block.servers, result, block.services)}

@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated, Any
 
+from msgspec import Struct, field
+
 from ...network.ip import is_ipv4
+from ...schema import SET_LATER
 from .fields import PROJECT, InvertedBy, Keys, ip_address, ip_prefix, lower, named, positive
 from .partial_collections import PartialListing, unread
 
@@ -37,8 +39,7 @@ def _port_range(bounds: dict[str, Any]) -> list[int | None] | None:
     return None if first is None and last is None else [first, last]
 
 
-@dataclass(eq=False, slots=True)
-class Condition:
+class Condition(Struct, eq=False):
     """What a rule matches. A field that is null, false or empty matches everything."""
 
     ether_type: Annotated[
@@ -173,8 +174,7 @@ class Condition:
         return list(filter(None, (self.source_group, self.destination_group, self.port_group, self.in_port_group, self.out_port_group)))
 
 
-@dataclass(frozen=True, slots=True)
-class NatTarget:
+class NatTarget(Struct, frozen=True):
     """What NAT may rewrite to. Static NAT has no ports."""
 
     first_address: Annotated[str, "First address.", Keys("nw_start", "nwStart", "addressFrom", ip_address)]
@@ -189,8 +189,7 @@ class NatTarget:
         return self.first_address if is_single else f"{self.first_address}-{self.last_address}"
 
 
-@dataclass(eq=False, slots=True)
-class Rule:
+class Rule(Struct, eq=False):
     """A rule. Rules that match the same packets may share one condition."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -210,21 +209,19 @@ class Rule:
         return [target.addresses for target in self.nat_targets]
 
 
-@dataclass(eq=False, slots=True)
-class Chain:
+class Chain(Struct, eq=False):
     """A named list of rules."""
 
     id: Annotated[str, "UUID.", named("id")]
     name: Annotated[str | None, "Name.", named("name")] = None
     project: Annotated[str | None, "Its project, if MidoNet stores one.", PROJECT] = None
-    rules: Annotated[PartialListing[Rule], "Its rules, in the order in which they run."] = field(init=False, repr=False)
+    rules: Annotated[PartialListing[Rule], "Its rules, in the order in which they run."] = SET_LATER
 
     def __post_init__(self) -> None:
         self.rules = PartialListing(f"chain {self.name or self.id}")
 
 
-@dataclass(eq=False)
-class Group:
+class Group(Struct, eq=False, dict=True):
     """An address group or a port group."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -241,8 +238,7 @@ class Group:
         return list(filter(is_ipv4, self.members.known))
 
 
-@dataclass(eq=False)
-class PortGroup(Group):
+class PortGroup(Group, eq=False):
     """A port group."""
 
     members: Annotated[PartialListing[str], "UUIDs of ports."] = unread("a port group")

@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated
 
+from msgspec import Struct, field
+
 from .....module_utils._host.bgp import vtysh_neighbors
 from ...network.ip import parse_network
+from ...schema import SET_LATER
 from .fields import ADMIN_STATE, PROJECT, Keys, ip_address, ip_prefix, lower, mac_address, named, positive
 from .partial_collections import PartialListing, group_by, unread
 
@@ -44,8 +46,7 @@ def _next_hop(address: str) -> str | None:
     return None if address in ("0.0.0.0", "255.255.255.255") else ip_address(address)
 
 
-@dataclass(slots=True)
-class BgpSession:
+class BgpSession(Struct):
     """A session as the daemon reports it."""
 
     address: Annotated[str, "The peer's address."]
@@ -60,8 +61,7 @@ def _bgp_sessions(status: str) -> list[BgpSession] | None:
     return [BgpSession(neighbour["address"], neighbour["state"]) for neighbour in neighbours]
 
 
-@dataclass(slots=True)
-class BgpNetwork:
+class BgpNetwork(Struct):
     """A network to be announced."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -72,8 +72,7 @@ class BgpNetwork:
     ]
 
 
-@dataclass(eq=False, slots=True)
-class BgpPeer:
+class BgpPeer(Struct, eq=False):
     """A BGP peer. It belongs to a router in 5.x, and to a port up to 2015.06."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -90,8 +89,7 @@ class BgpPeer:
     bgp_networks: Annotated[PartialListing[BgpNetwork], "What is announced to it (2015.06)."] = unread("the networks of a BGP peer")
 
 
-@dataclass(eq=False, slots=True)
-class Port:
+class Port(Struct, eq=False):
     """A port of a bridge or router."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -124,8 +122,8 @@ class Port:
     bgp_sessions: Annotated[list[BgpSession] | None, "Sessions of its BGP daemon (5.x).", named("bgpStatus", _bgp_sessions)] = None
 
     # Set by Topology.link(). A peer that was not read is None, although peer_id names it.
-    device: Device = field(init=False, repr=False)
-    peer: Port | None = field(default=None, init=False, repr=False)
+    device: Device = SET_LATER
+    peer: Port | None = None
 
     @property
     def filters(self) -> list[str]:
@@ -148,8 +146,7 @@ class Port:
         return self.kind == "router" and self.is_bound and not self.container_id
 
 
-@dataclass(eq=False)
-class Device:
+class Device(Struct, eq=False):
     """What bridges and routers have in common."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -167,8 +164,7 @@ class Device:
         return list(filter(None, (self.in_filter, self.out_filter)))
 
 
-@dataclass(slots=True)
-class Route:
+class Route(Struct):
     """A route of a virtual router."""
 
     router_id: str
@@ -186,8 +182,7 @@ class Route:
     learned: Annotated[bool | None, "It came from BGP; null if not reported.", named("learned")] = None
 
 
-@dataclass(eq=False)
-class Router(Device):
+class Router(Device, eq=False):
     """A virtual router."""
 
     asn: Annotated[int | None, "AS number; null when it has none, and before 5.0.", Keys("as_number", "", "asNumber", positive)] = None
@@ -217,24 +212,21 @@ class Router(Device):
         return [*self.in_filters, *self.out_filters]
 
 
-@dataclass(slots=True)
-class HostRoute:
+class HostRoute(Struct):
     """A route that DHCP gives to VMs."""
 
     destination: Annotated[str, "Destination network.", Keys("dst_subnet", "rtDstSubnet", "destinationPrefix/destinationLength", ip_prefix)]
     gateway: Annotated[str | None, "Next hop.", Keys("gateway", "gateway", "gatewayAddr")] = None
 
 
-@dataclass(slots=True)
-class DhcpOption:
+class DhcpOption(Struct):
     """A DHCP option that replaces the subnet's for one VM."""
 
     name: Annotated[str, "Its name or code.", Keys("name", "optName", "optName")] = ""
     value: Annotated[str, "Its value; *** unless it is a small number or made of addresses.", Keys("value", "optValue", "optValue")] = ""
 
 
-@dataclass(slots=True)
-class Lease:
+class Lease(Struct):
     """A VM's DHCP entry."""
 
     bridge_id: str
@@ -246,8 +238,7 @@ class Lease:
     )
 
 
-@dataclass(eq=False)
-class Subnet:
+class Subnet(Struct, eq=False, dict=True):
     """A bridge's DHCP subnet."""
 
     bridge_id: str
@@ -268,8 +259,7 @@ class Subnet:
         return {lease.mac: lease for lease in reversed(self.leases.all())}
 
 
-@dataclass(slots=True)
-class MacEntry:
+class MacEntry(Struct):
     """An entry in a bridge's MAC table."""
 
     bridge_id: str
@@ -278,8 +268,7 @@ class MacEntry:
     vlan: Annotated[int | None, "VLAN; null if it is untagged.", Keys("vlan", "vlan", "vlanId", positive)] = None
 
 
-@dataclass(slots=True)
-class ArpEntry:
+class ArpEntry(Struct):
     """An entry in a bridge's ARP table."""
 
     bridge_id: str
@@ -287,8 +276,7 @@ class ArpEntry:
     mac: Annotated[str, "MAC address.", Keys("value", "value", "mac", mac_address)]
 
 
-@dataclass(eq=False)
-class Bridge(Device):
+class Bridge(Device, eq=False, dict=True):
     """A virtual switch: a Neutron network."""
 
     subnets: Annotated[PartialListing[Subnet], "Its DHCP subnets."] = unread("a network's DHCP settings")

@@ -13,10 +13,11 @@ from __future__ import annotations
 import re
 import socket
 from collections.abc import Callable, Collection, Sequence
-from dataclasses import dataclass, is_dataclass
 from functools import cache
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, TypedDict, Union, get_args, get_origin, get_type_hints
+
+from msgspec import Struct, StructMeta
 
 from ...network.ip import parse_address, parse_network
 from .partial_collections import PartialCatalog, PartialListing, OwnerCatalog
@@ -26,8 +27,7 @@ Dialect = Literal["v5", "legacy", "api"]
 _MAC = re.compile(r"[0-9a-f]{1,2}(?::[0-9a-f]{1,2}){5}")
 
 
-@dataclass(frozen=True)
-class Keys:
+class Keys(Struct, frozen=True):
     """A field's name in NSDB of 5.x, in NSDB up to 2015.06, and in the API; empty where that source lacks it.
 
     "a|b" is whichever of the two is set, "a.b" is b inside of a, and "a/b" is a network from its address a and its prefix length b.
@@ -39,7 +39,7 @@ class Keys:
     normalise: Callable[[Any], Any] | None = None
 
 
-class InvertedBy(Keys):
+class InvertedBy(Keys, frozen=True):
     """The names of the flag that negates a match of a rule."""
 
 
@@ -112,7 +112,7 @@ def as_data(value: Any) -> Any:
         return sorted(value)
     if isinstance(value, (list, tuple)):
         return list(map(as_data, value))
-    if is_dataclass(value):
+    if isinstance(value, Struct):
         return {name: as_data(getattr(value, name)) for name in declared_fields(value.__class__)}
     return value
 
@@ -127,7 +127,7 @@ def data_type(hint: Any) -> Any:
         return list_of[data_type(inner_type(hint))]
     if origin in (Union, UnionType):
         return data_type(inner_type(hint)) | None
-    return _typed_dict_of(hint) if is_dataclass(hint) else hint
+    return _typed_dict_of(hint) if isinstance(hint, StructMeta) else hint
 
 
 def inner_type(hint: Any) -> Any:

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from datetime import datetime, timezone
 from functools import cached_property
-from typing import Generic, NamedTuple, TypeVar
+from typing import Generic, TypeVar
+
+from msgspec import Struct
 
 from .....module_utils._host.topology.nsdb_nodes import Node
 from .chains import Rule
@@ -16,7 +17,7 @@ from .chains import Rule
 T = TypeVar("T")
 
 
-class Since(NamedTuple):
+class Since(Struct, frozen=True):
     """A moment: either seconds before the reading, or seconds since 1970."""
 
     ago_s: int = 0
@@ -26,7 +27,7 @@ class Since(NamedTuple):
 LAST_HOUR = Since(ago_s=3600)
 
 
-class Write(NamedTuple):
+class Write(Struct, frozen=True):
     """A node before and after a transaction; None where it does not exist. node: the later of the two that exists."""
 
     kind: str
@@ -35,7 +36,7 @@ class Write(NamedTuple):
     node: Node
 
 
-class Transaction(NamedTuple):
+class Transaction(Struct, frozen=True):
     """writer: as in a Change. ending: "expired" or "closed" if the end of a session has deleted the nodes."""
 
     zxid: int
@@ -45,8 +46,7 @@ class Transaction(NamedTuple):
     writes: list[Write]
 
 
-@dataclass(eq=False)
-class History(Generic[T]):
+class History(Struct, Generic[T], eq=False, dict=True):
     """Every transaction from `since_ms` to `until_ms`, oldest first. Times count from 1970."""
 
     since_ms: int

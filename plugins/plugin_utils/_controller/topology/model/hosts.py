@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
 from typing import Annotated, Any
+
+from msgspec import Struct, field
 
 from .fields import Keys, ip_address, lower, named
 from .partial_collections import PartialListing, unread
@@ -37,8 +38,7 @@ def _endpoint(word: str) -> str:
     return str.removesuffix(word, "_EP")
 
 
-@dataclass(slots=True)
-class Interface:
+class Interface(Struct):
     """An interface as last reported by its host's agent."""
 
     name: Annotated[str, "Name.", named("name")]
@@ -51,8 +51,7 @@ class Interface:
     addresses: Annotated[list[str], "Its addresses.", named("addresses", _without_slashes)] = field(default_factory=list)
 
 
-@dataclass(slots=True)
-class Binding:
+class Binding(Struct):
     """A virtual port on an interface of a host."""
 
     host_id: Annotated[str, "UUID of the host."]
@@ -60,8 +59,7 @@ class Binding:
     interface: Annotated[str | None, "Name of the interface.", Keys("", "localDeviceName", "interfaceName")] = None
 
 
-@dataclass(eq=False, slots=True)
-class Host:
+class Host(Struct, eq=False):
     """A host whose agent has registered in NSDB."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -72,8 +70,7 @@ class Host:
     bindings: Annotated[PartialListing[Binding], "Its own list of bindings: 2015.06 stores each one twice."] = unread("a host's bindings")
 
 
-@dataclass(slots=True)
-class ZoneMember:
+class ZoneMember(Struct):
     """A host in a tunnel zone."""
 
     zone_id: str
@@ -81,8 +78,7 @@ class ZoneMember:
     address: Annotated[str | None, "Its tunnel address.", Keys("ip", "ip", "ipAddress", ip_address)] = None
 
 
-@dataclass(eq=False, slots=True)
-class Zone:
+class Zone(Struct, eq=False):
     """A tunnel zone."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -91,8 +87,7 @@ class Zone:
     members: Annotated[PartialListing[ZoneMember], "Its hosts."] = unread("a tunnel zone's members")
 
 
-@dataclass(slots=True)
-class Vtep:
+class Vtep(Struct):
     """A hardware switch."""
 
     address: Annotated[str, "Its management address.", Keys(api="managementIp")]

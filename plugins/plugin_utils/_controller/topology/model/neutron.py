@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated, Any
+
+from msgspec import Struct, field
 
 from ...network.ip import contains, is_in_network
 from .fields import Keys, lower, named, shortest_address
@@ -36,23 +37,20 @@ def _unless_any(word: str) -> str | None:
     return None if word == "any" else lower(word)
 
 
-@dataclass(slots=True, kw_only=True)
-class NeutronObject:
+class NeutronObject(Struct, kw_only=True):
     """What all of Neutron's objects have."""
 
     id: Annotated[str, "UUID.", named("id")]
     project: Annotated[str | None, "Its project.", named("tenant_id|project_id")] = None
 
 
-@dataclass(slots=True)
-class NeutronRoute:
+class NeutronRoute(Struct):
     """A host route of a subnet, or an extra route of a router."""
 
     destination: Annotated[str, "Destination network.", named("destination")]
     gateway: Annotated[str | None, "Next hop.", named("nexthop")] = None
 
 
-@dataclass(slots=True)
 class NeutronNetwork(NeutronObject):
     """A network."""
 
@@ -63,7 +61,6 @@ class NeutronNetwork(NeutronObject):
     mtu: Annotated[int | None, "Its MTU in bytes; null in MidoNet's copy.", named("mtu")] = None
 
 
-@dataclass(slots=True)
 class NeutronSubnet(NeutronObject):
     """A subnet."""
 
@@ -77,7 +74,6 @@ class NeutronSubnet(NeutronObject):
     pools: Annotated[list[str] | None, "Its allocation pools as FIRST-LAST; null if unknown.", named("allocation_pools", _ranges)] = None
 
 
-@dataclass(slots=True)
 class NeutronRouter(NeutronObject):
     """A router."""
 
@@ -89,7 +85,6 @@ class NeutronRouter(NeutronObject):
     routes: Annotated[list[NeutronRoute] | None, "Its extra routes; null if not reported.", named("routes")] = None
 
 
-@dataclass(slots=True)
 class NeutronPort(NeutronObject):
     """A port. Clients leave many columns out, which are then null."""
 
@@ -121,7 +116,6 @@ def is_neutrons_own(port: NeutronPort | None) -> bool:
     return port is not None and str(port.kind).startswith(("network:", "neutron:"))
 
 
-@dataclass(slots=True)
 class FloatingAddress(NeutronObject):
     """A floating IP."""
 
@@ -132,14 +126,12 @@ class FloatingAddress(NeutronObject):
     status: Annotated[str | None, "active, down or error; null in MidoNet's copy.", _STATUS] = None
 
 
-@dataclass(slots=True)
 class SecurityGroup(NeutronObject):
     """A security group."""
 
     name: Annotated[str | None, "Name.", named("name")] = None
 
 
-@dataclass(slots=True)
 class GroupRule(NeutronObject):
     """A rule of a security group."""
 
@@ -152,8 +144,7 @@ class GroupRule(NeutronObject):
     remote_group: Annotated[str | None, "The remote security group.", named("remote_group_id")] = None
 
 
-@dataclass(slots=True)
-class NeutronAgent:
+class NeutronAgent(Struct):
     """One of Neutron's agents."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -163,8 +154,7 @@ class NeutronAgent:
     admin_up: Annotated[bool | None, "It is administratively up.", _ADMIN_STATE] = None
 
 
-@dataclass(eq=False)
-class NeutronObjects:
+class NeutronObjects(Struct, eq=False, dict=True):
     """Neutron's objects, as Neutron lists them or as MidoNet has copied them."""
 
     networks: Annotated[PartialCatalog[NeutronNetwork], "Networks."] = catalog("Neutron's networks")
@@ -235,8 +225,7 @@ class NeutronObjects:
         return {port.device_id for port in interfaces if port.network_id in self.external_networks}
 
 
-@dataclass(eq=False)
-class NeutronResponse:
+class NeutronResponse(Struct, eq=False):
     """What Neutron itself has listed."""
 
     host: Annotated[str, "The host with whose evidence it is kept."]

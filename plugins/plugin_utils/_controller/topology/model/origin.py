@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
 from typing import Annotated, Literal
+
+from msgspec import Struct, field
 
 from .....module_utils._host.facts import CollectionStatus
 
 
-@dataclass(frozen=True, slots=True)
-class BrokenObject:
+class BrokenObject(Struct, frozen=True):
     """An object that is malformed, or that lists one that does not exist."""
 
     kind: Annotated[str, "Its class in NSDB, such as Chain."]
@@ -19,8 +19,7 @@ class BrokenObject:
     missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the object itself is malformed."] = None
 
 
-@dataclass(slots=True)
-class Change:
+class Change(Struct):
     """The last write to an object. A deleted object leaves none, but the objects that listed it are written again."""
 
     id: Annotated[str, "UUID of the object; of its network for a DHCP entry or subnet up to 2015.06."]
@@ -31,8 +30,7 @@ class Change:
     written: Annotated[str | None, "What that writer changed: its settings, only a reference to it, or either; null before 5.0."] = None
 
 
-@dataclass(slots=True)
-class SnapshotInfo:
+class SnapshotInfo(Struct):
     """How the topology was read from ZooKeeper."""
 
     server: Annotated[str | None, "The server that was queried, as address:port."]
@@ -41,8 +39,7 @@ class SnapshotInfo:
     unread: Annotated[int, "Those of them that were not read (count)."]
 
 
-@dataclass
-class Origin:
+class Origin(Struct):
     """Who read the topology.
 
     host     inventory name of the host whose reading is used; empty if none could read anything

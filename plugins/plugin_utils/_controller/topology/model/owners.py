@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
-from typing import NamedTuple
+
+from msgspec import Struct, field
 
 from ...inventory.nova_vms import NovaState
 
 
-class Owner(NamedTuple):
+class Owner(Struct, frozen=True, array_like=True):
     """Whose a port is. Names are a tenant's free text and may be out of date: explain/names.py words them for screens."""
 
     server: str | None = None
@@ -30,8 +30,7 @@ class Owner(NamedTuple):
         return qualified if "/" in name else [name, *qualified]
 
 
-@dataclass
-class NameDirectory:
+class NameDirectory(Struct):
     """The servers and projects whose names are known.
 
     servers   by UUID

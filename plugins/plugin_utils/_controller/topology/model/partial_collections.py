@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import field
 from typing import Any, Generic, TypeVar
+
+from msgspec import field
 
 T = TypeVar("T")
 Key = TypeVar("Key")
@@ -84,9 +85,8 @@ class PartialListing(Generic[T]):
 
 
 def unread(label: str) -> Any:
-    """The default of a dataclass field that is a Listing."""
-    # pylint: disable-next=invalid-field-call
-    return field(default_factory=lambda: PartialListing(label), repr=False)
+    """The default of a field that is a Listing."""
+    return field(default_factory=lambda: PartialListing(label))
 
 
 class PartialCatalog(dict[str, T]):
@@ -164,9 +164,8 @@ def concatenate(label: str, lists: Collection[PartialListing[T]], is_whole: bool
 
 
 def catalog(label: str, make_stub: Callable[[str], Any] | None = None) -> Any:
-    """The default of a dataclass field that is a Catalog, or with make_stub an OwnerCatalog."""
-    # pylint: disable-next=invalid-field-call
-    return field(default_factory=lambda: OwnerCatalog(label, make_stub) if make_stub else PartialCatalog(label), repr=False)
+    """The default of a field that is a Catalog, or with make_stub an OwnerCatalog."""
+    return field(default_factory=lambda: OwnerCatalog(label, make_stub) if make_stub else PartialCatalog(label))
 
 
 def group_by(objects: Iterable[T], key: Callable[[T], Key | None]) -> dict[Key, list[T]]:

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import Annotated
+
+from msgspec import Struct
 
 from .fields import ADMIN_STATE, Keys, lower, named
 
@@ -25,16 +26,14 @@ def _seconds(milliseconds: int) -> float:
     return milliseconds / 1000
 
 
-@dataclass(slots=True)
-class LoadBalancer:
+class LoadBalancer(Struct):
     """A router's load balancer."""
 
     id: Annotated[str, "UUID.", named("id")]
     admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
 
 
-@dataclass(slots=True)
-class Pool:
+class Pool(Struct):
     """The servers behind a VIP."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -42,8 +41,7 @@ class Pool:
     balancer_id: Annotated[str | None, "UUID of its load balancer.", Keys("load_balancer_id", "loadBalancerId", "loadBalancerId")] = None
 
 
-@dataclass(slots=True)
-class _PoolEndpoint:
+class _PoolEndpoint(Struct):
     """The fields that VIPs and pool members have in common."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -53,12 +51,10 @@ class _PoolEndpoint:
     port: Annotated[int, "Its TCP port.", Keys("protocol_port", "protocolPort", "protocolPort")] = 0
 
 
-@dataclass(slots=True)
 class Vip(_PoolEndpoint):
     """An address and port that a load balancer listens on."""
 
 
-@dataclass(slots=True)
 class PoolMember(_PoolEndpoint):
     """A server in a pool."""
 
@@ -66,8 +62,7 @@ class PoolMember(_PoolEndpoint):
     status: Annotated[str, "Its status in lower case: inactive if its health monitor fails.", named("status", lower)] = "active"
 
 
-@dataclass(slots=True)
-class Container:
+class Container(Struct):
     """A service container (5.x): a health monitor, a VPN or a BGP daemon."""
 
     id: Annotated[str, "UUID.", named("id")]
@@ -82,8 +77,7 @@ class Container:
     message: Annotated[str | None, "The start of its status message.", Keys("status_message", "", "statusMessage", _shortened)] = None
 
 
-@dataclass(slots=True)
-class TraceRequest:
+class TraceRequest(Struct):
     """A request to log what agents do with some packets."""
 
     id: Annotated[str, "UUID.", named("id")]

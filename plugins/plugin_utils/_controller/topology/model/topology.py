@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Annotated
+
+from msgspec import Struct, field
 
 from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
 from .chains import Chain, Group, PortGroup, Rule
@@ -26,8 +27,7 @@ _CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<su
 _BALANCING = "the lists of load balancers"
 
 
-@dataclass(eq=False)
-class Topology:
+class Topology(Struct, eq=False, dict=True):
     """The virtual topology. A list that was not read in full is null."""
 
     origin: Annotated[Origin, "Where it comes from."] = field(default_factory=Origin)
@@ -67,8 +67,12 @@ class Topology:
     last_known: Topology | None = None  # if nothing could be read: the unconfirmed state of one server's files. No check may use it
     directory: NameDirectory = field(default_factory=NameDirectory)
 
-    _missing_chains: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
-    _missing_groups: dict[str, list[str]] = field(default_factory=dict, init=False, repr=False)
+    _missing_chains: dict[str, list[str]] = field(default_factory=dict)
+    _missing_groups: dict[str, list[str]] = field(default_factory=dict)
+
+    def __repr__(self) -> str:
+        """Show only the origin: the objects of a large cloud would fill megabytes."""
+        return f"Topology(origin={self.origin!r})"
 
     @property
     def is_finished_part(self) -> bool:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import lru_cache, partial
 from operator import attrgetter
-from typing import Any, NamedTuple
+from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -29,7 +29,7 @@ FRAGMENT_POLICIES = {
 }
 
 
-class GroupReference(NamedTuple):
+class GroupReference(Struct, frozen=True):
     """It is looked up only when a packet gets as far as its test, because the group may be unread or gone."""
 
     id: str

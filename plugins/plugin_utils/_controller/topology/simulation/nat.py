@@ -7,7 +7,7 @@ Source: StaticForwardNatRule and NatState.
 
 from __future__ import annotations
 
-from dataclasses import replace
+from msgspec.structs import replace
 
 from ...network.ip import contains
 from ...network.packet import ECHO_REPLY, ECHO_REQUEST, Packet

@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
 from enum import Enum
-from typing import NamedTuple
+
+from msgspec import Struct, field
 
 from ...network.packet import Flow, Packet
 from ..model import Route, Rule
@@ -22,7 +22,7 @@ class StepKind(Enum):
     BALANCE = "balance"  # a load balancer picked a member, or undid that for a reply
 
 
-class Step(NamedTuple):
+class Step(Struct, frozen=True):
     """One decision on a packet's path.
 
     device  UUID of the bridge or router
@@ -73,8 +73,7 @@ class DropReason(Enum):
     DHCP_BESIDE_IPV6 = "dhcp beside ipv6"
 
 
-@dataclass(frozen=True)
-class Termination:
+class Termination(Struct, frozen=True):
     """Where a packet, or one copy of a flooded packet, ends.
 
     port    UUID of the port that it was passing; None inside a device
@@ -91,21 +90,20 @@ class Termination:
     detail: str = ""
 
 
-class Binding(NamedTuple):
+class Binding(Struct, frozen=True):
     """The address and port that a reply gets back."""
 
     address: str
     port: int
 
 
-class NatKey(NamedTuple):
+class NatKey(Struct, frozen=True):
     kind: str  # the rule type that undoes it: rev_snat or rev_dnat
     device: str
     reply: Flow
 
 
-@dataclass(frozen=True)
-class State:
+class State(Struct, frozen=True):
     """What agents remember of earlier packets.
 
     connections  (device at which the reply enters, the reply)
@@ -119,8 +117,7 @@ class State:
     addresses: Mapping[tuple[str, str], str] = field(default_factory=dict)
 
 
-@dataclass(frozen=True)
-class Outcome:
+class Outcome(Struct, frozen=True):
     """One path that a packet can take.
 
     endings     one, or one for each copy of a flooded packet

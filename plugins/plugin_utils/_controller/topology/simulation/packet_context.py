@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
-from typing import Any, NamedTuple, NoReturn, TypeVar
+from typing import Any, NoReturn, TypeVar
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from ...network.ip import parse_network
 from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
@@ -16,8 +18,7 @@ from .outcome import Disposition, DropReason, Termination, State, Step, StepKind
 T = TypeVar("T")
 
 
-@dataclass(frozen=True)
-class Assumptions:
+class Assumptions(Struct, frozen=True):
     """What decides a packet's outcome and is not in the API.
 
     arp_answers     port → IP address → MAC address of all who answer a router's ARP request. None: the holders of Neutron's ports and
@@ -67,15 +68,14 @@ class Choices:
         return [[*taken[:depth], option] for depth in open_depths for option in range(1, self._counts[depth])]
 
 
-class GeneratedPacket(NamedTuple):
+class GeneratedPacket(Struct, frozen=True):
     """A packet that MidoNet makes itself. It leaves by `port`; without one, the router that made it routes it."""
 
     packet: Packet
     port: str | None
 
 
-@dataclass
-class PacketContext:
+class PacketContext(Struct):
     """The only thing that changes during a simulation.
 
     first_port     where the packet came from a host; None for one that MidoNet made
@@ -155,7 +155,7 @@ class PacketContext:
         port = self.in_port
         if about is None or port is None or not port.address or not _may_get_error(about, port):
             return
-        packet = Packet(str(port.mac), about.source_mac, port.address, about.source, ICMP, *error, quoted=about)
+        packet = Packet(str(port.mac), about.source_mac, port.address, about.source, ICMP, error.type, error.code, quoted=about)
         self.answer = GeneratedPacket(packet, port.id)
 
     def load(self, device: str) -> None:

@@ -9,8 +9,10 @@ only if no such state can explain it.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.packet import ARP, Packet
 from ..model import Topology
@@ -25,7 +27,7 @@ _FIRST_CLIENT_PORT = 32768  # Linux; other systems begin higher
 _UNCERTAIN_DROPS = (DropReason.PORT_DOWN, DropReason.NO_POOL_MEMBER)
 
 
-class InstalledFlow(NamedTuple):
+class InstalledFlow(Struct, frozen=True):
     """A flow in the terms of the topology."""
 
     port_id: str  # where it enters
@@ -39,8 +41,7 @@ class InstalledFlow(NamedTuple):
         return self.sent is not None and self.sent.flow != self.received.flow
 
 
-@dataclass(frozen=True)
-class Revalidator:
+class Revalidator(Struct, frozen=True):
     """Replays the flows of one host. tunnel_hosts: by tunnel address, the UUIDs of the hosts that share a zone with it."""
 
     topology: Topology

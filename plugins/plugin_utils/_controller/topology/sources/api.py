@@ -6,7 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from functools import partial
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, TypeVar
+
+from msgspec import Struct
 
 from .....module_utils._host.api.rest import NOT_FOUND, Responses, read_objects
 from .....module_utils._host.evidence import Evidence
@@ -63,7 +65,7 @@ _GROUP_PORTS = "/port_groups/{}/ports"
 _RULE_KEYS = frozenset("id chainId position type uri properties meterName action flowAction natTargets jumpChainId jumpChainName".split())
 
 
-class _Body(NamedTuple):
+class _Body(Struct, frozen=True):
     """A list as the API returned it. malformed: the UUIDs of the objects that could not be decoded. is_whole: nothing else was lost."""
 
     entries: list[Any]

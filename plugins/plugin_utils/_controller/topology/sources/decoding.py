@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, is_dataclass
 from functools import cache, partial
 from types import UnionType
 from typing import Any, TypeVar, Union, get_origin
+
+from msgspec import Struct, StructMeta
 
 from .....module_utils._host.connectivity.probe_resources import has_test_id
 from ..model.fields import Dialect, Keys, declared_fields, inner_type
@@ -21,8 +22,7 @@ class Malformed(ValueError):
     """An object lacks a required field, or has a value of the wrong form."""
 
 
-@dataclass(frozen=True, slots=True)
-class FieldReader:
+class FieldReader(Struct, frozen=True):
     """How to read one field of the model from the source's key `key`. inner_key and length_key are the b of "a.b" and "a/b" in Keys."""
 
     field: str
@@ -108,6 +108,6 @@ def _validator(hint: Any, dialect: Dialect) -> Callable[[Any], Any]:
     if get_origin(hint) in (list, Sequence):
         validate_element = _validator(inner_type(hint), dialect)
         return lambda value: list(map(validate_element, checked(list, value)))
-    if isinstance(hint, type) and is_dataclass(hint):
+    if isinstance(hint, StructMeta):
         return lambda value: value if isinstance(value, hint) else decode(hint, dialect, value)
     return partial(checked, hint)

@@ -10,9 +10,11 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import replace
 from functools import partial
-from typing import NamedTuple, TypeVar
+from typing import TypeVar
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.api import http_response, rest
 from .....module_utils._host.evidence import Evidence, Output
@@ -39,7 +41,7 @@ _CLASSES = {name: inner_type(hint) for name, (hint, _description) in declared_fi
 _LEFT_OUT_IF_EMPTY: Raw = {"allowed_address_pairs": [], "routes": []}
 
 
-class _Output(NamedTuple):
+class _Output(Struct, frozen=True):
     """The sections of a command's output by name, and why lists are missing."""
 
     sections: dict[str, str]

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from typing import Annotated, Any
 
 import msgspec
+from msgspec import Struct
 
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
 from ..model.history import Transaction, Write
@@ -21,7 +22,7 @@ ROWS = ("MacEntry", "VlanMacEntry", "ArpEntry", "LearnedRoute")
 _Time = Annotated[int, msgspec.Meta(ge=0, lt=2**45)]  # milliseconds since 1970
 
 
-class Span(msgspec.Struct):
+class Span(Struct):
     """The history is whole for the zxids above `after`. size: its number of entries, with those that are not."""
 
     after: int
@@ -32,7 +33,7 @@ class Span(msgspec.Struct):
     searched: bool
 
 
-class _Entry(msgspec.Struct):
+class _Entry(Struct):
     type: str
     at: list[str | int]
     zxid: int

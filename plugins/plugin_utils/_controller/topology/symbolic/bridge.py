@@ -26,11 +26,11 @@ def split_by_neighbour(flow: Flow) -> list[Flow]:
         return [flow]
     was_translated_since = resolved.address is not flow.state.destination
     flows = []
-    for connections, address, (mac, holder) in resolved.table.neighbours(resolved.address):
+    for connections, address, neighbour in resolved.table.neighbours(resolved.address):
         part = flow.only(connections)
         if part:
             destination = flow.state.destination if was_translated_since else address
-            flows.append(part.rewrite(destination=destination, destination_mac=mac, learned_port=holder))
+            flows.append(part.rewrite(destination=destination, destination_mac=neighbour.mac, learned_port=neighbour.holder))
     return flows
 
 

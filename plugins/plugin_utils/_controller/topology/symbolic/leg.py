@@ -114,7 +114,9 @@ class Leg(ABC):
     def resolve(self, table: NeighbourTable, next_hop: Address, flow: Flow) -> Flow:
         """The part of a flow whose next hop answers ARP, addressed to it. Raises NotSimulated or MalformedAddress."""
         if isinstance(next_hop, str):
-            mac, holder = table.find(next_hop) or (None, None)
+            neighbour = table.find(next_hop)
+            mac = neighbour.mac if neighbour else None
+            holder = neighbour.holder if neighbour else None
             answered = (flow if mac else flow.only(self.space.nothing)).rewrite(destination_mac=mac, learned_port=holder)
         else:
             resolved = table.resolve(next_hop)

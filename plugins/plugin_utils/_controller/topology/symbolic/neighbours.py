@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import cache, cached_property, partial
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...network.ip import contains, is_ipv4, overlap, parse_network
 from ..model import Bridge, NotSimulated, Port, Topology
@@ -21,7 +22,7 @@ UNKNOWN_ARP_ANSWER = "the topology does not tell who answers ARP for the address
 UNKNOWN_MAC_OWNER = "a frame is flooded, and the topology does not tell who has its MAC address"
 
 
-class Neighbour(NamedTuple):
+class Neighbour(Struct, frozen=True):
     """An answer to ARP. holder: the port of the VM that gives it, which the bridge learns from that; None if the bridge answers."""
 
     mac: str
@@ -146,6 +147,6 @@ class ResolvedMac(Piecewise):
     @cached_property
     def _by_port(self) -> dict[Port | None, Connections]:
         by_port = defaultdict(list)
-        for connections, _address, (mac, holder) in self.table.neighbours(self.address):
-            by_port[holder or self.table.port_of(mac) or self.table.owners.get(mac)].append(connections)
+        for connections, _address, neighbour in self.table.neighbours(self.address):
+            by_port[neighbour.holder or self.table.port_of(neighbour.mac) or self.table.owners.get(neighbour.mac)].append(connections)
         return {port: self.table.space.union(sets) for port, sets in by_port.items()}

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...network.ip import networks_between
 from ...network.packet import ICMP, PROTOCOLS_WITH_PORTS, SCTP, TCP, UDP
@@ -21,7 +22,7 @@ _PROTOCOLS = range(1, 256)
 _ICMP_VALUES = range(256)
 
 
-class Addresses(NamedTuple):
+class Addresses(Struct, frozen=True):
     """The addresses in `prefixes` that are not in `excepted`. A prefix is in CIDR notation, or one address, or "all"."""
 
     prefixes: tuple[str, ...]
@@ -35,7 +36,7 @@ class Addresses(NamedTuple):
 EVERY_ADDRESS = Addresses((ALL,))
 
 
-class Block(NamedTuple):
+class Block(Struct, frozen=True):
     """Each of these clients with each of these servers and services."""
 
     clients: Addresses

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import Literal, NamedTuple
+from typing import Literal
 
+from msgspec import Struct
 from oxidd.bcdd import BCDDManager
 from oxidd.util import DDMemoryError
 
@@ -37,7 +38,7 @@ class NotComputed(Exception):
     """No set can be computed. The message is one line for the operator."""
 
 
-class Example(NamedTuple):
+class Example(Struct, frozen=True):
     """One connection of a set. A field that the set does not mention has an ordinary value.
 
     snat_port  the port that SNAT must pick (World.snat_port); None if that makes no difference

@@ -9,8 +9,8 @@ their replies back to that device. Each sender then only has to get there, and t
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import NamedTuple
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from ..model import Bridge, Port, Router
@@ -25,7 +25,7 @@ from .sets import Connections
 _ByLocation = dict[str, list[LazyIntersection]]
 
 
-class Summary(NamedTuple):
+class Summary(Struct, frozen=True):
     """All connections that enter a device in one state.
 
     by_disposition  all but ANSWERED, which depends on the way back to the sender

@@ -8,7 +8,6 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 from itertools import groupby
-from typing import NamedTuple
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -128,7 +127,7 @@ def _translated_prefix(rule: Rule) -> str | None:
     return prefix if is_ipv4(prefix) and parse_network(prefix).size == 1 else None
 
 
-class NextHop(NamedTuple):
+class NextHop(Struct, frozen=True, order=True):
     """What a route does. Routes with the same next hop give one flow."""
 
     type: str
@@ -136,7 +135,7 @@ class NextHop(NamedTuple):
     gateway: str = ""
 
 
-class Candidate(NamedTuple):
+class Candidate(Struct, frozen=True):
     """A route. is_stale: its port is disabled, so only agents that have run since before still use it."""
 
     source: Prefix
@@ -144,7 +143,7 @@ class Candidate(NamedTuple):
     is_stale: bool = False
 
 
-class EqualRoutes(NamedTuple):
+class EqualRoutes(Struct, frozen=True):
     """Routes with one destination and one weight."""
 
     destination: Prefix

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from ...network.packet import DhcpAnswer
 from ..explain import names
@@ -17,8 +18,7 @@ from ..simulation.nat import is_static
 from .round_trip import RoundTrip
 
 
-@dataclass(frozen=True)
-class Line:
+class Line(Struct, frozen=True):
     """device: the network, router or load balancer. headers: after a rewrite, else empty. stops: the packet goes no further."""
 
     device: NamedObject
@@ -27,8 +27,7 @@ class Line:
     stops: bool = False
 
 
-@dataclass(frozen=True)
-class Narration:
+class Narration(Struct, frozen=True):
     request: list[Line]
     reply: list[Line]
 

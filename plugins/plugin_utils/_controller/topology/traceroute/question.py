@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import re
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.endpoint import ANYWHERE, EXTERNAL, Endpoint, outside
 from ...network.ip import is_ipv4
@@ -19,7 +21,7 @@ from ..model import Topology
 _UNSAFE = re.compile(r"[^\w.:@-]", re.ASCII)
 
 
-class Question(NamedTuple):
+class Question(Struct, frozen=True):
     """The source is a VM or the outside. DHCP and metadata have their own service."""
 
     source: Endpoint
@@ -44,7 +46,7 @@ def destination_address(topology: Topology, question: Question) -> str | None:
 
     Raises NotSimulated.
     """
-    source, destination, _service = question
+    destination = question.destination
     if destination.kind != "vm" or destination.target_address:
         return destination.target_address or destination.address
     floating = floating_ips(topology, destination.port)
@@ -52,7 +54,7 @@ def destination_address(topology: Topology, question: Question) -> str | None:
         return destination.address
     own_router = floating[0].router_id
     near = {device_of(topology, destination), *(neighbours(topology, own_router) if own_router else ())}
-    is_near = source.kind == "vm" and device_of(topology, source) in near and device_of(topology, source) != _external(topology, own_router)
+    is_near = question.source.kind == "vm" and device_of(topology, question.source) in near and device_of(topology, question.source) != _external(topology, own_router)
     return destination.address if is_near else floating[0].address
 
 
@@ -68,11 +70,11 @@ def trace_command(question: Question, snat_port: int | None = None) -> str:
 
     Tenants share names and private addresses, so each end is written as ADDRESS@PLACE (docs/reference/names.md).
     """
-    source, destination, service = question
-    options = {"from": _spelled(source, source.address), "to": _spelled(destination, destination.target_address)}
-    is_implied = destination.kind in ("dhcp", "metadata") and service.client_port in (None, CLIENT_PORT)
+    service = question.service
+    options = {"from": _spelled(question.source, question.source.address), "to": _spelled(question.destination, question.destination.target_address)}
+    is_implied = question.destination.kind in ("dhcp", "metadata") and service.client_port in (None, CLIENT_PORT)
     if service.protocol is not None and not is_implied:
-        options["service"] = str(service._replace(snat_port=snat_port or service.snat_port))
+        options["service"] = str(replace(service, snat_port=snat_port or service.snat_port))
     return "ansible-playbook midonet.diagnostics.trace " + " ".join(f"-e midonet_{name}={value}" for name, value in options.items())
 
 

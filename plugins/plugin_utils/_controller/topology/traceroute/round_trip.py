@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
 from enum import Enum
 from functools import cached_property
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, contains
@@ -36,8 +38,7 @@ class Reachability(Enum):
     UNKNOWN = "unknown"  # not simulated
 
 
-@dataclass(frozen=True)
-class RoundTrip:
+class RoundTrip(Struct, frozen=True):
     """One possible course of a request and its reply.
 
     request    the ARP request instead, if the round trip ends there; None if nothing could be sent
@@ -61,8 +62,7 @@ class RoundTrip:
         return list(filter(None, (self.request, self.reply)))
 
 
-@dataclass(frozen=True)
-class Answer:
+class Answer(Struct, frozen=True):
     """round_trip: the one to show, which is a blocked one if there is any. summary: one sentence, without a full stop."""
 
     verdict: Reachability
@@ -118,10 +118,10 @@ def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = N
 
 
 def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str:
-    source, destination, service = question
-    goal = destination.label
-    if destination.kind not in ("dhcp", "metadata"):
-        goal += f" {_traffic(service)}"
+    source = question.source
+    goal = question.destination.label
+    if question.destination.kind not in ("dhcp", "metadata"):
+        goal += f" {_traffic(question.service)}"
     if shown.explanation is None:
         return f"the virtual topology lets {source.label} reach {goal}"
     if verdict is Reachability.UNKNOWN:
@@ -140,20 +140,19 @@ def _traffic(service: Service) -> str:
     return f"on {service}" if service.has_ports else f"with {service}"
 
 
-@dataclass(frozen=True)
-class _Conversation:
+class _Conversation(Struct, frozen=True, dict=True):
     topology: Topology
     question: Question
     assumptions: Assumptions
     explainer: DropExplainer
 
     def round_trips(self) -> Iterator[RoundTrip]:
-        source, destination, _service = self.question
+        source = self.question.source
         if source.kind == "outside":
             yield from self._send_from_outside()
         elif source.kind != "vm":
             raise NotSimulated("the source must be a VM or the outside")
-        elif source.mac and destination.kind == "dhcp":
+        elif source.mac and self.question.destination.kind == "dhcp":
             yield from self._send_dhcp_discover(source.mac)
         elif source.mac is None or source.address is None:
             raise NotSimulated(f"the topology does not tell the MAC and IPv4 address of {source.label}")
@@ -188,8 +187,7 @@ class _Conversation:
     # Sending
 
     def _send_from_outside(self) -> Iterator[RoundTrip]:
-        source, destination, _service = self.question
-        uplinks = nearest_uplinks(self.topology, device_of(self.topology, destination))
+        uplinks = nearest_uplinks(self.topology, device_of(self.topology, self.question.destination))
         if not uplinks:
             raise NotSimulated("no virtual router has an uplink, so it is unknown where traffic from outside enters")
         active = list(filter(is_plugged, uplinks))
@@ -198,7 +196,7 @@ class _Conversation:
             explanation = DropExplanation(router, f"no uplink of {router} is active", "Check the agents on its gateways.")
             yield RoundTrip(Reachability.BLOCKED, explanation=explanation)
         for uplink in active:
-            packet = self._packet(REMOTE_MAC, str(uplink.mac), str(source.address))
+            packet = self._packet(REMOTE_MAC, str(uplink.mac), str(self.question.source.address))
             entry = (f"it enters by {names.port(self.topology, uplink.id)}",) if len(active) > 1 else ()
             yield from self._send_request(uplink.id, packet, entry)
 

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from ...diagnosis.types import FindingEntry, NumberedCause, SubjectEntry
 from ...model import AFFECTED_PORTS

@@ -8,8 +8,10 @@ The firewall check does not fail for a rate limit, or while other hosts get thro
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...model import Finding
 from ..localize.loss_reason import SENDER_SILENT, LossReason
@@ -27,7 +29,7 @@ _BY_OUTGOING_RULE = (LossReason.NOT_ON_WIRE, LossReason.LOST_IN_SENDER_HOST, *_E
 _BY_INCOMING_RULE = (LossReason.LOST_IN_RECEIVER_HOST, *_EITHER_HOST)
 
 
-class _FirewallRule(NamedTuple):
+class _FirewallRule(Struct, frozen=True):
     """A rule that may stop tunnel packets."""
 
     host: str

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...topology.explain.drops import DropExplanation
 from ..localize.localization import Lost
@@ -29,7 +30,7 @@ _NOT_ONLY_RETURN_PATH = (
 )
 
 
-class Suspects(NamedTuple):
+class Suspects(Struct, frozen=True):
     """Hosts, and the prefixes of the checks whose failures there can explain a loss."""
 
     hosts: tuple[str, ...]

@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
 from typing import Literal, TypedDict
+
+from msgspec import Struct
+from msgspec.structs import asdict, replace
 
 from ...topology.traceroute import Line
 from ..expected import Expectation
@@ -16,8 +18,7 @@ from ..phrases import Text, phrase, render
 TraceOutcome = Literal["works", "broken", "unknown"]
 
 
-@dataclass(frozen=True)
-class TraceResult:
+class TraceResult(Struct, frozen=True):
     outcome: TraceOutcome
     answer: Text
     observations: Observations
@@ -113,7 +114,7 @@ def render_expectation(expected: Expectation) -> RenderedExpectation:
         summary=answer.summary,
         steps=[*_render_steps(Direction.FORWARD, narration.request), *_render_steps(Direction.RETURN, narration.reply)],
         conditions=list(answer.round_trip.conditions),
-        decided_by=explanation.subject._asdict() if explanation else None,
+        decided_by=asdict(explanation.subject) if explanation else None,
         is_fault=explanation is not None and explanation.is_fault,
         fix=explanation.fix if explanation else "",
     )

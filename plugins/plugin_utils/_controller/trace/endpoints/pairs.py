@@ -6,14 +6,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import product
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...texts import t
 from ...topology.model import Topology
 from .resolve import ResolvedEndpoint, describe_port
 
 
-class Pair(NamedTuple):
+class Pair(Struct, frozen=True):
     """notes: for each end with several ports, a sentence that names the chosen one and the others."""
 
     source: ResolvedEndpoint

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
 from itertools import chain, product
 from typing import Any, TypedDict
+
+from msgspec.structs import replace
 
 from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, free_name, split_place
 from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_name

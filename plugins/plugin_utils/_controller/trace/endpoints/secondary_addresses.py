@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...network import ip
 from ...topology.relations import subnet_of
@@ -14,14 +15,14 @@ from ...topology.model import Bridge, NotSimulated, Port, Router, Rule, Topology
 from ...topology.simulation.nat import is_static
 
 
-class Holder(NamedTuple):
+class Holder(Struct, frozen=True):
     """The port that has an address at present. The MAC address may be a virtual one."""
 
     port: Port
     mac: str
 
 
-class Translation(NamedTuple):
+class Translation(Struct, frozen=True):
     """A DNAT rule for one address. is_one_to_one: for all its traffic, as of a floating IP; else it forwards some ports."""
 
     public: str

@@ -10,7 +10,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from ...network.packet import TCP, UDP
 from ..observe.capture import UNKNOWN_MAC, Capture, CapturedPacket

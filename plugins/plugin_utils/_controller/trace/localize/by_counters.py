@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 from math import prod
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.packet import ICMP, TCP
 from ...network.service import ANY, PING, Service
@@ -50,7 +51,7 @@ _MISSING_REPLY = (
 _MAX_SERVICES = 10  # that are traced one by one
 
 
-class _TracePair(NamedTuple):
+class _TracePair(Struct, frozen=True):
     """The traces of the forward and the return path. Both hold the caveats of either."""
 
     forward: Trace
@@ -72,7 +73,7 @@ class _TracePair(NamedTuple):
         return _TracePair(self.forward.with_caveats(*caveats), self.back.with_caveats(*caveats))
 
 
-class _PingCounts(NamedTuple):
+class _PingCounts(Struct, frozen=True):
     """The requests and replies that one host counted."""
 
     requests: int
@@ -124,7 +125,7 @@ def _check_request_delivery(traces: _TracePair) -> HopResult:
         return HopResult(loss=Loss(LossReason.WRONG_DESTINATION_MAC, address=requests.wrong_destination_mac))
     hop = taps.check_delivery(requests, answered=bool(replies.entering_flows) or not traces.back.loss)
     if not hop.loss and frame_sizes.gets_only_icmp_errors(requests, replies):
-        return hop._replace(loss=Loss(LossReason.REJECTED_BY_ICMP))
+        return replace(hop, loss=Loss(LossReason.REJECTED_BY_ICMP))
     return hop
 
 
@@ -223,7 +224,7 @@ def _find_lossy_tunnel(traces: _TracePair) -> Lost | None:
     both = (traces.requests, traces.replies)
     arriving_packet_share = prod(measured.arrived_packets / count_packets(_sent_to_receiver(measured)) for measured in both)
     arriving_byte_share = prod(measured.arrived_bytes / count_bytes(_sent_to_receiver(measured)) for measured in both)
-    worse = min(traces, key=_arriving_share)
+    worse = min(traces.forward, traces.back, key=_arriving_share)
     measured = worse.measured
     sent = _sent_to_receiver(measured)
     lost_packets = (1 - arriving_packet_share) * count_packets(sent)
@@ -268,7 +269,7 @@ def _mark_tunnel_exit_missed(observations: Observations, lossy: Trace) -> Observ
     """The observations, with the lossy direction's first one on the receiver's host marked as not seen."""
     host = lossy.measured.receiver.host_label
     tunnel_exit = next(observation for observation in lossy.observations if observation.host == host)
-    return tuple(observation._replace(seen=False) if observation is tunnel_exit else observation for observation in observations)
+    return tuple(replace(observation, seen=False) if observation is tunnel_exit else observation for observation in observations)
 
 
 def _find_lost_pings(traces: _TracePair) -> Lost | None:

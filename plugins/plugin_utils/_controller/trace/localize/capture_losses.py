@@ -6,8 +6,10 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
 from functools import cached_property
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.packet import TCP
 from ...network.service import Service
@@ -60,8 +62,7 @@ _ICMP_ERRORS = {
 }
 
 
-@dataclass(frozen=True)
-class PacketSample:
+class PacketSample(Struct, frozen=True, dict=True):
     """Captured packets of one direction that failed at some point, and those that got past it."""
 
     measured: Measurements
@@ -132,8 +133,7 @@ class PacketSample:
         return located
 
 
-@dataclass(frozen=True)
-class _LossySegment:
+class _LossySegment(Struct, frozen=True):
     """The part of the path between two capture points in which packets are lost."""
 
     last_seen: Point
@@ -164,9 +164,9 @@ def summarize_packet_traces(
         packets = sum(traced.last_seen >= point for traced in traces_via(packet_traces, measured))
         observation = Observation(measured.direction, attachment.host_label, _name_point(point, measured), True, TOOL_OUTPUT, packets)
         if point == missed_at:
-            return Trace(measured, (*observations, observation._replace(seen=False)))
+            return Trace(measured, (*observations, replace(observation, seen=False)))
         if point > last_seen:
-            observation = observation._replace(seen=None, packets=None, why_unchecked=phrase("unseen.capture", host=attachment.host_label))
+            observation = replace(observation, seen=None, packets=None, why_unchecked=phrase("unseen.capture", host=attachment.host_label))
         observations.append(observation)
     return Trace(measured, tuple(observations))
 
@@ -347,7 +347,7 @@ def _find_fault_at_receiver(trace: Trace, segment: _LossySegment) -> Trace:
     if 0 < mtu < min(packet.wire_size for packet in measured.lost_packets):
         return trace.with_loss(Loss(LossReason.TAP_MTU_EXCEEDED, mtu=mtu))
     tap_filter = taps.check_egress_filter(measured, all_missing=not segment.sample.is_partial_loss)
-    trace = trace.extend(tap_filter._replace(observations=()))  # the capture has observed the tap already
+    trace = trace.extend(replace(tap_filter, observations=()))  # the capture has observed the tap already
     if trace.loss:
         return trace
     if measured.wrong_destination_mac:

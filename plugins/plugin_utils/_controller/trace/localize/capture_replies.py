@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...topology.model import group_by
 from ..observe.attachment import TO_VM
@@ -34,7 +35,7 @@ from .trace import NOT_APPLICABLE, HopResult, Trace
 _EXPLAIN_SILENCE = (LossReason.ARP_UNANSWERED, LossReason.WRONG_SOURCE_IP)  # these say why a VM sends no reply
 
 
-class _RequestAndReply(NamedTuple):
+class _RequestAndReply(Struct, frozen=True):
     """A delivered packet that expects a reply, and the reply that it got."""
 
     request: PacketTrace

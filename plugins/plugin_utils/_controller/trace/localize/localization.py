@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.service import Service
 from ..observe.observation import Observations, all_checked
@@ -14,8 +15,7 @@ from .trace import Trace
 from .uplinks import refine_reason_at_uplink
 
 
-@dataclass(frozen=True, kw_only=True)
-class _Located:
+class _Located(Struct, frozen=True, kw_only=True):
     observations: Observations  # of both directions
     only_service: Service | None = None  # it is about this traffic alone, and other traffic gets through
     further_faults: tuple[Localization, ...] = ()  # later on the path
@@ -25,8 +25,7 @@ class _Located:
         return None
 
 
-@dataclass(frozen=True, kw_only=True)
-class Lost(_Located):
+class Lost(_Located, frozen=True, kw_only=True):
     """Packets are lost. `loss` says why, and `trace` how far they get."""
 
     trace: Trace  # of the direction that loses them
@@ -40,8 +39,7 @@ class Lost(_Located):
         return self.loss.reason
 
 
-@dataclass(frozen=True, kw_only=True)
-class Delivered(_Located):
+class Delivered(_Located, frozen=True, kw_only=True):
     """No hop missed the requests or their replies."""
 
     forward: Trace
@@ -54,8 +52,7 @@ class Delivered(_Located):
         return not self.caveats and all_checked(self.observations)
 
 
-@dataclass(frozen=True, kw_only=True)
-class Inconclusive(_Located):
+class Inconclusive(_Located, frozen=True, kw_only=True):
     """The measurements show neither a loss nor a delivery."""
 
     why: Text

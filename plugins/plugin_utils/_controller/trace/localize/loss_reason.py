@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from enum import Enum
+
+from msgspec import Struct
 
 from ..expected import Expectation
 from ..phrases import Text
@@ -132,8 +133,7 @@ SENDER_SILENT = (LossReason.VM_SENDS_NOTHING, LossReason.NOTHING_SENT_TO_RECEIVE
 PARTIAL_LOSSES = (LossReason.SOME_LOST_IN_TUNNEL, LossReason.SOME_PINGS_LOST, LossReason.LOST_OUTSIDE, LossReason.VM_REPLIES_TO_SOME)
 
 
-@dataclass(frozen=True)
-class Loss:
+class Loss(Struct, frozen=True):
     """A loss of packets. The fields besides `reason` are set where the wording of that reason needs them."""
 
     reason: LossReason

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...network.packet import TCP
 from ...network.service import PROTOCOL_NAMES
@@ -19,7 +20,7 @@ from .trace import NOT_APPLICABLE, HopResult, missed, passed, suspected, uncheck
 _ETHERNET_OVERHEAD = 18  # bytes of a frame that the MTU does not count, with a VLAN tag
 
 
-class _DropEvidence(NamedTuple):
+class _DropEvidence(Struct, frozen=True):
     """Evidence that a tap drops the packets."""
 
     detail: Text = ""
@@ -58,7 +59,7 @@ def check_tap(measured: Measurements, attachment: Attachment) -> HopResult:
     if hop.loss is None:
         return hop
     reason = LossReason.UPLINK_DOWN if attachment.outside else hop.loss.reason
-    return hop._replace(loss=Loss(reason, at_receiver=attachment is measured.receiver))
+    return replace(hop, loss=Loss(reason, at_receiver=attachment is measured.receiver))
 
 
 def _check_bound_up_and_plugged(measured: Measurements, attachment: Attachment) -> HopResult:
@@ -98,7 +99,7 @@ def check_ingress_filter(measured: Measurements, all_missing: bool) -> HopResult
     attachment = measured.sender
     rule = _find_tap_rule(measured, attachment, "ingress")
     # A rule that drops them all cannot be the reason while some get through.
-    drops = _choose_drop_evidence(rule._replace(proven=rule.proven and all_missing), _ingress_drop_evidence(measured))
+    drops = _choose_drop_evidence(replace(rule, proven=rule.proven and all_missing), _ingress_drop_evidence(measured))
     return _loss_or_caveat(measured, attachment, drops, LossReason.SENDER_TAP_DROPS)
 
 
@@ -176,7 +177,7 @@ def _egress_drop_evidence(measured: Measurements, all_missing: bool) -> _DropEvi
     dropped = counters["dropped_out"]
     drops = _evidence_from_drop_count(measured, dropped, dropped + counters[TO_VM])
     could_be_all_of_ours = all_missing and 0 < measured.arrived_packets <= dropped
-    return drops._replace(proven=True) if drops.detail and could_be_all_of_ours else drops
+    return replace(drops, proven=True) if drops.detail and could_be_all_of_ours else drops
 
 
 def _evidence_from_drop_count(measured: Measurements, dropped: int, offered: int) -> _DropEvidence:
@@ -213,7 +214,7 @@ def check_delivery(measured: Measurements, answered: bool) -> HopResult:
         loss = Loss(LossReason.TAP_MTU_EXCEEDED, mtu=receiver.mtu_of(receiver.interface))
     if loss is None:
         return HopResult(caveats=caveats)
-    return missed_at_tap(measured, receiver, loss, packets_passed)._replace(caveats=caveats)
+    return replace(missed_at_tap(measured, receiver, loss, packets_passed), caveats=caveats)
 
 
 def _compare_tap_counter(measured: Measurements, offered: int, answered: bool) -> tuple[HopResult, int | None]:

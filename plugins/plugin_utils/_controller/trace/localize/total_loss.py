@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from msgspec.structs import replace
 
 from ..observe.attachment import FROM_VM, TO_VM
 from ..observe.flows import MIN_LOSS_SHARE, MIN_LOST_PACKETS, flows_with_source, narrow_service

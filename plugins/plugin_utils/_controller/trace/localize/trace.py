@@ -8,8 +8,8 @@ named as the place of a loss.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
-from typing import NamedTuple
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ..observe.attachment import Attachment
 from ..observe.measurements import Measurements
@@ -18,7 +18,7 @@ from ..phrases import Text
 from .loss_reason import Loss, LossReason
 
 
-class HopResult(NamedTuple):
+class HopResult(Struct, frozen=True):
     """The result of checking one hop."""
 
     observations: Observations = ()
@@ -51,8 +51,7 @@ def suspected(caveat: Text) -> HopResult:
     return HopResult(caveats=(caveat,))
 
 
-@dataclass(frozen=True)
-class Trace:
+class Trace(Struct, frozen=True):
     """The hops of one direction that were checked so far."""
 
     measured: Measurements

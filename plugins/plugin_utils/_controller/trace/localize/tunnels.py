@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from msgspec.structs import replace
 
 from ...network.packet import TCP
 from ..observe.attachment import FROM_VM
@@ -47,7 +47,7 @@ def check_tunnel_destination(measured: Measurements, peers: set[str], evidence: 
         return hop
     if gateway := _find_detour_gateway(measured, peers):
         hop = passed(measured, sender, phrase("hop.tunnel_in", host=gateway), evidence)
-        return hop._replace(loss=Loss(LossReason.DETOUR_VIA_GATEWAY, peers=(gateway,)))
+        return replace(hop, loss=Loss(LossReason.DETOUR_VIA_GATEWAY, peers=(gateway,)))
     if not receiver.tunnel_addresses:
         return unchecked(measured, sender, component, evidence, phrase("unseen.zone", host=receiver.host_label))
     hosts = sorted(map(measured.context.host_with_address, peers))
@@ -170,7 +170,7 @@ def mark_shared_flows_unchecked(trace: Trace) -> Trace:
     def as_unchecked(observation: Observation) -> Observation:
         if (observation.host, observation.evidence) != (host, FLOWS):
             return observation
-        return observation._replace(seen=None, why_unchecked=phrase("unseen.shared", host=host))
+        return replace(observation, seen=None, why_unchecked=phrase("unseen.shared", host=host))
 
     return replace(trace, observations=tuple(map(as_unchecked, trace.observations)))
 

@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.bgp.model import Router
 from ...network.ip import is_in_network
@@ -27,7 +28,7 @@ _ON_A_HOST = (
 )
 
 
-class _UplinkRank(NamedTuple):
+class _UplinkRank(Struct, frozen=True, order=True):
     """The signs that packets take an uplink, strongest first."""
 
     entered: bool

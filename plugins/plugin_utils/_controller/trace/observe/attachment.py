@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import chain
 from typing import Final, Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.bgp.model import Router
 from .....module_utils._host.facts import HostFacts
@@ -34,8 +36,7 @@ TO_VM: Final = "sent"
 _UNSAMPLED = PathFlows(seconds=0, window=[], counters=[], flows=None, unread="", ports=[], tunnel_keys=[])
 
 
-@dataclass(frozen=True, eq=False)
-class Attachment:
+class Attachment(Struct, frozen=True, eq=False, dict=True):
     """A tap or an uplink."""
 
     endpoint: ResolvedEndpoint

@@ -10,8 +10,10 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from dataclasses import dataclass, field
-from typing import Literal, NamedTuple
+from typing import Literal
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from ...network.packet import ARP, ARP_REPLY, ARP_REQUEST, ECHO_REPLY, ECHO_REQUEST, ICMP, TCP, UDP
 from ...topology.model import group_by
@@ -37,7 +39,7 @@ _ROW = re.compile(
 )
 
 
-class CapturedPacket(NamedTuple):
+class CapturedPacket(Struct, frozen=True):
     """The headers of one captured IPv4 or ARP packet."""
 
     time: float  # seconds since 1970, by the clock of the capturing host
@@ -224,8 +226,7 @@ def found_packets(matches: Iterable[Match]) -> list[CapturedPacket]:
     return [match for match in matches if match]
 
 
-@dataclass(frozen=True)
-class Capture:
+class Capture(Struct, frozen=True):
     """What one tcpdump saw."""
 
     packets: list[CapturedPacket] = field(default_factory=list)
@@ -244,7 +245,7 @@ class Capture:
                 first_fragments[datagram] = packet
                 selected.append(packet)
             elif packet.later_fragment and datagram in first_fragments:
-                selected.append(packet._replace(words=first_fragments[datagram].words))
+                selected.append(replace(packet, words=first_fragments[datagram].words))
         return selected
 
     def find_copies(self, packets: Sequence[CapturedPacket], window: Sequence[float]) -> list[Match]:

@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from itertools import chain
 
+from msgspec.structs import replace
+
 from .....module_utils._host.overlay.path_flows import PathFlow
 from ...network.service import Service
 from .observation import Direction
@@ -97,7 +99,7 @@ def can_carry_service(flow: PathFlow, service: Service, direction: Direction) ->
 
 def narrow_service(service: Service, flow: PathFlow, direction: Direction = Direction.FORWARD) -> Service:
     """The part of a service that a flow carries."""
-    return service._replace(protocol=flow["protocol"] or service.protocol, port=_server_port(flow, direction) or service.port)
+    return replace(service, protocol=flow["protocol"] or service.protocol, port=_server_port(flow, direction) or service.port)
 
 
 def _server_port(flow: PathFlow, direction: Direction) -> int | None:

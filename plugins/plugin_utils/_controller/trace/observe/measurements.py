@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, replace
 from functools import cached_property
 from operator import itemgetter
 from typing import Any, Literal
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.overlay.path_flows import PathFlow
 from ...network.ip import Networks, is_in_network, is_ipv4
@@ -44,8 +46,7 @@ MacField = Literal["from_mac", "to_mac"]
 _LOCAL_NETWORKS = ("224.0.0.0/3", "0.0.0.0/8", "169.254.0.0/16")
 
 
-@dataclass(frozen=True, eq=False)
-class TraceContext:
+class TraceContext(Struct, frozen=True, eq=False, dict=True):
     """What all directions of a trace share."""
 
     topology: Topology
@@ -94,8 +95,7 @@ class TraceContext:
         return tuple(dict.fromkeys(self.hosts.get(port.host_id, str(port.host_id)) for port in uplinks))
 
 
-@dataclass(frozen=True, eq=False)
-class Measurements:
+class Measurements(Struct, frozen=True, eq=False, dict=True):
     """The flows, counters and captures of one service, from one tap or uplink to another.
 
     On the return path, the sender is the destination of the trace. With several uplinks there is one of these for each.

@@ -7,12 +7,13 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ...texts import t
 
 
-class AgentTrace(NamedTuple):
+class AgentTrace(Struct, frozen=True):
     """What the agent did with the traced packets."""
 
     lines: list[str]  # the steps of one packet, for people
@@ -20,14 +21,14 @@ class AgentTrace(NamedTuple):
     fix: str = ""  # empty unless the log names the chain that dropped them
 
 
-class _LogPattern(NamedTuple):
+class _LogPattern(Struct, frozen=True):
     stage: str
     pattern: str  # the agent's message; a group is the object that it is about
     text: str  # key of its explanation
     drops: bool
 
 
-class _LogStep(NamedTuple):
+class _LogStep(Struct, frozen=True):
     stage: str
     text: str
     drops: bool

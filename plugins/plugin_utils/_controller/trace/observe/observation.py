@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from enum import Enum
-from typing import NamedTuple
+
+from msgspec import Struct
 
 from ..phrases import Text
 
@@ -27,7 +28,7 @@ class Direction(Enum):
     RETURN = "back"
 
 
-class Observation(NamedTuple):
+class Observation(Struct, frozen=True):
     """Whether the packets of one direction were seen at one component of a host: a tap, the datapath, a tunnel or an uplink."""
 
     direction: Direction

@@ -8,7 +8,9 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from enum import IntEnum
 from functools import partial
-from typing import NamedTuple, cast
+from typing import cast
+
+from msgspec import Struct
 
 from ...network.packet import TCP, UDP
 from ...network.service import Service
@@ -35,7 +37,7 @@ class Point(IntEnum):
         return self in (Point.SENDER_TAP, Point.RECEIVER_TAP)
 
 
-class PacketTrace(NamedTuple):
+class PacketTrace(Struct, frozen=True):
     """One packet, followed through the captures."""
 
     measured: Measurements  # of the path that it takes

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 import re
 import struct
-from typing import NamedTuple
 
+from msgspec import Struct
 from netaddr import IPAddress
 
 from ...network.endpoint import outside
@@ -91,7 +91,7 @@ def _insert_checksum(data: bytes, offset: int, pseudo_header: bytes = b"") -> by
     return data[:offset] + checksum.to_bytes(2, "big") + data[offset + 2 :]
 
 
-class VmProbe(NamedTuple):
+class VmProbe(Struct, frozen=True):
     """One request to a guest, or an ARP request of the guest that nobody answered.
 
     service  arp, icmp or tcp/PORT

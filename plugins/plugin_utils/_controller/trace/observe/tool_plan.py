@@ -8,7 +8,9 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain
-from typing import Any, NamedTuple
+from typing import Any
+
+from msgspec import Struct
 
 from .....module_utils._host.collector.command import is_word
 from ...network.packet import TCP
@@ -24,7 +26,7 @@ from .probes import PROBE_ID, build_vm_probes, build_probe_frame, can_probe
 _MAX_PACKETS = 1000  # of one capture
 
 
-class ToolTask(NamedTuple):
+class ToolTask(Struct, frozen=True):
     """One tool on one host."""
 
     host: str

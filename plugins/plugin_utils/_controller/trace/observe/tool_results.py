@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
-from typing import NamedTuple
+
+from msgspec import Struct, field
 
 from .....module_utils._host.collector.command import Output
 from ...texts import t
@@ -22,15 +22,14 @@ from .tool_plan import label_capture_point
 START_ROUND, UNDO_ROUND = 3, 4
 
 
-class _Leftover(NamedTuple):
+class _Leftover(Struct, frozen=True):
     """A tool that was still in place when vm.undo ended."""
 
     directory: str
     has_timer: bool  # seen running, in a later call than the one that armed it
 
 
-@dataclass
-class ToolResults:
+class ToolResults(Struct):
     """What the tools saw on one host."""
 
     lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, text for people)
@@ -70,7 +69,10 @@ def read_tool_results(
             results.captures, lines = _read_captures(sections[tool])
         elif tool == "mm_trace":
             addresses = list(map(ipv4_addresses, endpoints))
-            lines, results.drop_reason, results.fix = mm_trace.parse_agent_trace(sections[tool], addresses, names)
+            agent_trace = mm_trace.parse_agent_trace(sections[tool], addresses, names)
+            lines = agent_trace.lines
+            results.drop_reason = agent_trace.drop_reason
+            results.fix = agent_trace.fix
         else:  # "probe"
             lines = [_describe_probe(sections[tool].strip())]
         results.lines += [(tool, line) for line in lines]

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.underlay.links import Link
@@ -34,8 +35,7 @@ _AT_REST = {
 _LIKE_LIBVIRT = ("SHUTOFF", "SUSPENDED", "PAUSED")  # Nova's statuses that say no more than the domain's state
 
 
-@dataclass(frozen=True)
-class HostedPort:
+class HostedPort(Struct, frozen=True):
     """A port with the facts of its host.
 
     facts        None if the host was not asked, or did not answer
@@ -67,7 +67,7 @@ class HostedPort:
             return [in_nova, *self._on_host()]
         outcome = self.vm_state.outcome if self.vm_state else "unknown"
         if outcome == "pass" or self.faults.of_port("binding"):
-            return [in_nova._replace(status=Status.WARNING), *self._on_host()]
+            return [replace(in_nova, status=Status.WARNING), *self._on_host()]
         # Only libvirt's fix knows whether a start through Nova would work.
         is_plainly_stopped = outcome == "info" and self.topology.directory.states[str(self.vm["server"])].status in _LIKE_LIBVIRT
         return self._on_host() if outcome in ("fail", "warn") or is_plainly_stopped else [in_nova]

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from .....module_utils._host.underlay.links import Link
 from ...model import duration
@@ -21,7 +23,7 @@ _MIN_FRAMES = 3
 _LATE_BINDING_S = 120
 
 
-class _Frames(NamedTuple):
+class _Frames(Struct, frozen=True):
     to_vm: int
     from_vm: int
     seconds: float
@@ -48,7 +50,7 @@ def with_late_binding(hosted: HostedPort, stage: Stage) -> Stage:
     delay_s = topology.copy_ages_s.get(port, topology.changes[-1].age_s) - change.age_s
     if delay_s < _LATE_BINDING_S:
         return stage
-    return stage._replace(fix=t("stage_fix.late_binding", age=duration(change.age_s), fix=stage.fix).strip())
+    return replace(stage, fix=t("stage_fix.late_binding", age=duration(change.age_s), fix=stage.fix).strip())
 
 
 def _by_arp(hosted: HostedPort, probe: VmProbe) -> Stage:
@@ -78,12 +80,12 @@ def _by_traffic(hosted: HostedPort, tap: Link) -> Stage:
     samples = list(_samples(hosted, tap))
     if not samples:
         return Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"), fix=fix)
-    to_vm, from_vm, seconds = max(samples, key=lambda sample: sample.seconds)
-    if to_vm >= _MIN_FRAMES and not from_vm:
-        return Stage("address", Status.SUSPECT, t("stage_text.silent", n=to_vm, seconds=round(seconds)), "guest", fix)
-    if tap["rx_packets"] == 0 and not from_vm:
+    frames = max(samples, key=lambda sample: sample.seconds)
+    if frames.to_vm >= _MIN_FRAMES and not frames.from_vm:
+        return Stage("address", Status.SUSPECT, t("stage_text.silent", n=frames.to_vm, seconds=round(frames.seconds)), "guest", fix)
+    if tap["rx_packets"] == 0 and not frames.from_vm:
         return Stage("address", Status.SUSPECT, t("stage_text.never_sent"), "guest", fix)
-    return Stage("address", Status.UNCONFIRMED, t("stage_text.idle", n=from_vm, seconds=round(seconds)), fix=fix)
+    return Stage("address", Status.UNCONFIRMED, t("stage_text.idle", n=frames.from_vm, seconds=round(frames.seconds)), fix=fix)
 
 
 def _samples(hosted: HostedPort, tap: Link) -> Iterator[_Frames]:

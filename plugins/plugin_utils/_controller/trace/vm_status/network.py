@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from ...model import Function
 from ...network.ip import is_ipv4
@@ -25,8 +27,7 @@ from .owners import is_disabled, drop_owner
 from .stage import Stage, Status
 
 
-@dataclass(frozen=True)
-class Network:
+class Network(Struct, frozen=True):
     """A port with its simulated needs. service: what should get in, or ANY."""
 
     topology: Topology
@@ -69,7 +70,7 @@ class Network:
         for address, answers in self.needs.ingress.items():
             simulated = self._outside_stage("ingress", answers, "ingress", address)
             if simulated.status is Status.LIMITED and self.service != ANY:
-                simulated = simulated._replace(status=Status.BROKEN)
+                simulated = replace(simulated, status=Status.BROKEN)
             stages += self._with_host_faults("outside", simulated)
         return stages
 
@@ -118,7 +119,7 @@ class Network:
         worst = min(failures, key=lambda stage: list(Status).index(stage.status))
         if worst.owner == "tenant" and all(map(self._is_denied_by_groups, answers.values())):
             service = "" if self.service == ANY else self.service
-            return worst._replace(text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction))
+            return replace(worst, text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction))
         return worst
 
     def _is_denied_by_groups(self, answer: Answer) -> bool:
@@ -133,7 +134,7 @@ class Network:
         if answer.verdict is Reachability.UNKNOWN:
             return Stage(name, Status.UNCONFIRMED, t("stage_text.not_simulated", why=explanation.text), fix=t("stage_fix.trace"))
         stage = self._stopped_by(name, explanation, is_partial)
-        return stage._replace(text=answer.summary) if answer.verdict is Reachability.DEPENDS else stage
+        return replace(stage, text=answer.summary) if answer.verdict is Reachability.DEPENDS else stage
 
     def _stopped_by(self, name: str, explanation: DropExplanation, is_partial: bool = False) -> Stage:
         owner = drop_owner(self.topology, self.vm, explanation)

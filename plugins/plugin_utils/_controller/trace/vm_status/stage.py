@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 from enum import Enum
-from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import asdict
 
 from ...topology.vm_state import ActionOwner
 
@@ -24,7 +26,7 @@ class Status(Enum):
     SKIPPED = "skipped"  # it does not apply
 
 
-class Stage(NamedTuple):
+class Stage(Struct, frozen=True):
     """One line of the answer.
 
     name     a key of "stage_name" in en.yml
@@ -42,4 +44,4 @@ class Stage(NamedTuple):
     subject: str = ""
 
     def as_dict(self) -> dict[str, str | None]:
-        return {**self._asdict(), "status": self.status.value}
+        return {**asdict(self), "status": self.status.value}

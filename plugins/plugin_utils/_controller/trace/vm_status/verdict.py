@@ -6,7 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from itertools import chain
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal
+
+from msgspec import Struct
+from msgspec.structs import asdict, replace
 
 from .....module_utils._host.facts import HostFacts
 from ...diagnosis.types import Diagnosis
@@ -40,7 +43,7 @@ _MADE_UP_BY = {
 }
 
 
-class PortEvidence(NamedTuple):
+class PortEvidence(Struct, frozen=True):
     """What the hosts have told about one port. Hosts have their inventory names; facts is None if its own did not answer."""
 
     vm: ResolvedEndpoint
@@ -51,7 +54,7 @@ class PortEvidence(NamedTuple):
     probes: Sequence[VmProbe]
 
 
-class Verdict(NamedTuple):
+class Verdict(Struct, frozen=True):
     """action: who must act next, in words. deciding: the stages that give the reason, the main one first."""
 
     outcome: Outcome
@@ -66,10 +69,10 @@ class Verdict(NamedTuple):
         return t("action.summary", action=self.action, stage=name and t(f"stage_name.{name}"))
 
     def as_dict(self) -> dict[str, Any]:
-        return {**self._asdict(), "deciding": [stage.as_dict() for stage in self.deciding]}
+        return {**asdict(self), "deciding": [stage.as_dict() for stage in self.deciding]}
 
 
-class VmStatus(NamedTuple):
+class VmStatus(Struct, frozen=True):
     """stages: a list for each port."""
 
     stages: list[list[Stage]]
@@ -129,7 +132,7 @@ def _after_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
     """The address stage. If it failed and DHCP has a problem, it takes DHCP's owner and fix, because the guest is not to blame."""
     if address.status not in _FAILED or not dhcp or dhcp[0].status in _WORKS_OR_SKIPPED:
         return address
-    return address._replace(text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), owner=dhcp[0].owner, fix=dhcp[0].fix)
+    return replace(address, text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), owner=dhcp[0].owner, fix=dhcp[0].fix)
 
 
 def _first_of_each(stages: Iterable[Stage], key: Callable[[Stage], str | None]) -> list[Stage]:

@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import asdict, replace
+
+from msgspec.structs import asdict, replace
 
 from ....network.ip import contains
 from ....network.packet import Packet

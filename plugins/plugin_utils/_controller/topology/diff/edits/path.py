@@ -9,9 +9,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
 from itertools import chain, pairwise
-from typing import NamedTuple
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from ....network.ip import MalformedAddress
 from ....network.packet import ARP, Packet
@@ -21,7 +22,7 @@ from . import devices, rules
 from .versions import Edit, Versions
 
 
-class PathSegment(NamedTuple):
+class PathSegment(Struct, frozen=True):
     """A part of a packet's path: a port's filter in one direction, or the inside of a device, where `port` is None."""
 
     device: str
@@ -30,8 +31,7 @@ class PathSegment(NamedTuple):
     is_inbound: bool = False
 
 
-@dataclass
-class _Hop:
+class _Hop(Struct):
     """What happens to a packet at one stage. packet: as it arrives. next_hop: the address that it was last routed to."""
 
     packet: Packet
@@ -43,7 +43,7 @@ class _Hop:
         return [step.rule for step in self.steps if step.rule]
 
 
-class LocatedEdit(NamedTuple):
+class LocatedEdit(Struct, frozen=True):
     """An edit on a path. stage: None if it is not known. applied: the rules that the packet matched there, in either version."""
 
     edit: Edit
@@ -95,7 +95,7 @@ def _hops(outcome: Outcome, is_reply: bool) -> _Path:
             is_inbound = step.kind is StepKind.INTO_PORT
         segment = PathSegment(step.device, step.port, is_reply, is_inbound and step.port is not None)
         # A rule has matched the headers as they were before its NAT.
-        matched = step._replace(packet=previous.packet) if step.rule else step
+        matched = replace(step, packet=previous.packet) if step.rule else step
         path.setdefault(segment, _Hop(step.packet, next_hop)).steps.append(matched)
         if step.kind is StepKind.INTO_PORT:  # a bridge without rules notes no step of its own
             path.setdefault(PathSegment(step.device, None, is_reply), _Hop(step.packet, next_hop))

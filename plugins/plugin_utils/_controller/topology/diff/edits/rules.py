@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import fields
 from operator import attrgetter
+
+from msgspec.structs import fields, replace
 
 from ....network.packet import Packet
 from ...explain import names
@@ -23,7 +24,7 @@ def rule_edits(versions: Versions, rule: Rule) -> Iterator[Edit]:
         return
     prefixes = (*filter(None, (rule.condition.source, rule.condition.destination)), *(target.first_address for target in rule.nat_targets))
     for requested in neutron.requests_behind(versions, rule, prefixes):
-        yield requested._replace(prefixes=prefixes, rule=rule)
+        yield replace(requested, prefixes=prefixes, rule=rule)
     text = f"{_name(versions.own, rule)} {versions.only_in_own}"
     for other in versions.other.rules_of(rule.chain_id).known:
         if other.id == rule.id:

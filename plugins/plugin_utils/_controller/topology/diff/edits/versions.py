@@ -5,14 +5,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple, TypeVar
+from typing import TypeVar
+
+from msgspec import Struct
 
 from ...model import Rule, Topology
 
 T = TypeVar("T")
 
 
-class Edit(NamedTuple):
+class Edit(Struct, frozen=True):
     """An object that differs between two versions.
 
     text        a clause, such as "router edge was disabled"
@@ -29,7 +31,7 @@ class Edit(NamedTuple):
     rule: Rule | None = None
 
 
-class Versions(NamedTuple):
+class Versions(Struct, frozen=True):
     """own: the version in which a packet met an object. other: the version that it is compared with."""
 
     own: Topology
