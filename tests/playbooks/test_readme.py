@@ -57,7 +57,7 @@ def test_example(ansible: AnsibleRunner, name: str) -> None:
 
 def test_one_table_has_all_hosts_and_says_what_is_missing(ansible: AnsibleRunner) -> None:
     ended = run(ansible, "ansible all -i inventories/real.yml -m midonet.diagnostics.zookeeper_info")
-    assert [line.split()[0] for line in ended.lines] == ["asked", "compute1", "controller", "gw1", "?", "-v"]
+    assert [line.split()[0] for line in ended.lines] == ["queried", "compute1", "controller", "gw1", "?", "-v"]
     assert "standalone" in ended.lines[2]
     assert ended.lines[4].startswith("? compute1, gw1: ")
 

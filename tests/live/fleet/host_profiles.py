@@ -125,18 +125,18 @@ end
 SERVER = """#!/usr/bin/python3
 import socketserver, sys
 kind, port = sys.argv[1], int(sys.argv[2])
-class Answer(socketserver.BaseRequestHandler):
+class Handler(socketserver.BaseRequestHandler):
     def handle(self):
         word = self.request.recv(4096)
         try:
             if kind == "zookeeper":
                 self.request.sendall(open("/opt/words/" + word[:4].decode(), "rb").read())
             else:
-                self.request.sendall(open("/opt/answer", "rb").read())
+                self.request.sendall(open("/opt/response", "rb").read())
         except OSError:
             pass
 socketserver.ThreadingTCPServer.allow_reuse_address = True
-socketserver.ThreadingTCPServer(("0.0.0.0", port), Answer).serve_forever()
+socketserver.ThreadingTCPServer(("0.0.0.0", port), Handler).serve_forever()
 """
 
 
@@ -280,7 +280,7 @@ def host_profiles(python: str) -> list[Host]:
             ("cassandra",),
             {
                 "opt/server": SERVER,
-                "opt/answer": SUPPORTED.read_bytes(),
+                "opt/response": SUPPORTED.read_bytes(),
                 "opt/fake/nodetool": say(NODETOOL, f"echo 'nodetool: -pw used, password={secret()}' >&2\n[ \"$1\" = status ] || exit 0"),
                 "etc/cassandra/cassandra.yaml": f"cluster_name: midonet\nseed_provider:\n  - class_name: S\n    parameters:\n"
                 f"      - seeds: '{NETWORK}.41'\nlisten_address: {NETWORK}.41\nrpc_address: {NETWORK}.41\nserver_encryption_options:\n"
@@ -297,7 +297,7 @@ def host_profiles(python: str) -> list[Host]:
                 "usr/share/midolman/midolman.jar": "",
                 "etc/midonet/midonet.conf": midolman_conf(),
                 "opt/server": SERVER,
-                "opt/answer": "HTTP/1.1 200 OK\r\nServer: x\r\nContent-Type: application/json\r\n"
+                "opt/response": "HTTP/1.1 200 OK\r\nServer: x\r\nContent-Type: application/json\r\n"
                 f"Set-Cookie: sessionId={secret()}; Path=/\r\nX-Auth-Token: {secret()}\r\nAuthorization: Basic {secret()}=\r\n\r\n"
                 f'{{"version": "v5", "token": "{secret()}", "nested": {{"userPassword":"{secret()}"}}, "routers": "http://a:{secret()}@b/"}}\n',
             },

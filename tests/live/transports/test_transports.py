@@ -54,9 +54,9 @@ class ActionModule(ActionBase):
                  for name, command in self._task.args["commands"].items()]
         said = {}
         try:
-            answer = Transport(self, task_vars).run(commands, {}, float(self._task.args.get("deadline", 20)))
-            said = dict(complete=answer.complete, reason=answer.reason, clock=answer.clock,
-                        outputs={o.command_id[5:]: [o.state, o.exit_code, o.stdout, o.stderr, o.reason] for o in answer.outputs})
+            collected = Transport(self, task_vars).run(commands, {}, float(self._task.args.get("deadline", 20)))
+            said = dict(complete=collected.complete, reason=collected.reason, clock=collected.clock,
+                        outputs={o.command_id[5:]: [o.state, o.exit_code, o.stdout, o.stderr, o.reason] for o in collected.outputs})
         except (TransportError, UserError) as error:
             said = dict(error=type(error).__name__, reason=str(error))
         except Exception:
@@ -155,14 +155,14 @@ class Controller:
         """Ask one after the other in a single run, each with a host of its own. "screen" and "seconds" are those of the whole run."""
         work = Path(tempfile.mkdtemp(dir=self.directory))
         (work / "actions").mkdir()
-        (work / "actions" / "ask.py").write_text(ACTION)
+        (work / "actions" / "collect.py").write_text(ACTION)
         (work / "ansible.cfg").write_text("")
         hosts = {"other": {"ansible_connection": "local"}}
         plays = []
         for name, question in questions.items():
             hosts[name] = {**self._login(), **question.host_vars}
             arguments = {"commands": question.commands, "to": str(work / f"{name}.json"), "deadline": question.deadline}
-            plays.append({"hosts": name, "gather_facts": False, "tasks": [{"ask": arguments, **question.task}]})
+            plays.append({"hosts": name, "gather_facts": False, "tasks": [{"collect": arguments, **question.task}]})
         (work / "play.yml").write_text(json.dumps(plays))
         (work / "inventory.yml").write_text(json.dumps({"all": {"hosts": hosts}}))
         settings = {

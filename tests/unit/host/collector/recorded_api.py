@@ -127,9 +127,9 @@ class _Server(http.server.ThreadingHTTPServer):
 def api(release: str, home: Path) -> Iterator[_Server]:
     """The API of a release, and a .midonetrc in `home` that leads to it.
 
-    asked      what it was asked: method, path, Accept
+    requests   the requests that it received: method, path, Accept
     refuses    status, type and body for every login
-    answers    the same by path, instead of what was recorded
+    responses  the same by path, instead of what was recorded
     silent_s   seconds that a login waits for its answer
     request_s  seconds that every other request takes
     meets      by path, a barrier that its request waits at

@@ -150,8 +150,8 @@ def test_a_login_that_hangs_is_not_repeated(api, tmp_path):
 
 def test_names_that_look_like_links_are_kept(tmp_path):
     rows = [{"name": name, "uri": "http://api/x"} for name in ("http://shop.example", 'see "http://wiki"', 'a "http://wiki')]
-    (tmp_path / "answer").write_text(f"HTTP/1.1 200 OK\n\n{json.dumps(rows)}\n")
-    said = Run([make_command("a", f"c_responses /x <{tmp_path}/answer")]).outputs["a"].stdout
+    (tmp_path / "response").write_text(f"HTTP/1.1 200 OK\n\n{json.dumps(rows)}\n")
+    said = Run([make_command("a", f"c_responses /x <{tmp_path}/response")]).outputs["a"].stdout
     assert json.loads(said.splitlines()[-1]) == [{**row, "uri": ""} for row in rows]
 
 
