@@ -110,7 +110,7 @@ nova-ticket-shelved:
   playbook: locate
   vars: {midonet_vm: "acme/shop"}
   exit: 2
-  says: ["Action: tenant", probably shelved]
+  says: ["Action: probably tenant", probably shelved]
 nova-ticket-other-address:
   truth: >-
     the VM has set 10.0.3.77 (locate with midonet_probe)
