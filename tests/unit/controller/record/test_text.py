@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 def output(**changes) -> Output:
     values = {
-        "item": "underlay.ip_link",
+        "command_id": "underlay.ip_link",
         "round": 1,
         "state": "ok",
         "exit_code": 0,
