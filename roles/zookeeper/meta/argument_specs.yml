@@ -67,10 +67,10 @@ argument_specs:
       zookeeper_session_timeout_ms:
         type: raw
         default: 30000
-        description: 'The session timeout that agents ask for, in milliseconds: zookeeper.session_timeout in mn-conf, 30 s
+        description: 'The session timeout that agents request, in milliseconds: zookeeper.session_timeout in mn-conf, 30 s
           by default. Must be a number.'
       zookeeper_watch_bad_in_a_row:
         type: raw
         default: 2
-        description: During a watch, a server fails if it leaves this many requests in a row unanswered for a second. Must
-          be a number.
+        description: During a watch, a server fails if this many requests in a row get no response within a second. Must be
+          a number.
