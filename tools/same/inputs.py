@@ -72,7 +72,8 @@ def committed_records() -> Iterator[Input]:
     for manifest in sorted(ROOT.glob("tests/inventories/*/manifest.json")):
         yield Input(manifest.parent.name, digest_of(manifest.parent), partial(shutil.copytree, manifest.parent))
     for archive in sorted(ROOT.glob("tests/recorded/**/*.tar.xz")):
-        yield Input(archive.name.removesuffix(".tar.xz"), digest_of(archive), partial(_unpack, archive))
+        if _holds_record(archive):
+            yield Input(archive.name.removesuffix(".tar.xz"), digest_of(archive), partial(_unpack, archive))
     for file in sorted(ROOT.glob("tests/recorded/nsdb-and-api/*.json.xz")):
         name = file.name.removesuffix(".json.xz")
         yield Input(f"nsdb-{name}", digest_of(file, recorded_nsdb.READER.parent), partial(_write_real_tree, name))
@@ -85,6 +86,12 @@ def _write_real_tree(name: str, target: Path) -> None:
     else:
         tree, cloud = recording, real_neutron.cloud()
     real_neutron.write_record(cloud, target, recorded_cloud.snapshot_of(tree), "legacy" if name.startswith("2015") else "v5")
+
+
+def _holds_record(archive: Path) -> bool:
+    """Return whether an archive holds a record. Others hold, for example, a ZooKeeper data directory."""
+    with tarfile.open(archive) as tar:
+        return any(Path(member.name).name == "manifest.json" for member in tar)
 
 
 def _unpack(archive: Path, target: Path) -> None:
