@@ -48,12 +48,12 @@ from .underlay.links import DroppingQueue, Link
 from .underlay.listening import NamespaceSocket
 from .underlay.memory import Memory
 from .underlay.name_resolution import Name
+from .underlay.network_stack import Conntrack, Stack
 from .underlay.probes import Probes, ServerPing
 from .underlay.processors import Processors
 from .underlay.routes import Route
 from .underlay.routing_rules import RoutingRule
 from .underlay.security import Security
-from .underlay.network_stack import Conntrack, Stack
 from .underlay.watch import Series
 from .vm.libvirt import Libvirt
 from .zookeeper.facts import Zookeeper

@@ -3,7 +3,7 @@
 """Types shared by all packages: subject, finding, cause and diagnosis.
 
 Checks produce findings, causes turn them into a diagnosis, and the report renders it. These packages communicate only through these
-types. PRIVATE to the collection: may change without notice.
+types.
 """
 
 from __future__ import annotations

@@ -1,9 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Validate files against their declared types, with one-line errors, and derive JSON Schemas from record types.
-
-PRIVATE to the collection: may change without notice.
-"""
+"""Validate files against their declared types, with one-line errors, and derive JSON Schemas from record types."""
 
 from __future__ import annotations
 

@@ -14,8 +14,8 @@ from ..services import daemons, log_summary, logs
 from ..underlay.kernel_files import RESOURCES, read_resources
 from . import tools
 from .config import CONFIG, SETTINGS, Config, Settings, parse_host_id, read_config, read_settings
-from .metrics_log import METRICS, Pipeline, read_pipeline
 from .installation import AGENT_GROUPS, PACKAGES, Package, midonet_version, read_packages
+from .metrics_log import METRICS, Pipeline, read_pipeline
 from .processes import AgentProcess, read_agent_process
 from .watchdog_log import SAME_RESTART_S, WATCHDOG_LOG, History, read_history
 

@@ -275,7 +275,9 @@ def _probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe
     if no_response is None:
         response = evidence.read_optional(_HTTP, http_response.parse, accept=(0, 1), empty_is_known=False)
         return _Probe(answers=None) if response is None else _Probe(answers=True, response=response)
-    if no_response == "refused" and not daemons.refusal_is_conclusive(evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS):
+    if no_response == "refused" and not daemons.refusal_is_conclusive(
+        evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS
+    ):
         return _Probe(answers=None, no_response=no_response)
     return _Probe(answers=False, no_response=no_response)
 

@@ -81,7 +81,9 @@ def _config(evidence: Evidence) -> Config | None:
 
 def _handshake(evidence: Evidence, running: bool | None, config: Config | None) -> Handshake:
     no_response = daemons.no_response_reason(evidence, _HANDSHAKE)
-    if no_response == "refused" and not daemons.refusal_is_conclusive(evidence, _HANDSHAKE, running, _native_port(config), (_DEFAULT_PORT,)):
+    if no_response == "refused" and not daemons.refusal_is_conclusive(
+        evidence, _HANDSHAKE, running, _native_port(config), (_DEFAULT_PORT,)
+    ):
         return blank(Handshake)
     if no_response is not None:
         return Handshake(native_answers=False, native_versions=None)

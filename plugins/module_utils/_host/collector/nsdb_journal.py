@@ -8,7 +8,6 @@ for a long output. Each line is a block, in base64 of zlib, with entries of the 
     SECTION <tab> KEY <tab> JSON
 
 A later entry replaces an earlier one with the same section and key, and one without JSON withdraws it. The section "reading" is the header.
-PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Collect facts locally. Used when gather_facts runs midonet_facts on the host. PRIVATE to the collection."""
+"""Collect facts locally. Used when gather_facts runs midonet_facts on the host."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 """Read the shell, awk and Python files that make up the collector's script. Only used on the controller.
 
 Nothing is copied to a host, so a shell file names another program as "$(include FILE)", and that word is replaced with the quoted text
-of the file. Comments are stripped on the way. PRIVATE to the collection: may change without notice.
+of the file. Comments are stripped on the way.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 """Decode the collector's output stream (the inverse of script.py).
 
 The stream is untrusted: it can contain login banners, binary data and forged markers, and can end anywhere. Only markers with this call's
-nonce count. Bad input never raises. PRIVATE to the collection: may change without notice.
+nonce count. Bad input never raises.
 """
 
 from __future__ import annotations
@@ -142,7 +142,9 @@ class _Stream:
             frames.left_out = True
 
 
-def decode(text: str | bytes, nonce: str, commands: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None) -> CollectorOutput:
+def decode(
+    text: str | bytes, nonce: str, commands: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None
+) -> CollectorOutput:
     """Read a stream. `text` may be several streams of the same nonce, one after the other (the argument form).
 
     Commands skipped because of an earlier result have no output. Decode a str with surrogateescape to preserve non-UTF-8 bytes.

@@ -55,7 +55,9 @@ class Nsdb(TypedDict):
         list[daemons.Connection] | None,
         "The result of connecting to each configured Cassandra server; null without a second round.",
     ]
-    remote_probes: Annotated[list[RemoteProbe] | None, "Requests to servers that did not respond on their own hosts; null if none was sent."]
+    remote_probes: Annotated[
+        list[RemoteProbe] | None, "Requests to servers that did not respond on their own hosts; null if none was sent."
+    ]
     events: Events | None
 
 

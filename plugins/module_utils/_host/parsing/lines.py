@@ -136,7 +136,9 @@ def list_outcome(text: str, records: list[T], unparsed: list[UnparsedLine]) -> P
     return outcome(text, records, understood=bool(records) or not unparsed, unparsed=unparsed)
 
 
-def outcome(text: str, data: T, understood: bool, unparsed: list[UnparsedLine], error: str | None = None, truncated: bool = False) -> Parsed[T]:
+def outcome(
+    text: str, data: T, understood: bool, unparsed: list[UnparsedLine], error: str | None = None, truncated: bool = False
+) -> Parsed[T]:
     """Build a parser's result and determine its state.
 
     understood  something other than an error message was understood

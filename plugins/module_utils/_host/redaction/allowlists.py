@@ -4,7 +4,6 @@
 
 Each command declares its allowlist in roles/*/commands.yml. Switches, sizes and timeouts also stay, so that hosts can be compared.
 Other values become ***, comments are emptied, and the line count is preserved.
-PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reduce the responses of MidoNet's and Neutron's APIs to an allowlist. PRIVATE to the collection.
+"""Reduce the responses of MidoNet's and Neutron's APIs to an allowlist.
 
 JSON keeps its keys, numbers, IDs and addresses, and the text of the fields that facts read. Other text becomes ***. It is not decoded,
 because a list may be tens of megabytes long, or cut off.

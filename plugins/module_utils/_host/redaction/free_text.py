@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Keep only known words of free text, because no pattern can tell a password from any other word. PRIVATE to the collection.
+"""Keep only known words of free text, because no pattern can tell a password from any other word.
 
 A word is known if the programs use it in their own messages (vocabulary.py), if the host's other output shows it anyway, or if it has the
 form of a number, address, path or class, or if it is the name that a message is about. Comments and lines about logging in keep far

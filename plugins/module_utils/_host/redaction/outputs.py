@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Redact a host's outputs, each by the filters of the kind that its command declares. docs/internals/redaction.md describes the layers.
 
-The line count never changes. PRIVATE to the collection: may change without notice.
+The line count never changes.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 """Find secrets in text by keyword and shape, and replace them with pseudonyms such as ***REDACTED(len=12,sha8=1a2b3c4d)***.
 
 The hash is keyed: equal values stay equal, but cannot be guessed without the key. The line count never changes. The collector derives the
-same pseudonyms on hosts (c_scrub in redact.sh). PRIVATE to the collection: may change without notice.
+same pseudonyms on hosts (c_scrub in redact.sh).
 """
 
 from __future__ import annotations

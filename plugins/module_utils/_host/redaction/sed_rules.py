@@ -4,7 +4,7 @@
 
 Host and controller give a value the same pseudonym, so hosts can be compared: ***REDACTED(len=12,sha8=1a2b3c4d)***, or
 ***REDACTED(default)*** for MidoNet's default password. A host prints a plain ***REDACTED*** if it has no SHA-256 tool or no key; the key
-is never sent as an argument, which other users could read. PRIVATE to the collection: may change without notice.
+is never sent as an argument, which other users could read.
 """
 
 from __future__ import annotations

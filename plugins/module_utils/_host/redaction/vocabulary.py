@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Stems of the words that logs may keep. Extend it with tools/add_words.py. PRIVATE to the collection.
+"""Stems of the words that logs may keep. Extend it with tools/add_words.py.
 
 From the messages of MidoNet, ZooKeeper, Curator, Cassandra, Tomcat, FRR, Java and the C library. Popular passwords are left out unless
 important messages use them.

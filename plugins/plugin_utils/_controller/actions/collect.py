@@ -34,7 +34,7 @@ from ..inventory.nova_vms import NovaVm
 from ..record.commands import select
 from ..record.playbooks import Playbook, playbook_named
 from ..record.record import COLLECTED, CONFIRMATION_DIR, HostFile, Record, RecordError
-from ..run import loaders, jobs, pipeline, topology_readers
+from ..run import jobs, loaders, pipeline, topology_readers
 from ..run.errors import UserError, one_line
 from ..run.vm_names import LIBVIRT_COMMAND, vms_on
 from ..texts import t
@@ -42,9 +42,9 @@ from ..texts.plain import plain
 from . import display
 from .assignments import Assignment, RunInfo
 from .base import FleetAction
-from .shared_directory import SharedDirectory
 from .host import HostOutput, TaskHost
 from .read_topology import TopologyReader
+from .shared_directory import SharedDirectory
 
 # Loaded in the parent process. Errors surface when the record is opened.
 with contextlib.suppress(UserError):
@@ -133,7 +133,11 @@ class ActionModule(FleetAction):
             params["test_lifetime"] = max(1, int(job.expires_s - time.time()))
         try:
             collected = host.with_options(host_deadline=job.timeout_s + 5).run(commands, params=params)
-            output = collected.outputs[0] if collected.outputs else Output(job.command, state="not_run", reason=collected.reason or "no response")
+            output = (
+                collected.outputs[0]
+                if collected.outputs
+                else Output(job.command, state="not_run", reason=collected.reason or "no response")
+            )
         except TooLong:
             output = Output(job.command, state="not_run", exit_code=os.EX_UNAVAILABLE, reason=t("connectivity.too_long"))
         self._record.add_evidence(host.name, [output])

@@ -28,7 +28,7 @@ from ..run import options as public
 from ..run.errors import one_line
 from ..run.options import HostOptions
 from ..texts import t
-from . import display, neutron, nsdb_call, auth_failures
+from . import auth_failures, display, neutron, nsdb_call
 from .base import BaseAction
 from .transport import HostSlow, NotReached, Transport
 

@@ -17,7 +17,7 @@ from typing import Any
 
 from ....module_utils._host.collector.command import Command, Output
 from ..inventory.client import ApiError
-from ..inventory.login import query_openstack, has_openstack_settings
+from ..inventory.login import has_openstack_settings, query_openstack
 from ..record.record import Record
 from ..run import layers
 from ..run.topology_readers import NEUTRON_COMMAND

@@ -62,7 +62,9 @@ def time_to_redact_s(outputs: Iterable[Output], deadline_s: float) -> float:
 
 
 def _unpacked(collected: CollectorOutput) -> CollectorOutput:
-    return replace(collected, outputs=[nsdb_journal.unpack(output) if output.command_id in _READERS else output for output in collected.outputs])
+    return replace(
+        collected, outputs=[nsdb_journal.unpack(output) if output.command_id in _READERS else output for output in collected.outputs]
+    )
 
 
 @contextlib.contextmanager

@@ -24,9 +24,9 @@ from typing import Any
 import msgspec
 
 from ..fleet.known_messages import known_messages
+from ..run.check_config import collection_edges
 from ..run.jobs import Result, Step
 from ..run.playbooks import steps_of
-from ..run.check_config import collection_edges
 from ..run.state import Invocation, RunState
 from ..topology import progress
 from . import assignments

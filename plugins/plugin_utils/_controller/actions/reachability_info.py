@@ -23,13 +23,13 @@ from ..run.gc_tuning import without_garbage_collection
 from ..texts import t
 from ..texts.plain import plain
 from ..topology import traceroute
-from ..topology.matrix import Matrix, build_matrix
-from ..topology.matrix.outages import outages
 from ..topology.audit.cloud import Cloud
 from ..topology.explain import names
+from ..topology.matrix import Matrix, build_matrix
+from ..topology.matrix.outages import outages
 from ..topology.model import NameDirectory, Topology
-from ..topology.traceroute import DropExplainer, Question, Reachability
 from ..topology.symbolic import NotComputed
+from ..topology.traceroute import DropExplainer, Question, Reachability
 from ..trace.endpoints.pairs import choose_pair
 from ..trace.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, all_port_endpoints, resolve_vm
 from ..trace.expected import Traffic, build_question
@@ -124,7 +124,9 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
     directory = _vm_names(action, task_vars, None if is_about_all else user_queries)
 
     def read(only_for: Sequence[UserQuery]) -> QueryFacts | str:
-        query = InfoQuery(("topology",), leaves_out=_UNNEEDED, user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for))
+        query = InfoQuery(
+            ("topology",), leaves_out=_UNNEEDED, user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for)
+        )
         facts = host_facts_of(action, task_vars, query, arguments)
         if not isinstance(facts, str) and facts["topology"]:
             facts["topology"].directory = directory
@@ -214,7 +216,8 @@ def _answer(topology: Topology, explainer: DropExplainer, asked: Question) -> di
         "verdict": answer.verdict.value,
         "summary": answer.summary,
         "conditions": list(answer.round_trip.conditions),
-        "decision": explanation and {**asdict(explanation.subject), "text": explanation.text, "fix": explanation.fix, "is_fault": explanation.is_fault},
+        "decision": explanation
+        and {**asdict(explanation.subject), "text": explanation.text, "fix": explanation.fix, "is_fault": explanation.is_fault},
         "request": [_step(line) for line in narration.request],
         "reply": [_step(line) for line in narration.reply],
     }

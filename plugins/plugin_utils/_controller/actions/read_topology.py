@@ -65,7 +65,11 @@ class TopologyReader:
         record = self._record
         progress.is_replayed = True
         progress.is_final = not loaders.open_record(host.options.replay).confirmation_rounds()
-        wanted = [command_id for command_id in (topology_readers.NEUTRON_COMMAND, topology_readers.FILES_COMMAND) if not record.has_output(host.name, command_id)]
+        wanted = [
+            command_id
+            for command_id in (topology_readers.NEUTRON_COMMAND, topology_readers.FILES_COMMAND)
+            if not record.has_output(host.name, command_id)
+        ]
         record.add_evidence(host.name, host.run(host.commands(*wanted)).outputs)
 
     def _list_neutron(self, host: TaskHost) -> None:
@@ -77,7 +81,10 @@ class TopologyReader:
             collected = host.run(commands)
             if collected.state not in COLLECTED and not self._record.host(host.name).rounds:  # so that nothing waits for it again
                 host.save(self._record, 1, collected)
-            of_host = next(iter(collected.outputs), Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}"))
+            of_host = next(
+                iter(collected.outputs),
+                Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}"),
+            )
             output = of_host if neutron.has_lists(of_host) else neutron.failure_of_both(output, of_host)
         neutron.NeutronListCache(self._record).keep(output)
 
@@ -87,7 +94,9 @@ class TopologyReader:
         brief_listing = earlier.pop((topology_readers.LISTING_COMMAND, 1), None)
         if brief_listing and brief_listing.state != "ok":
             return
-        missing = [command_id for command_id in (*topology_readers.API_LISTS, *topology_readers.API_DETAILS) if (command_id, 1) not in earlier]
+        missing = [
+            command_id for command_id in (*topology_readers.API_LISTS, *topology_readers.API_DETAILS) if (command_id, 1) not in earlier
+        ]
         commands = host.commands(*missing)
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         has_listed = any(output.command_id == topology_readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
@@ -95,15 +104,23 @@ class TopologyReader:
         if has_listed and progress.nsdb_failure:
             host.action.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
 
-    def _read_as_client(self, host: TaskHost, source: topology_readers.Source, progress: topology_readers.Progress, with_copies: bool) -> None:
+    def _read_as_client(
+        self, host: TaskHost, source: topology_readers.Source, progress: topology_readers.Progress, with_copies: bool
+    ) -> None:
         """Read and save NSDB, or the part of it around the VMs of locate and trace."""
         user_queries = self._user_queries(host, progress) if source == "part" else []
         if source == "part" and not user_queries:
             return
-        commands = [nsdb_partial_read.narrowed(command, user_queries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)]
+        commands = [
+            nsdb_partial_read.narrowed(command, user_queries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)
+        ]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         is_for_question = user_queries and not progress.part  # a confirmation decides for itself whether its part was enough
-        if is_for_question and nsdb_partial_read.has_part(outputs) and needs_whole(topology_of(Record.open(self._record.path)), user_queries):
+        if (
+            is_for_question
+            and nsdb_partial_read.has_part(outputs)
+            and needs_whole(topology_of(Record.open(self._record.path)), user_queries)
+        ):
             progress.needs_whole = True
             return
         progress.add(host.name, "nsdb", outputs, succeeded=topology_readers.has_read_nsdb(outputs))
@@ -140,15 +157,24 @@ class TopologyReader:
         ensemble = progress.ensemble
         since = public.read_one("midonet_since", host.variables, host.action.template)
         began = time.monotonic()
-        collected = host.run([ensemble.requested(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)])
+        collected = host.run(
+            [ensemble.requested(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)]
+        )
         output = next(iter(collected.outputs), Output(topology_readers.FILES_COMMAND, state="not_run", reason=collected.reason))
         if output.state != "ok" or output.truncated:
             ensemble.add_failure(host.name, accepts, output, time.monotonic() - began)
         elif accepts == "unconfirmed":
             host.add_to_round_1(self._record, collected)
         else:
-            self._store_snapshot(host, accepts, replace(collected, outputs=(dataclasses.replace(output, command_id=topology_readers.NSDB_COMMAND),)), progress)
+            self._store_snapshot(
+                host,
+                accepts,
+                replace(collected, outputs=(dataclasses.replace(output, command_id=topology_readers.NSDB_COMMAND),)),
+                progress,
+            )
 
-    def _store_snapshot(self, host: TaskHost, source: topology_readers.Source, collected: HostOutput, progress: topology_readers.Progress) -> None:
+    def _store_snapshot(
+        self, host: TaskHost, source: topology_readers.Source, collected: HostOutput, progress: topology_readers.Progress
+    ) -> None:
         progress.add(host.name, "nsdb", host.add_to_round_1(self._record, collected), succeeded=True)
         progress.of_files = topology_readers.Attempt(host=host.name, source=source)

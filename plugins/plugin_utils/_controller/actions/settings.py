@@ -24,13 +24,13 @@ from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
-from ..run import loaders, layers
+from ..run import layers, loaders
 from ..run import options as public
+from ..run.check_config import with_own_checks
 from ..run.connection_changes import WAIVABLE
 from ..run.errors import UserError
 from ..run.options import Options
 from ..run.record_dir import short_path
-from ..run.check_config import with_own_checks
 from ..run.state import Hosts, Invocation
 from ..run.steps import slices
 from ..schema import did_you_mean

@@ -3,7 +3,7 @@
 """Build the cause graph and reduce the findings to their root causes.
 
 These are pure functions of the findings, independent of checking and reporting. Edges and traits are data that each check
-declares (declarations.py). PRIVATE to the collection.
+declares (declarations.py).
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 """Conditions that a cause and an effect must meet before an edge links them.
 
 A condition tests only one side, so it is evaluated once per finding, not once per pair. A value that both sides must share is a `match`,
-which becomes part of the join key (joins.py). A missing value fails a condition unless it has `or_missing`. PRIVATE to the collection.
+which becomes part of the join key (joins.py). A missing value fails a condition unless it has `or_missing`.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the edges and traits that checks declare, and reject those that could never apply.
 
-check_files has validated their form. This module validates what they refer to. PRIVATE to the collection.
+check_files has validated their form. This module validates what they refer to.
 """
 
 from __future__ import annotations

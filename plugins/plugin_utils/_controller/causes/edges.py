@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The edges of the cause graph: which failed check explains which other one. declarations.py reads them. PRIVATE to the collection."""
+"""The edges of the cause graph: which failed check explains which other one. declarations.py reads them."""
 
 from __future__ import annotations
 

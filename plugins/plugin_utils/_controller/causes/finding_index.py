@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """An index of findings for evaluating edges: which hosts were checked, which failed, and which a finding concerns.
 
-It is built once, so that each lookup only touches one host. PRIVATE to the collection.
+It is built once, so that each lookup only touches one host.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The firewall rules that only a suspected host has. They are remarks beside a cause that shows just an effect, such as lost packets.
 
-The firewall's checks cannot evaluate every rule: a rate limit, for instance, drops only some packets. PRIVATE to the collection.
+The firewall's checks cannot evaluate every rule: a rate limit, for instance, drops only some packets.
 """
 
 from __future__ import annotations

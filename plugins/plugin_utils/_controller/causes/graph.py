@@ -3,7 +3,7 @@
 """Apply the edges to a run's findings to determine the roots and their symptoms.
 
 Causes and effects are linked through a shared hub for each edge and key. Three causes of a thousand effects then need 1,003 links
-instead of 3,000. PRIVATE to the collection.
+instead of 3,000.
 """
 
 from __future__ import annotations

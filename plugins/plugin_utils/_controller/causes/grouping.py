@@ -18,7 +18,7 @@ paths.py has the steps for findings with two ends. Findings from logs skip these
 
 Finally, roots of any check are grouped if one unevaluated finding could explain them all (suspect).
 
-Rules consider all findings of a check, including those that pass. PRIVATE to the collection.
+Rules consider all findings of a check, including those that pass.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A group of root findings that make one cause, and operations on such groups. PRIVATE to the collection."""
+"""A group of root findings that make one cause, and operations on such groups."""
 
 from __future__ import annotations
 

@@ -5,8 +5,7 @@
 Each join maps findings to keys, and a cause and an effect are linked if they share one. The work therefore grows with the number of
 findings, not the number of pairs.
 
-An attribute that one side may lack, such as a link or an object ID, adds two keys: one for each side that may lack it. PRIVATE to the
-collection.
+An attribute that one side may lack, such as a link or an object ID, adds two keys: one for each side that may lack it.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What hosts have in common: their rack, kernel, role and other labels. PRIVATE to the collection."""
+"""What hosts have in common: their rack, kernel, role and other labels."""
 
 from __future__ import annotations
 

@@ -1,9 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where each log message goes that is no cause itself: into the cause of the hosts that log it, or among the unexplained ones.
-
-PRIVATE to the collection.
-"""
+"""Where each log message goes that is no cause itself: into the cause of the hosts that log it, or among the unexplained ones."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 """One bad path of several: a member of a bond, port channel or ECMP group that loses the flows which are hashed to it.
 
 It shows as failures that are scattered over pairs of hosts and kinds of probes, while the same hosts pass other probes. They are one cause,
-not one for each pair. PRIVATE to the collection.
+not one for each pair.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 """Network partitions: nothing passes between a group of hosts (a rack, say) and all others.
 
 A partition only shows in the pattern of failed pairs, and a sample of them is enough. All failures between the two sides, including
-those that servers report about each other, are then one fault. PRIVATE to the collection.
+those that servers report about each other, are then one fault.
 """
 
 from __future__ import annotations

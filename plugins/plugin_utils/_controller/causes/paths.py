@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Attribute failures with two ends to one end, or to the path between two groups of hosts. PRIVATE to the collection."""
+"""Attribute failures with two ends to one end, or to the path between two groups of hosts."""
 
 from __future__ import annotations
 

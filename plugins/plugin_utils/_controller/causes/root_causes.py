@@ -2,21 +2,19 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Reduce a run's findings to the few causes that an operator must act on.
 
-  1. who explains whom           graph.py, under the edges' joins and corroboration; a warning explains a failure where an edge says so;
-                                 an unusual value (a clue) explains what is left; a host that fails explains what is logged of it
-  2. who is a root               a failed finding that nothing explains; never one that was not evaluated, that is history,
-                                 or that needs a confirmation and has none
-  3. which roots are one fault   partitions.py, grouping.py, multipath.py
-  4. what one shared object lost the roots that together took a quorum down are one cause
-  5. what follows from each      everything that can be reached, nested under the cause with the edge that explains it;
-                                 what has several causes is under each of them
-  6. what may be a symptom       a root of which an explainer was not evaluated is possible, not certain: unevaluated.py; those that one
-                                 unevaluated finding would explain are one cause
-  7. ranking                     fails before warns, certain before possible, then what explains most, then the lower layer, then
-                                 what is surer
-  8. what the logs add           messages.py
-
-PRIVATE to the collection.
+1. who explains whom           graph.py, under the edges' joins and corroboration; a warning explains a failure where an edge says so;
+                               an unusual value (a clue) explains what is left; a host that fails explains what is logged of it
+2. who is a root               a failed finding that nothing explains; never one that was not evaluated, that is history,
+                               or that needs a confirmation and has none
+3. which roots are one fault   partitions.py, grouping.py, multipath.py
+4. what one shared object lost the roots that together took a quorum down are one cause
+5. what follows from each      everything that can be reached, nested under the cause with the edge that explains it;
+                               what has several causes is under each of them
+6. what may be a symptom       a root of which an explainer was not evaluated is possible, not certain: unevaluated.py; those that one
+                               unevaluated finding would explain are one cause
+7. ranking                     fails before warns, certain before possible, then what explains most, then the lower layer, then
+                               what is surer
+8. what the logs add           messages.py
 """
 
 from __future__ import annotations
@@ -60,7 +58,11 @@ class RootCauses(Struct, frozen=True):
 
 
 def find(
-    findings: Iterable[Finding], edges: Edges, labels: Labels | None = None, unreported_of: UnreportedLookup | None = None, effects: Collection[str] = ()
+    findings: Iterable[Finding],
+    edges: Edges,
+    labels: Labels | None = None,
+    unreported_of: UnreportedLookup | None = None,
+    effects: Collection[str] = (),
 ) -> RootCauses:
     """The causes to show, and the failures that are not shown as causes.
 
@@ -83,7 +85,9 @@ def symptom_lookup(
 class _Analysis:
     """State shared by the steps of one analysis. Findings cannot be hashed, so they are looked up by id()."""
 
-    def __init__(self, findings: Sequence[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup | None, effects: Collection[str]) -> None:
+    def __init__(
+        self, findings: Sequence[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup | None, effects: Collection[str]
+    ) -> None:
         self.edges = edges
         self.traits = edges.traits
         self.effects = set(effects).difference(self.traits.having("seen_directly"))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Titles and remedies of causes. PRIVATE to the collection."""
+"""Titles and remedies of causes."""
 
 from __future__ import annotations
 

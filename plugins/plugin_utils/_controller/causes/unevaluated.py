@@ -5,7 +5,7 @@
 An unevaluated finding is assumed to have failed, and its missing values to meet every condition. It is ruled out if something passed
 that would have failed with it: an effect of an `always` edge, or another check on the same host (`ruled_out_by`).
 
-A failed finding is also a suspect if only an unreadable value of the root prevents the link. PRIVATE to the collection.
+A failed finding is also a suspect if only an unreadable value of the root prevents the link.
 """
 
 from __future__ import annotations

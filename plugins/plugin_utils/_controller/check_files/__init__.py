@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read and validate check files, for the steps that each use their own keys of a check. PRIVATE to the collection."""
+"""Read and validate check files, for the steps that each use their own keys of a check."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Checks as data: load them, and evaluate them on facts. PRIVATE to the collection: may change without notice.
+"""Checks as data: load them, and evaluate them on facts.
 
 ``load_checks`` compiles check files, and an ``Evaluator`` makes findings. The language is described in expression.py,
 and the form of a file in check_files/definition.py.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A check as it is used: compiled, immutable. PRIVATE to the collection."""
+"""A check as it is used: compiled, immutable."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Errors in check files, each one line that says where and what. PRIVATE to the collection."""
+"""Errors in check files, each one line that says where and what."""
 
 from __future__ import annotations
 

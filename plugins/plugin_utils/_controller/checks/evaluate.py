@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate checks on facts: one verdict per check and subject, whatever the facts are like. PRIVATE to the collection."""
+"""Evaluate checks on facts: one verdict per check and subject, whatever the facts are like."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import Any
 
 from msgspec import Struct, field
 
-from ..model import AFFECTED_PORTS, CONSEQUENCE, LAST_ERROR, BLOCKER, UNREPORTED, Evidence, Finding, Status, Subject, duration
+from ..model import AFFECTED_PORTS, BLOCKER, CONSEQUENCE, LAST_ERROR, UNREPORTED, Evidence, Finding, Status, Subject, duration
 from ..texts import t
 from .check import Check
 from .expression import Frame, field_of

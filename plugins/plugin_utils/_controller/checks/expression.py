@@ -8,7 +8,6 @@ loaded, so that a misspelt one is refused and does not pass for ever.
 
 Values are three-valued. A field without evidence is null, and null stays null through comparison and arithmetic;
 ``and`` and ``or`` decide when one side suffices; ``known(path)`` is the only way to ask about null itself.
-PRIVATE to the collection.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Check files and threshold files, read and compiled. PRIVATE to the collection."""
+"""Check files and threshold files, read and compiled."""
 
 from __future__ import annotations
 

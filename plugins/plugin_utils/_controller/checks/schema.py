@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The shape of facts: which paths their JSON Schema has, and what lies there. PRIVATE to the collection."""
+"""The shape of facts: which paths their JSON Schema has, and what lies there."""
 
 from __future__ import annotations
 

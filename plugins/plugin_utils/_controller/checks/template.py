@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Messages of checks: text with expressions in braces, checked when the check is loaded. PRIVATE to the collection.
+"""Messages of checks: text with expressions in braces, checked when the check is loaded.
 
 ``"{name} has MTU {mtu}, its zone mostly {common_mtu}"``; a field may be any expression and may carry a format
 (``{used_ratio:.0%}``). The format ``words`` writes what links, file systems and ports are for as people say it

@@ -1,3 +1,3 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Plan a connectivity test (docs/tasks/test-tunnels.md). fleet/connectivity evaluates it. PRIVATE to the collection."""
+"""Plan a connectivity test (docs/tasks/test-tunnels.md). fleet/connectivity evaluates it."""

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Build the Diagnosis (types.py) that every report is rendered from.
 
-The output is deterministic: lists are sorted, and timestamps are kept under "times". PRIVATE to the collection: may change without notice.
+The output is deterministic: lists are sorted, and timestamps are kept under "times".
 """
 
 from __future__ import annotations
@@ -22,9 +22,9 @@ from ..texts.plain import natural, natural_order
 from ..topology.model import group_by
 from . import verdict
 from .check_details import CheckDetails
+from .cloud_functions import Functions
 from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
 from .entries import absent_hosts, finding_key, fix_with_former_value
-from .cloud_functions import Functions
 from .impact import affected_ports
 from .inputs import DiagnosisInput, HostSummary
 from .intermittent import minutes_to_watch, seconds_to_watch
@@ -159,7 +159,9 @@ def _provisional(index: _FindingIndex) -> list[FindingEntry]:
 
 def _provisional_notes(infos: Sequence[Finding]) -> list[Note]:
     """Return at most one note: on the VMs in transition (migrating ones first), or else on the findings that did not last."""
-    transitional = sorted((info for info in infos if TRANSITIONAL_STATE in info.values), key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating")
+    transitional = sorted(
+        (info for info in infos if TRANSITIONAL_STATE in info.values), key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating"
+    )
     vms = list({info.values.get("server_id") or info.subject.key: info.message for info in transitional}.values())
     if vms:
         message = t("confirmation.transitional", vms="; ".join(vms[:_NOTES_PER_CHECK]), more=len(vms[_NOTES_PER_CHECK:]))

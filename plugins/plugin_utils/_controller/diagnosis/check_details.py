@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The keys of a check that say how it is reported. docs/reference/check-keys.md describes them. PRIVATE to the collection.
+"""The keys of a check that say how it is reported. docs/reference/check-keys.md describes them.
 
 Those of an operator's own checks travel in the diagnosis, so that every report is still made from the diagnosis alone.
 """

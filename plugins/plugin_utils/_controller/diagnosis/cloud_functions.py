@@ -1,9 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state of each function of the cloud, from the impact and the checks that declare needed_for or shows (docs/start/result.md).
-
-PRIVATE to the collection: may change without notice.
-"""
+"""The state of each function of the cloud, from the impact and the checks that declare needed_for or shows (docs/start/result.md)."""
 
 from __future__ import annotations
 

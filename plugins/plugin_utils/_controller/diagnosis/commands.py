@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lines to paste: to prove a cause, confirm its fix, or waive a message. PRIVATE to the collection: may change without notice."""
+"""Lines to paste: to prove a cause, confirm its fix, or waive a message."""
 
 from __future__ import annotations
 

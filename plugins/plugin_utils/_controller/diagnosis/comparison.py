@@ -3,7 +3,6 @@
 """Compare two records: new, remaining and fixed causes, and other changes.
 
 The result is comparison.json. A failure that can no longer be checked is not reported as fixed.
-PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations

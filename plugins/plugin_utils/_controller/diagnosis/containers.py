@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Adapt printed commands to a host whose services run in containers. PRIVATE to the collection: may change without notice."""
+"""Adapt printed commands to a host whose services run in containers."""
 
 from __future__ import annotations
 
@@ -44,4 +44,8 @@ def remedy_for(host: HostSummary, remedy: str) -> str:
 
 
 def _containers(host: HostSummary) -> list[tuple[int, str, str, str, str]]:
-    return [(pid, entry, *_SERVICE_PATTERNS[name]) for name, pid, entry in host.containers if name in _SERVICE_PATTERNS and _ENTRY.fullmatch(entry)]
+    return [
+        (pid, entry, *_SERVICE_PATTERNS[name])
+        for name, pid, entry in host.containers
+        if name in _SERVICE_PATTERNS and _ENTRY.fullmatch(entry)
+    ]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Helpers for reading the entries of a diagnosis (types.py). PRIVATE to the collection: may change without notice."""
+"""Helpers for reading the entries of a diagnosis (types.py)."""
 
 from __future__ import annotations
 
@@ -86,7 +86,14 @@ def change_entry(event: Event) -> RecentChange:
     owner = event.owner
     time = None if event.time_ms is None else as_datetime(event.time_ms).isoformat()
     return RecentChange(
-        kind=owner.kind, id=owner.id, name=owner.name, age_s=event.age_s, writer=event.writer, text=event.text, time=time, former=event.former
+        kind=owner.kind,
+        id=owner.id,
+        name=owner.name,
+        age_s=event.age_s,
+        writer=event.writer,
+        text=event.text,
+        time=time,
+        former=event.former,
     )
 
 

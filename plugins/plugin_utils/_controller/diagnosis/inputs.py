@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The input of a diagnosis. PRIVATE to the collection: may change without notice."""
+"""The input of a diagnosis."""
 
 from __future__ import annotations
 

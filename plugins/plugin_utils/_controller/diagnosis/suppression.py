@@ -19,7 +19,7 @@ from msgspec.structs import replace
 
 from ..model import OTHER_HOST, SERVERS, Finding, Subject
 from ..texts import plain, t
-from .impact import Impact, FunctionLoss, blamed_hosts, count_vms
+from .impact import FunctionLoss, Impact, blamed_hosts, count_vms
 from .types import OutOfServiceEntry
 from .waivers import WaiverRule
 

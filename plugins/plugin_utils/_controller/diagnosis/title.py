@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cause's description as a short title in the user's names, and its details. PRIVATE to the collection: may change without notice."""
+"""A cause's description as a short title in the user's names, and its details."""
 
 from __future__ import annotations
 
@@ -16,7 +16,9 @@ MAX_TITLE_LENGTH = 120  # characters
 
 _PORT = re.compile(rf"(?<![\w/=@])(?:the VM of port )?({UUID.pattern})")
 # A port as findings describe it before Nova has named its VM. Findings in older records say "server".
-_NAMELESS = re.compile(rf'(?P<addresses>\b[\da-f.:]+(?:, [\da-f.:]+)*) \((?:VM|server) (?P<vm_id>{UUID.pattern}) of project (?:"[^"]*"|\w+)\)')
+_NAMELESS = re.compile(
+    rf'(?P<addresses>\b[\da-f.:]+(?:, [\da-f.:]+)*) \((?:VM|server) (?P<vm_id>{UUID.pattern}) of project (?:"[^"]*"|\w+)\)'
+)
 _QUOTING_VALUES = (LAST_ERROR, "message", "changed")
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The verdict of a run: faults, incomplete, unexplained or healthy. PRIVATE to the collection: may change without notice.
+"""The verdict of a run: faults, incomplete, unexplained or healthy.
 
 A run is incomplete if a host did not answer or a function of the cloud is unknown (cloud_functions.py).
 Other gaps are reported but do not change the verdict.
@@ -17,9 +17,9 @@ from ..model import Finding, duration
 from ..record.manifest import Run
 from ..texts import count, t
 from ..texts.plain import hosts, listed, natural, plain
+from .check_descriptions import not_checked
 from .inputs import HostSummary
 from .types import Diagnosis, FunctionStatus, IncompleteHost, NotChecked, Outcome, Times
-from .check_descriptions import not_checked
 
 FAULTS: Final = "faults"
 INCOMPLETE: Final = "incomplete"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Waivers: an operator's decision, with a reason and a last day, not to act on a finding. PRIVATE to the collection.
+"""Waivers: an operator's decision, with a reason and a last day, not to act on a finding.
 
 diagnosis/suppression.py decides whether they apply.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Facts that combine several hosts: tunnels, the ensemble, clocks and bindings. PRIVATE to the collection: may change without notice.
+"""Facts that combine several hosts: tunnels, the ensemble, clocks and bindings.
 
 ``FleetFacts`` turns host facts into lists of subjects, and ``plan_whole`` plans the second round. Entries without data stay in the lists,
 with null values and a reason, so that a silent host does not look healthy. Each fact is declared by its builder (builders.py), in the

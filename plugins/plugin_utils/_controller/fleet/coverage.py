@@ -162,8 +162,7 @@ def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: list[NsdbBindi
 class EvidenceTime(HostEntry, kw_only=True):
     after_others_s: Annotated[
         float | None,
-        "Seconds from the median collection time of all hosts to this host's, by the controller's clock; "
-        "negative when it came before.",
+        "Seconds from the median collection time of all hosts to this host's, by the controller's clock; negative when it came before.",
     ] = None
 
 

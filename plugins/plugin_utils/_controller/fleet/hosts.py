@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One host as the fleet sees it: its whole facts, with lookups. PRIVATE to the collection."""
+"""One host as the fleet sees it: its whole facts, with lookups."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ from ....module_utils._host.underlay.host import Host as HostInfo
 from ....module_utils._host.underlay.ip_addr import Address
 from ....module_utils._host.underlay.links import Link
 from ....module_utils._host.underlay.listening import NamespaceSocket
-from ....module_utils._host.underlay.probes import Probes
 from ....module_utils._host.underlay.network_stack import Stack
+from ....module_utils._host.underlay.probes import Probes
 from ....module_utils._host.zookeeper.facts import Zookeeper
 from ....module_utils._host.zookeeper.zoo_cfg import Config as ZookeeperConfig
 from ..network import ip

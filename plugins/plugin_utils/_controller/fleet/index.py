@@ -12,8 +12,8 @@ from typing import Any
 from msgspec import Struct, field
 
 from ..network import ip
-from ..topology.model import PartialCatalog, PartialListing, Topology
 from ..topology.model import Host as NsdbHost
+from ..topology.model import PartialCatalog, PartialListing, Topology
 from .entry import Entry, about
 from .hosts import Host, routed_addresses
 

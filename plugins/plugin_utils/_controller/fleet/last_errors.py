@@ -17,7 +17,7 @@ from .builders import fleet_fact
 from .entry import Built, about
 from .hosts import Host
 from .index import Fleet
-from .known_messages import is_refuted, lookup_signature, lookup_error
+from .known_messages import is_refuted, lookup_error, lookup_signature
 from .service_blockers import PROGRAMS, Service
 
 

@@ -230,7 +230,9 @@ def _duration_s(episode: BadEpisode) -> float:
 def _entry(timeline: _Timeline, events: Sequence[_Timeline]) -> Watched:
     series = timeline.series
     if not series["samples"]:
-        return Watched(host=timeline.host, peer=timeline.peer, kind=timeline.kind, name=series["name"], reason=f"{timeline.label} could not be sampled")
+        return Watched(
+            host=timeline.host, peer=timeline.peer, kind=timeline.kind, name=series["name"], reason=f"{timeline.label} could not be sampled"
+        )
     episodes = series["episodes"]
     # A stray lost ping must not hide the rhythm of the outages.
     telling = timeline.outages or episodes

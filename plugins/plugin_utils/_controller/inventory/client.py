@@ -112,7 +112,9 @@ class Client:
         except HTTPError as error:
             raise self._error_for(path, error) from None
         except (OSError, HTTPException) as error:
-            raise ApiUnavailable(f"MidoNet's API at {self.url} does not respond ({getattr(error, 'reason', type(error).__name__)})") from None
+            raise ApiUnavailable(
+                f"MidoNet's API at {self.url} does not respond ({getattr(error, 'reason', type(error).__name__)})"
+            ) from None
 
     def _error_for(self, path: str, response: HTTPError) -> ApiError:
         status = response.code

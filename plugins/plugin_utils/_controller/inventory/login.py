@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 
 from msgspec import Struct
 
-from .client import ApiError, Client, Credentials, ApiUnavailable, Refused
+from .client import ApiError, ApiUnavailable, Client, Credentials, Refused
 
 T = TypeVar("T")
 

@@ -15,7 +15,7 @@ from urllib.parse import quote
 from msgspec import Struct
 
 from .login import query_openstack
-from .nova_vms import NovaVm, NovaState
+from .nova_vms import NovaState, NovaVm
 
 
 class ComputeHosts(Struct, frozen=True):

@@ -7,7 +7,7 @@
                  No alias begins like an address of the record.
     IPv6, UUID, MAC   the same by hexadecimal digits; of a MAC the vendor stays, of an IPv6 address the first group.
 
-Special addresses (loopback, link-local, multicast, netmasks) are kept. PRIVATE to the collection: may change without notice.
+Special addresses (loopback, link-local, multicast, netmasks) are kept.
 """
 
 from __future__ import annotations

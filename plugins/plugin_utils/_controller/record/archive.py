@@ -17,7 +17,7 @@ from msgspec import Struct
 
 from .files import Directory
 from .names import is_safe
-from .record import ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, CONFIRMATION_ROUNDS, CONFIRMATION_DIR, RecordError
+from .record import CONFIRMATION_DIR, CONFIRMATION_ROUNDS, ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, RecordError
 
 # An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small.
 _MAX_RATIO = 200

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Results that one stage hands to the next, or to a later run on the same record: findings/<name>.json. PRIVATE to the collection.
+"""Results that one stage hands to the next, or to a later run on the same record: findings/<name>.json.
 
 Each is valid only with the stamp of its inputs (run/cache_keys.py), which differs for a copied or foreign record.
 """

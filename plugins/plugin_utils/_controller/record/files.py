@@ -3,7 +3,7 @@
 """The files of a record, read and written without ever leaving its directory.
 
 Records are untrusted: a symlink, device or huge file must not escape the directory, hang the run or exhaust memory. Each path component
-is therefore opened relative to its parent, without following links. PRIVATE to the collection: may change without notice.
+is therefore opened relative to its parent, without following links.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The results of one role's checks, which cache.py keeps in the record. PRIVATE to the collection."""
+"""The results of one role's checks, which cache.py keeps in the record."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 
 from msgspec import Struct, field
 
-from ..model import Finding, UnreportedCount, RedundancyGroup, Status, Subject, Vm
+from ..model import Finding, RedundancyGroup, Status, Subject, UnreportedCount, Vm
 
 
 class UnreportedSubject(Struct, array_like=True):
@@ -75,11 +75,17 @@ class CheckResults(Struct):
             return
         [layer] = {counted.layer for counted in self.quiet_counts if counted.check == check}
         for unreported in self.quiet_subjects[check]:
-            yield Finding(check, unreported.subject, unreported.status, layer, self.asserts[check], reason=unreported.reason, values=unreported.values)
+            yield Finding(
+                check, unreported.subject, unreported.status, layer, self.asserts[check], reason=unreported.reason, values=unreported.values
+            )
 
     def passed_pairs(self, check: str) -> list[tuple[str, str]]:
         """The host and the peer of each subject that passed."""
-        return [(unreported.subject.host, unreported.subject.peer) for unreported in self.quiet_subjects.get(check, ()) if unreported.status == "pass"]
+        return [
+            (unreported.subject.host, unreported.subject.peer)
+            for unreported in self.quiet_subjects.get(check, ())
+            if unreported.status == "pass"
+        ]
 
     def __iter__(self) -> Iterator[Finding]:
         yield from self.reported()

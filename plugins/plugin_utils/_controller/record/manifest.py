@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from msgspec import Struct, field
 
-from ..inventory.nova_vms import NovaVm, NovaState
+from ..inventory.nova_vms import NovaState, NovaVm
 from ..model import Function, Threshold
 from .playbooks import Playbook, playbook_named
 from .untrusted import COERCED

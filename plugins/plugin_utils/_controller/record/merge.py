@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Merge records from the slices of a run, or from hosts that were queried again.
 
-Records are untrusted directories or tar archives. PRIVATE to the collection: may change without notice.
+Records are untrusted directories or tar archives.
 """
 
 from __future__ import annotations
@@ -21,8 +21,19 @@ from .anonymous import Aliases
 from .archive import unpack
 from .manifest import NovaHosts
 from .names import safe_name
+from .record import (
+    COLLECTION_STATES,
+    CONFIRMATION_DIR,
+    ERROR_LOG,
+    EVIDENCE_CAP,
+    JSON_CAP,
+    HostEntry,
+    Record,
+    RecordError,
+    is_host_output_file,
+    to_json,
+)
 from .secret_numbering import SecretNumbers
-from .record import COLLECTION_STATES, ERROR_LOG, EVIDENCE_CAP, JSON_CAP, CONFIRMATION_DIR, HostEntry, Record, RecordError, is_host_output_file, to_json
 
 # Settings that must match for all slices to be checked consistently.
 _RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")

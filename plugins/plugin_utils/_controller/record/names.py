@@ -1,9 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Names of the directories of records, and of hosts, which may be anything: "../../etc", "A" beside "a", 300 characters, any script.
-
-PRIVATE to the collection: may change without notice.
-"""
+"""Names of the directories of records, and of hosts, which may be anything: "../../etc", "A" beside "a", 300 characters, any script."""
 
 from __future__ import annotations
 

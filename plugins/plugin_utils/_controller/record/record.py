@@ -10,8 +10,7 @@
     findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    derived
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
-nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600. PRIVATE to the
-collection: may change without notice.
+nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Number secrets consistently: ***REDACTED(7)***. Collection uses keyed hashes because it runs in many processes, but anyone with the
-key could brute-force those. PRIVATE to the collection: may change without notice.
+key could brute-force those.
 """
 
 from __future__ import annotations

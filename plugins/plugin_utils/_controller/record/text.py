@@ -19,7 +19,6 @@ comments, except that the two of the example name the program that wrote the fil
 that the file was cut off) and the inventory name of the host.
 
 Text is str decoded from UTF-8 with surrogateescape, so that any bytes survive.
-PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Values from a record's JSON files, which may have any type. PRIVATE to the collection."""
+"""Values from a record's JSON files, which may have any type."""
 
 from __future__ import annotations
 

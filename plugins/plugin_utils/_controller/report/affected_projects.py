@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The report's drawings of the projects that its causes hurt. PRIVATE to the collection: may change without notice."""
+"""The report's drawings of the projects that its causes hurt."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from ..diagnosis.impact import affected_ports
 from ..diagnosis.types import NumberedCause
 from ..texts import t
 from ..topology.explain import names
-from ..topology.relations import shared_filters
 from ..topology.model import Topology
+from ..topology.relations import shared_filters
 from .project_drawing import Broken, Drawing, Drawings
 
 # These limits keep the report small. affected.csv has everybody.

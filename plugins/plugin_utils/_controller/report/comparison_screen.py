@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What changed between two records, for a terminal. PRIVATE to the collection: may change without notice."""
+"""What changed between two records, for a terminal."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.check_descriptions import label
+from ..diagnosis.check_details import CheckDetails
 from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, plain, shorten, value_text
 from .terminal_page import TerminalPage

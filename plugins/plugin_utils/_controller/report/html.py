@@ -1,9 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Render the report as one self-contained HTML file. All evidence is escaped.
-
-PRIVATE to the collection: may change without notice.
-"""
+"""Render the report as one self-contained HTML file. All evidence is escaped."""
 
 from __future__ import annotations
 
@@ -23,19 +20,19 @@ from urllib.parse import quote as url_quote
 import jinja2
 
 from ..diagnosis import verdict
+from ..diagnosis.check_descriptions import label, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, entry_key, impact_of, symptoms_of
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
-from ..diagnosis.check_descriptions import label, perhaps_from, why
 from ..model import STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, moment, plain, value_text, with_commands
 from . import pictures, timeline
 from .affected_projects import AffectedProjects
-from .path_screen import Notes, described, step_state
 from .evidence_quotes import Quote, key_lines, quotes_of
+from .path_screen import Notes, described, step_state
 
 _TEMPLATES = Path(__file__).parent / "templates"
 # These limits keep the page small for any fleet. diagnosis.json has everything.

@@ -3,7 +3,6 @@
 """Render findings as JUnit XML: one suite per layer, one case per check and host role, and a suite for the functions of the cloud.
 
 Symptoms and unexplained log messages become skipped cases, so a pipeline only shows the causes, and what they break, as failures.
-PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -15,12 +14,12 @@ from collections.abc import Iterable, Mapping
 from junitparser import Error, Failure, JUnitXml, Skipped, SystemOut, TestCase, TestSuite
 from msgspec import Struct, field
 
+from ..diagnosis.check_descriptions import perhaps_from
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.types import Diagnosis, FunctionStatus
 from ..diagnosis.verdict import described
-from ..diagnosis.check_descriptions import perhaps_from
-from ..model import LAYERS, Finding, UnreportedCount, Subject
+from ..model import LAYERS, Finding, Subject, UnreportedCount
 from ..texts import t
 from ..texts.plain import plain
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The diagnosis as Markdown, short enough for a ticket. PRIVATE to the collection: may change without notice.
+"""The diagnosis as Markdown, short enough for a ticket.
 
 Text from hosts is escaped so that it cannot create markup, links or mentions.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who can reach whom, as CSV. The input is a Matrix of topology/matrix. PRIVATE to the collection."""
+"""Who can reach whom, as CSV. The input is a Matrix of topology/matrix."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The page of the matrix: its data, from which templates/matrix.js makes the views. PRIVATE to the collection."""
+"""The page of the matrix: its data, from which templates/matrix.js makes the views."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from ..texts import count, t
 from ..texts.plain import natural, plain
 from ..topology.matrix import Matrix
 from ..topology.model import Topology
-from .project_drawing import Drawing, Drawings, Mark, Node
 from .html import render
+from .project_drawing import Drawing, Drawings, Mark, Node
 
 _SOURCES = ("from_outside", "from_vms", "from_transits")
 

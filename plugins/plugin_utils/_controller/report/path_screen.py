@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Terminal output for locate and trace. PRIVATE to the collection: may change without notice."""
+"""Terminal output for locate and trace."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The pictures of the HTML report as data; templates/pictures.html.j2 draws them. PRIVATE to the collection."""
+"""The pictures of the HTML report as data; templates/pictures.html.j2 draws them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import Any
 from msgspec import Struct
 
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import unresponsive_hosts, symptoms_of
+from ..diagnosis.entries import symptoms_of, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..model import STATUSES, Finding, Status

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A project's networks, routers and servers, as trees that drawing.html.j2 shows. PRIVATE to the collection.
+"""A project's networks, routers and servers, as trees that drawing.html.j2 shows.
 
 A tree begins at an edge router, and each device hangs on its neighbour that is nearest to the outside. A router lists all of its
 interfaces, so a link that closes a loop is not lost.
@@ -108,7 +108,8 @@ class Drawings:
         def tree(device_id: str) -> Node:
             device = self._devices[device_id]
             node = self._router(device, parents) if isinstance(device, Router) else self._network(device)
-            return replace(node, 
+            return replace(
+                node,
                 is_foreign=_owner(device) != project,
                 ports=_by_name(map(self._port, ports.get(device_id, ()))),
                 children=_by_name(map(tree, children.get(device_id, ()))),

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Terminal report for the operator on call. PRIVATE to the collection: may change without notice.
+"""Terminal report for the operator on call.
 
 It shows coverage, causes and fixes, gaps, and next steps, and its length does not grow with the fleet.
 """
@@ -15,6 +15,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 from rich.cells import cell_len
 
+from ..diagnosis.check_descriptions import label, not_checked, perhaps_from
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, unresponsive_hosts
 from ..diagnosis.types import (
@@ -30,7 +31,6 @@ from ..diagnosis.types import (
     WarningGroup,
 )
 from ..diagnosis.verdict import coverage, headline, witnesses
-from ..diagnosis.check_descriptions import label, not_checked, perhaps_from
 from ..host_access import access_problem
 from ..record.playbooks import playbook_named
 from ..texts import t

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lines of text for a terminal: wrapped, indented, coloured. PRIVATE to the collection: may change without notice."""
+"""Lines of text for a terminal: wrapped, indented, coloured."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The timeline of a watch: what was bad when. PRIVATE to the collection: may change without notice."""
+"""The timeline of a watch: what was bad when."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""locate.html: the stages of a server, whose move it is, and its project's network. PRIVATE to the collection."""
+"""locate.html: the stages of a server, whose move it is, and its project's network."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from msgspec import Struct
 from ..diagnosis.check_details import CheckDetails
 from ..texts import t
 from ..topology.model import Topology
-from .project_drawing import Drawings
 from .html import render
 from .path_screen import Notes, described, reason
+from .project_drawing import Drawings
 
 _SIGN_OF_STATUS = {"broken": "fail", "suspect": "warn", "warning": "warn", "unknown": "unknown", "unconfirmed": "unknown", "works": "pass"}
 _SIGN_OF_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"}

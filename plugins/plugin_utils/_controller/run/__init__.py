@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A run without Ansible: its order, its state, and the analysis of its record. PRIVATE to the collection: may change without notice.
+"""A run without Ansible: its order, its state, and the analysis of its record.
 
 playbooks    the stages of each playbook, in their order. They are in steps/, and share a RunState (state)
 pipeline     from a record to its reports

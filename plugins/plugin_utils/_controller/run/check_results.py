@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+
 from msgspec.structs import replace
 
 from ....module_utils._host.facts import SUBSYSTEMS
@@ -15,18 +16,18 @@ from ..checks.evaluate import Evaluation, crash_finding
 from ..diagnosis.commands import with_login
 from ..diagnosis.containers import remedy_for
 from ..diagnosis.entries import FindingKey, finding_key
-from ..model import Finding, UnreportedCount, Status
+from ..model import Finding, Status, UnreportedCount
 from ..record.cache import Cache
 from ..record.findings import CheckResults, UnreportedSubject
 from ..record.record import Record
 from ..report.pictures import checks_drawn
-from .confirmation.rounds import ConfirmationRound, Confirmation
+from .check_config import CheckConfig, checks_of_trace, roles_of
+from .confirmation.rounds import Confirmation, ConfirmationRound
 from .diagnosis_input import checks_needing_unreported_subjects, command_line, with_suppression
 from .facts import HostOverview, LoadedFacts
 from .gc_tuning import without_garbage_collection
 from .history import checks_to_follow_up
 from .host_facts import topology_of
-from .check_config import CheckConfig, checks_of_trace, roles_of
 
 
 def results_by_role(record: Record, roles: Sequence[str], check_config: CheckConfig, every: bool = False) -> dict[str, CheckResults]:
@@ -63,7 +64,11 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, check_confi
             continue
         facts.topology.directory.add(known_names.vms.values())
         outcomes = findings_of(confirmation.checks_to_repeat(check_config, facts.topology), facts, check_config)
-        collected = {host for host in round_record.hosts() if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)}
+        collected = {
+            host
+            for host in round_record.hosts()
+            if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
+        }
         passed = _passed({check for check, _subject in confirmation.resampling.open}, facts, check_config)
         confirmation.apply_round(ConfirmationRound(facts, outcomes, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
@@ -71,7 +76,9 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, check_confi
 
 
 def _passed(check_ids: set[str], facts: LoadedFacts, check_config: CheckConfig) -> set[FindingKey]:
-    findings = evaluate([check for check in check_config.checks if check.id in check_ids], facts.of_hosts, facts.of_fleet, check_config.thresholds)
+    findings = evaluate(
+        [check for check in check_config.checks if check.id in check_ids], facts.of_hosts, facts.of_fleet, check_config.thresholds
+    )
     return {finding_key(finding) for finding in findings if finding.status == "pass"}
 
 
@@ -94,7 +101,11 @@ def results_for_trace(record: Record, roles: Sequence[str], check_config: CheckC
     if stored:
         return stored
     # The trace has decoded the rules that its packets depend on. Unless something is broken, the other hundred thousand add nothing.
-    check_config = replace(check_config, checks=checks_of_trace(check_config.checks)) if topology_of(record).broken else check_config.without_slow_checks()
+    check_config = (
+        replace(check_config, checks=checks_of_trace(check_config.checks))
+        if topology_of(record).broken
+        else check_config.without_slow_checks()
+    )
     facts = LoadedFacts(record)
     confirmation = begin_confirmation(facts, roles, check_config)
     apply_new_rounds(confirmation, facts, check_config)
@@ -144,7 +155,9 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: Chec
                 evaluation = facts.evaluations[check.id] = facts.evaluations.get(check.id) or evaluator.evaluate(check)
                 hosts |= _add_unreported(results, check, evaluation, host_roles, check_config)
                 if check.id in followed_up:
-                    results.followed_up[check.id] = [UnreportedSubject(one.subject(), one.status, one.reason, {}) for one in evaluation.unreported]
+                    results.followed_up[check.id] = [
+                        UnreportedSubject(one.subject(), one.status, one.reason, {}) for one in evaluation.unreported
+                    ]
             except Exception as error:  # one broken check must not take the others along
                 evaluation = Evaluation([crash_finding(check, "", error)], [])
             if evaluation.findings:
@@ -154,7 +167,9 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: Chec
     return by_role
 
 
-def _add_unreported(results: CheckResults, check: Check, evaluation: Evaluation, host_roles: Mapping[str, str], check_config: CheckConfig) -> set[str]:
+def _add_unreported(
+    results: CheckResults, check: Check, evaluation: Evaluation, host_roles: Mapping[str, str], check_config: CheckConfig
+) -> set[str]:
     """Count the subjects that passed or were skipped, and keep those that later steps need. Returns their hosts."""
     hosts = set()
     counts: Counter[tuple[str, Status, str]] = Counter()
@@ -164,7 +179,11 @@ def _add_unreported(results: CheckResults, check: Check, evaluation: Evaluation,
         counts[host_roles.get(host, "fleet"), verdict.status, verdict.reason] += 1
     results.quiet_counts += [UnreportedCount(check.id, check.layer, *key, number) for key, number in sorted(counts.items())]
     if results.every or _needs_unreported_subjects(check.id, evaluation.findings, check_config):
-        paths = None if results.every else causes.values_to_know(check_config.edges, check.id).union(checks_drawn(check_config.details).get(check.id, ()))
+        paths = (
+            None
+            if results.every
+            else causes.values_to_know(check_config.edges, check.id).union(checks_drawn(check_config.details).get(check.id, ()))
+        )
         results.quiet_subjects[check.id] = [
             UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, verdict.values(paths)) for verdict in evaluation.unreported
         ]

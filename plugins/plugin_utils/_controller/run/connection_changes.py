@@ -28,9 +28,9 @@ from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.symbolic import NotComputed
 from ..topology.symbolic.set_formatter import ALL, EVERY_ADDRESS
+from .check_config import CheckConfig, roles_of
 from .facts import LoadedFacts
 from .host_facts import topology_of
-from .check_config import CheckConfig, roles_of
 
 # What a waiver names in place of a check. opened: newly open to the outside.
 WAIVABLE = {"lost": "compare.connection.lost", "opened": "compare.connection.opened", "unknown": "compare.connection.unknown"}

@@ -23,9 +23,9 @@ from ..record.findings import CheckResults, LatestState
 from ..record.playbooks import RESTRICTED_OPTIONS
 from ..record.record import ERROR_LOG, Record
 from ..topology.model import group_by
-from .firewall_diff import with_differences
-from .facts import HostOverview
 from .check_config import CheckConfig, collection_checks, unneeded_commands
+from .facts import HostOverview
+from .firewall_diff import with_differences
 from .vm_names import with_late_names
 
 # In the error log, each entry begins with this, the time and a one-line summary.
@@ -94,7 +94,9 @@ def _suppression(record: Record, check_config: CheckConfig, overview: HostOvervi
     )
     planned = frozenset(filter(check_config.is_in_maintenance, overview.hosts))
     guarded = {host for host in planned if record.run.playbook.is_role and overview.hosts[host].responded}
-    return Suppression(impact, check_config.waivers, check_config.today, overview.hosts, planned, guarded, check_config.edges.traits.having("effect"))
+    return Suppression(
+        impact, check_config.waivers, check_config.today, overview.hosts, planned, guarded, check_config.edges.traits.having("effect")
+    )
 
 
 def with_suppression(by_role: dict[str, CheckResults], record: Record, check_config: CheckConfig) -> dict[str, CheckResults]:
@@ -175,7 +177,9 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
 def _needed_checks(check_config: CheckConfig, impact: Impact) -> dict[str, str]:
     """Return the role of each check that a function needs, leaving out the services that this cloud can do without."""
     unused_services = {group.kind for group in impact.groups if group.members and group.needed == 0}
-    return {check.id: check.role for check in check_config.checks if check.definition.report.needed_for and check.role not in unused_services}
+    return {
+        check.id: check.role for check in check_config.checks if check.definition.report.needed_for and check.role not in unused_services
+    }
 
 
 def _skipped_if_waived(finding: Finding) -> Finding:

@@ -18,12 +18,12 @@ from ..record.cache import Cache
 from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
+from .cache_keys import findings_key
+from .check_config import CheckConfig, checks_of_trace, roles_of
+from .check_results import findings_of
 from .confirmation.rounds import Confirmation
 from .diagnosis_input import gather_input, with_suppression
 from .facts import LoadedFacts
-from .check_results import findings_of
-from .check_config import CheckConfig, checks_of_trace, roles_of
-from .cache_keys import findings_key
 
 _MAX_AT_ONCE = 5
 
@@ -48,7 +48,9 @@ class EarlyCauses:
         needed = {edge.cause for edge in check_config.edges if edge.effect in conclusive}.union(conclusive)
         for rule in check_config.edges.traits.having("needs_confirmation").values():
             needed.update([rule.confirmed_by, *rule.witnesses])
-        findings = findings_of([check for check in check_config.checks_of(*roles_of(self._record)) if check.id in needed], facts, check_config)
+        findings = findings_of(
+            [check for check in check_config.checks_of(*roles_of(self._record)) if check.id in needed], facts, check_config
+        )
 
         def is_certain(cause: Cause) -> bool:
             may_be_suppressed = any(map(check_config.may_suppress, cause.findings))

@@ -13,12 +13,12 @@ from collections.abc import Callable, Collection, Iterator
 from msgspec.structs import replace
 
 from ..record.record import Record
-from .confirmation.rounds import RoundPlan, Confirmation
+from .check_config import CheckConfig, roles_of
+from .check_results import apply_new_rounds, begin_confirmation, keep_results
+from .confirmation.rounds import Confirmation, RoundPlan
 from .early_causes import EarlyCauses
 from .facts import LoadedFacts
 from .intent_verification import Verification, is_large_run
-from .check_results import begin_confirmation, apply_new_rounds, keep_results
-from .check_config import CheckConfig, roles_of
 
 
 def evaluate(
@@ -39,7 +39,9 @@ def evaluate(
 
     def show(confirmation: Confirmation) -> None:
         if record.run.playbook.collects:
-            EarlyCauses(record, say).show_confirmed(confirmation.concluded(record, check_config) if available is None else confirmation, check_config)
+            EarlyCauses(record, say).show_confirmed(
+                confirmation.concluded(record, check_config) if available is None else confirmation, check_config
+            )
 
     if is_large_run(record, facts.topology):
         quick = begin_confirmation(facts, roles, check_config.without_slow_checks())

@@ -28,9 +28,9 @@ from ..report import timeline
 from ..texts import t
 from ..topology.model import Topology
 from ..topology.model.history import as_datetime
+from .check_config import CheckConfig
 from .host_facts import facts_of_hosts, topology_of
 from .intent_verification import verified
-from .check_config import CheckConfig
 
 T = TypeVar("T")
 

@@ -23,9 +23,9 @@ from ..record.findings import CheckResults
 from ..record.names import records_in
 from ..record.record import Record, RecordError
 from ..texts import t
+from .check_config import CheckConfig, roles, roles_of
 from .diagnosis_input import gather_input
 from .previous_causes import PreviousCauses, open_causes
-from .check_config import CheckConfig, roles, roles_of
 
 _RECORDS_SEARCHED = 20
 _DAMAGE = (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError)

@@ -22,8 +22,8 @@ from ..texts import plain, t
 from ..topology.model import NameDirectory, group_by
 from ..trace.endpoints.resolve import host_key
 from . import loaders
-from .errors import one_line
 from .check_config import CheckConfig
+from .errors import one_line
 from .vm_names import directory_of, late_names, owner_of
 
 Note = Callable[[str], None]

@@ -11,7 +11,6 @@
 Findings are kept in the record and made again only when one of their inputs has changed, so a later run can use them.
 A crash in our own code is caught where it happens and
 reported in the diagnosis; the rest goes on. No Ansible here.
-PRIVATE to the collection: may change without notice.
 """
 
 from __future__ import annotations
@@ -41,6 +40,8 @@ from ..record.record import Record, RecordError
 from ..report.html import comparison_html
 from ..topology.diff.history_window import HistoryWindow
 from ..topology.model.history import as_datetime
+from .check_config import CheckConfig, roles_of, thresholds_of
+from .check_results import results_by_role, results_for_trace
 from .connection_changes import connection_changes
 from .diagnosis_input import gather_input
 from .early_causes import EarlyCauses
@@ -49,8 +50,6 @@ from .gc_tuning import without_garbage_collection
 from .history import diagnose_with_history
 from .host_facts import facts_of
 from .reports import write_reports
-from .check_results import results_by_role, results_for_trace
-from .check_config import CheckConfig, thresholds_of, roles_of
 
 _SCREEN_WIDTH = 100
 _INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
@@ -203,7 +202,9 @@ def render(record: Record, result: Diagnosis, width: int = _SCREEN_WIDTH) -> lis
 
 
 @without_garbage_collection()
-def compare(before: Record | HistoryWindow, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False) -> dict[str, Any]:
+def compare(
+    before: Record | HistoryWindow, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False
+) -> dict[str, Any]:
     """What changed between two records, each evaluated by its own rules. It is kept in the later one, if that can be written.
 
     A Past of the later record has only its topology. Raises RecordError and FileError as diagnose() does.

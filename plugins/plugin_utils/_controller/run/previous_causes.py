@@ -13,7 +13,7 @@ import msgspec
 from ....module_utils._host.facts import SUBSYSTEMS
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.comparison import is_same_thing
-from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, unresponsive_hosts, subject_of
+from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch, seconds_to_watch
 from ..diagnosis.types import CauseEntry, Diagnosis, EarlierCause, FindingEntry, FixOutcome
 from ..diagnosis.verdict import times
@@ -23,8 +23,8 @@ from ..record.findings import CheckResults
 from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import group_by
-from .host_facts import facts_of, topology_of
 from .check_config import CheckConfig
+from .host_facts import facts_of, topology_of
 
 # Otherwise a host that was removed for good would be mentioned for ever.
 _KEPT_OPEN_S = 3 * 86400
@@ -205,7 +205,10 @@ def _followed_findings(results: Iterable[CheckResults], check_config: CheckConfi
     for of_role in results:
         for check, subjects in of_role.followed_up.items():
             findings += of_role.reported(check)
-            findings += [Finding(check, unreported.subject, unreported.status, layers[check], "", reason=unreported.reason) for unreported in subjects]
+            findings += [
+                Finding(check, unreported.subject, unreported.status, layers[check], "", reason=unreported.reason)
+                for unreported in subjects
+            ]
     return findings
 
 

@@ -19,18 +19,18 @@ from ..model import Finding, crash_text
 from ..record.findings import CheckResults
 from ..record.record import Record, RecordError, evidence_file_of
 from ..report.affected_projects import AffectedProjects, affected_projects
+from ..report.evidence_quotes import Quote
 from ..report.html import html
 from ..report.junit import junit
 from ..report.markdown import markdown
 from ..report.pictures import checks_drawn
-from ..report.evidence_quotes import Quote
 from ..report.screen import screen
 from ..report.spreadsheet import affected_csv
+from .check_config import CheckConfig, roles_of
+from .check_results import results_by_role
 from .diagnosis_input import latest_vms
 from .facts import HostOverview
 from .host_facts import topology_of
-from .check_results import results_by_role
-from .check_config import CheckConfig, roles_of
 
 # A description goes on with special values after its first clause.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
@@ -117,7 +117,9 @@ def _describe_paths(check: Check) -> dict[str, str]:
     clauses = {path: _first_clause(_description([*check.subjects, *path.split(".")])) for path in check.paths}
     # Two sources of one type, such as two pings, have the same descriptions.
     uses = Counter(clauses.values())
-    return {path: clause for path, clause in clauses.items() if uses[clause] == 1 and " " in clause and len(clause) <= _MAX_DESCRIPTION_LENGTH}
+    return {
+        path: clause for path, clause in clauses.items() if uses[clause] == 1 and " " in clause and len(clause) <= _MAX_DESCRIPTION_LENGTH
+    }
 
 
 def _description(path: list[str]) -> str:

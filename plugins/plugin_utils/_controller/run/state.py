@@ -18,11 +18,11 @@ from ..record.playbooks import Playbook
 from ..record.record import Record
 from ..schema import SET_LATER
 from ..texts import t
+from .intent_verification import Verification
 from .jobs import Round
 from .layers import GROUPS
 from .options import Options
 from .outcome import Outcome
-from .intent_verification import Verification
 
 Hosts = dict[str, PlannedHost]  # by inventory name
 ParamsByHost = Mapping[str, Mapping[str, Any]]

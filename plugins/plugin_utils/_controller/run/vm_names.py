@@ -30,9 +30,7 @@ def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
         meant = set(directory.vms_named(queried.name))
         # The project's name may be known only from another of its servers.
         queried.vms = queried.vms or [
-            {**vm, "project": vm["project"] or directory.owner(vm["id"]).project_name}
-            for vm in vms
-            if vm["id"] in meant
+            {**vm, "project": vm["project"] or directory.owner(vm["id"]).project_name} for vm in vms if vm["id"] in meant
         ]
 
 

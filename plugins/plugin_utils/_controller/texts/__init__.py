@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The wording of screens and reports, which is in en.yml. PRIVATE to the collection.
+"""The wording of screens and reports, which is in en.yml.
 
 The head of that file describes its format.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sanitise, shorten and wrap text for display. PRIVATE to the collection.
+"""Sanitise, shorten and wrap text for display.
 
 Text from hosts is untrusted: it can contain escape sequences, bidirectional overrides and forged line breaks.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology, and what it does with packets. PRIVATE to the collection: may change without notice.
+"""The virtual topology, and what it does with packets.
 
 Each part imports only those above it:
 

@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 from ..network.ip import contains, is_ipv4
-from .relations import subnet_of
 from .model import BgpNetwork, BgpPeer, PartialListing, Port, Route, Topology
+from .relations import subnet_of
 
 
 class Announcements:

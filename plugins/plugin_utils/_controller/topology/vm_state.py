@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state of the guest behind a bound port, whose matter it is, and what to do. PRIVATE to the collection."""
+"""The state of the guest behind a bound port, whose matter it is, and what to do."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where a VM is, and where its traffic to another endpoint is lost. PRIVATE to the collection: may change without notice.
+"""Where a VM is, and where its traffic to another endpoint is lost.
 
 The caller resolves the endpoints, calls diagnose_trace(), adds causes, and renders the result. Each part imports only those above it:
 

@@ -12,8 +12,8 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..overlay.zones import ZoneMembership, zone_memberships
 from ..majority import most_common
+from ..overlay.zones import ZoneMembership, zone_memberships
 from .zookeeper_settings import FleetSettings, ZookeeperSettings
 
 

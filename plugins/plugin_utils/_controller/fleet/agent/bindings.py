@@ -21,8 +21,8 @@ from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
-from .vms import VmLookup, shows_all_vms
 from .transitional_states import TransitionalStates
+from .vms import VmLookup, shows_all_vms
 
 Purpose = Literal["vm", "container", "uplink"]
 Purposes = Mapping[NsdbBinding, Purpose]
@@ -72,7 +72,9 @@ _ONE_SLIP = 0.9
 
 
 @fleet_fact("bindings")
-def build_bindings(fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Built[Iterable[Binding] | None]:
+def build_bindings(
+    fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates
+) -> Built[Iterable[Binding] | None]:
     """Virtual ports bound to interfaces of hosts of the inventory, except in a transitional state; null if no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:

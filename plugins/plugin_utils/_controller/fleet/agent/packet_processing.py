@@ -72,7 +72,9 @@ def _processing(host: Host) -> PacketProcessing:
     if observation.activity == "not_shown" and host.is_collected_again and host.datapath["delta"] is None:
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")
     is_open = observation.activity in ("just_frozen", "no_result")
-    return PacketProcessing(host=host.name, activity=observation.activity, packets=observation.packets, seconds=observation.seconds, needs_watch=is_open)
+    return PacketProcessing(
+        host=host.name, activity=observation.activity, packets=observation.packets, seconds=observation.seconds, needs_watch=is_open
+    )
 
 
 def _observe(host: Host) -> _Observation:

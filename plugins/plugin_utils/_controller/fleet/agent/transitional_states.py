@@ -104,7 +104,9 @@ def _shown_by_hosts(fleet: Fleet) -> Iterator[TransitionalState]:
                 yield replace(state, is_presumed=runs_elsewhere and not tap["carrier"])
 
 
-def _activity_on_host(topology: Topology, port: Port, domain_state: _DomainState, has_carrier: bool | None, runs_elsewhere: bool) -> Activity | None:
+def _activity_on_host(
+    topology: Topology, port: Port, domain_state: _DomainState, has_carrier: bool | None, runs_elsewhere: bool
+) -> Activity | None:
     """Whether the port's VM is "starting" or "migrating", going by its tap and its libvirt state; None if neither.
 
     Nova makes the tap, binds the port, defines the domain and starts it, in this order.

@@ -11,8 +11,8 @@ from typing import Annotated
 from msgspec.structs import replace
 
 from ...topology.explain import names
-from ...topology.vm_state import PortOnHost, VmState, Outcome, ActionOwner, find_vm_state, has_ended, is_live, uncollected_hosts
 from ...topology.model import Owner, Port
+from ...topology.vm_state import ActionOwner, Outcome, PortOnHost, VmState, find_vm_state, has_ended, is_live, uncollected_hosts
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -154,7 +154,9 @@ def _copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Transitional
         for host in sorted(hosts - {binding.host}):
             name = names.port(fleet.topology, binding.port).name
             is_migrating = binding.port in transitional_states or _may_be_migrating(fleet, port, binding.host, host)
-            yield VmCopy(host=host, interface=binding.interface, key=binding.port, server=name, bound_host=binding.host, is_migrating=is_migrating)
+            yield VmCopy(
+                host=host, interface=binding.interface, key=binding.port, server=name, bound_host=binding.host, is_migrating=is_migrating
+            )
 
 
 def _may_be_migrating(fleet: Fleet, port: Port, *hosts: str) -> bool:

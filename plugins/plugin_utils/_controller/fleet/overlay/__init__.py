@@ -1,3 +1,3 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tunnel zones, tunnels and their traffic. PRIVATE to the collection."""
+"""Tunnel zones, tunnels and their traffic."""

@@ -22,8 +22,8 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..underlay.routing import RouteTable
 from ..majority import most_common
+from ..underlay.routing import RouteTable
 from .tunnel_timing import period_of
 from .zones import overlay_zones, tunnel_address_candidates
 

@@ -1,3 +1,3 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology, compared with the hosts and with Neutron. PRIVATE to the collection."""
+"""The virtual topology, compared with the hosts and with Neutron."""

@@ -17,15 +17,15 @@ from ...network.ip import is_ipv4, short_name
 from ...topology.explain import names, security_groups
 from ...topology.explain.api_repairs import collecting_offers
 from ...topology.explain.remedies import remedy
-from ...topology.model import NeutronResponse, NeutronObjects, NeutronPort, NeutronRouter, Topology, group_by
+from ...topology.model import NeutronObjects, NeutronPort, NeutronResponse, NeutronRouter, Topology, group_by
 from ..agent.bindings import tap_name
 from ..agent.transitional_states import TransitionalStates, has_just_migrated
 from ..builders import fleet_fact
 from ..entry import Built, about
 from ..index import Fleet
 from . import neutron_kinds as kinds
-from .neutron_fixes import Fixes
 from .neutron_drift_impact import Drift, DriftImpact
+from .neutron_fixes import Fixes
 from .neutron_kinds import NeutronObject
 
 
@@ -284,7 +284,8 @@ def _how_it_differs(drift: Drift, count: int = 1) -> str:
     if drift.in_midonet is None:
         return f"{exists} in Neutron but not in MidoNet{failed}"
     texts = [
-        (field.label, field.text(in_neutron), field.text(drift.in_midonet)) for field in kinds.differing_fields(drift.kind, in_neutron, drift.in_midonet)
+        (field.label, field.text(in_neutron), field.text(drift.in_midonet))
+        for field in kinds.differing_fields(drift.kind, in_neutron, drift.in_midonet)
     ]
     clauses = [
         f"{f'{label} {wanted}' if wanted else f'no {label}'} in Neutron but {made or 'none'} in MidoNet" for label, wanted, made in texts

@@ -10,9 +10,9 @@ from msgspec.structs import asdict, replace
 
 from ...model import Attachment, Vm
 from ...topology.explain import names
-from ...topology.vm_state import has_ended, uncollected_hosts
-from ...topology.relations import distances_from, floating_ips
 from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
+from ...topology.relations import distances_from, floating_ips
+from ...topology.vm_state import has_ended, uncollected_hosts
 from ..agent.bindings import tap_name
 from ..agent.vms import VmLookup, stopped_taps
 from ..index import Fleet, NsdbBinding

@@ -13,9 +13,9 @@ from typing import Annotated, Literal
 from msgspec import Struct
 
 from .....module_utils._host.underlay.links import Delta, Link
-from ..agent.vms import condition_behind
 from ..agent.packet_processing import has_stopped
 from ..agent.transitional_states import TransitionalStates
+from ..agent.vms import condition_behind
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -66,7 +66,9 @@ _FRESH_METRICS_S = 300
 
 
 @fleet_fact("discards")
-def build_discards(fleet: Fleet, link_uses: Mapping[str, LinkUses], transitional_states: TransitionalStates) -> Built[Iterable[DiscardCounter]]:
+def build_discards(
+    fleet: Fleet, link_uses: Mapping[str, LinkUses], transitional_states: TransitionalStates
+) -> Built[Iterable[DiscardCounter]]:
     """Counters of discarded packets that grew; one entry for each host without any."""
     counters = []
     transitional_taps = {state.interface for state in transitional_states.values()}

@@ -17,8 +17,8 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, Entry, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from ..overlay.tunnels import Endpoint
 from ..majority import lower
+from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
 from .peer_routes import NextHop, RouteFinder, RouteTo, Target, actual_macs, is_unremarkable, next_hops
 from .routing import UsualRoutes, is_default

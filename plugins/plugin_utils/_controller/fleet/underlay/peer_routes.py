@@ -14,8 +14,8 @@ from ...network import ip
 from ..entry import UNMEASURED, Measured, PairEntry
 from ..hosts import Host
 from ..index import Fleet
-from ..overlay.tunnels import Endpoint
 from ..majority import lower
+from ..overlay.tunnels import Endpoint
 from .observed_traffic import Traffic
 from .routing import UNKNOWN_TABLES, RouteTable
 

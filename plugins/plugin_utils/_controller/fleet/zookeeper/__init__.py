@@ -1,3 +1,3 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The ZooKeeper ensemble, its configuration and its sessions. PRIVATE to the collection."""
+"""The ZooKeeper ensemble, its configuration and its sessions."""

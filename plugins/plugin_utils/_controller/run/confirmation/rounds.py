@@ -33,21 +33,21 @@ from ...record.record import CONFIRMATION_ROUNDS, Record
 from ...texts import t
 from ...topology.model import Topology, group_by
 from .. import intent_verification
+from ..check_config import CheckConfig
 from ..facts import HostOverview, LoadedFacts
 from ..host_facts import topology_of
-from ..check_config import CheckConfig
 from .concurrent_changes import ConcurrentChanges
 from .resampling import Resampling
 from .unconfirmed import (
     UnconfirmedProblem,
     compares_across_time,
     find_unconfirmed,
+    is_consistent_snapshot,
     is_problem,
     is_sliced,
-    is_consistent_snapshot,
     needs_watch,
-    server_hosts,
     problem_key_of,
+    server_hosts,
     without_symptoms,
     worst,
 )
@@ -83,7 +83,12 @@ class ConfirmationRound:
     """What a look has shown. The absence of a finding counts only where it was able to see."""
 
     def __init__(
-        self, facts: LoadedFacts, findings: Sequence[Finding], collected: set[str], passed: Collection[FindingKey], earlier_vms: dict[str, Vm]
+        self,
+        facts: LoadedFacts,
+        findings: Sequence[Finding],
+        collected: set[str],
+        passed: Collection[FindingKey],
+        earlier_vms: dict[str, Vm],
     ) -> None:
         self.facts = facts
         self.fleet = facts.indexed()
@@ -264,7 +269,12 @@ class Confirmation(Struct):
         return self._build_plan(chosen, sorted(hosts.union(samples)), vm_ids, samples, self._part(record, keys, hosts))
 
     def _build_plan(
-        self, chosen: Sequence[UnconfirmedProblem], hosts: list[str], vm_ids: list[str | None], samples: Mapping[str, list[str]], part: list[str]
+        self,
+        chosen: Sequence[UnconfirmedProblem],
+        hosts: list[str],
+        vm_ids: list[str | None],
+        samples: Mapping[str, list[str]],
+        part: list[str],
     ) -> RoundPlan:
         watched = [host for problem in chosen if problem.needs_watch for host in problem.hosts]
         needs_counters = self.of_slices or watched or samples or any(problem.kind == "pair" for problem in chosen)
@@ -336,11 +346,18 @@ class Confirmation(Struct):
     def _advance_all(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
         """Advance each open suspicion, and take its findings out of by_topic."""
         # A finding about several objects is filed under the first, which may be gone by now.
-        by_claim = {claim: problem_key for problem_key, findings in by_problem_key.items() for finding in findings for claim in self._claims(finding)}
+        by_claim = {
+            claim: problem_key
+            for problem_key, findings in by_problem_key.items()
+            for finding in findings
+            for claim in self._claims(finding)
+        }
         left_open = self._beyond_part(this_round)
         for problem_key, before in list(self.open.items()):
             problem_keys = dict.fromkeys([problem_key, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
-            now = self._build_problem([finding for related in problem_keys for finding in by_problem_key.pop(related, ())], this_round.topology)
+            now = self._build_problem(
+                [finding for related in problem_keys for finding in by_problem_key.pop(related, ())], this_round.topology
+            )
             if problem_key not in left_open:
                 self._advance(problem_key, before, now, this_round)
             if before.kind == "port" and problem_key not in self.open:
@@ -423,13 +440,19 @@ class Confirmation(Struct):
             self._settle(problem_key, confirmed)
         elif now.claims:
             is_overtaken = was_overtaken and now.claims != before.claims and this_round.is_changing(now, self.ports)
-            self.open[problem_key] = replace(now, constant=before.constant & now.constant, blocker="overtaken" if is_overtaken else "changing")
+            self.open[problem_key] = replace(
+                now, constant=before.constant & now.constant, blocker="overtaken" if is_overtaken else "changing"
+            )
         else:
             self._clear(problem_key, before, now, this_round)
 
     def _clear(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Clear a disagreement that is no longer seen. One that only traffic shows needs evidence of health."""
-        if before.kind == "flow" and not this_round.clears_flow(before.findings[0]) and not this_round.has_caught_up_with(before.findings[0]):
+        if (
+            before.kind == "flow"
+            and not this_round.clears_flow(before.findings[0])
+            and not this_round.has_caught_up_with(before.findings[0])
+        ):
             before.blocker = "idle"
         elif before.kind == "pair" and not self.of_slices and not this_round.follows_a_move:
             self._settle(problem_key, before.findings)  # no server has moved, so the misled traffic has only paused
@@ -473,7 +496,9 @@ class Confirmation(Struct):
         later = group_by(chain(self.revised.values(), *self.settled.values()), lambda finding: finding.check)
 
         def is_current(finding: Finding) -> bool:
-            return problem_key_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.revised
+            return (
+                problem_key_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.revised
+            )
 
         def updated(results: CheckResults) -> CheckResults:
             findings = {check: [*filter(is_current, results.reported(check)), *later.get(check, ())] for check in results.asserts}

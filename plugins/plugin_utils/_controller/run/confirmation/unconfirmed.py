@@ -19,8 +19,8 @@ from ...record.findings import CheckResults
 from ...record.record import Record
 from ...topology.model import Topology
 from ...topology.sources import neutron
-from ..host_facts import topology_of
 from ..check_config import CheckConfig
+from ..host_facts import topology_of
 
 # Neutron makes some changes in several transactions, so a reading soon after one may show half of the change.
 _SETTLED_S = 30
@@ -77,7 +77,9 @@ def compares_across_time(check: Check, record: Record) -> bool:
     return check.definition.rests_on is not None or (is_sliced(record) and check.reads_fleet)
 
 
-def find_unconfirmed(record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]) -> list[Finding]:
+def find_unconfirmed(
+    record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]
+) -> list[Finding]:
     """Those findings of comparing checks that need a second look. results: of all checks, by role."""
     topology = topology_of(record)
     is_consistent = is_consistent_snapshot(topology)

@@ -15,8 +15,8 @@ from ...record.findings import CheckResults
 from ...report.screen import screen
 from ...texts import count, plain, t
 from .. import layers, pipeline
-from ..jobs import LAYER_PLAYS, Step
 from ..check_config import CheckConfig, collection_checks, roles_of
+from ..jobs import LAYER_PLAYS, Step
 from ..state import Invocation, RunState
 
 _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
@@ -63,7 +63,9 @@ def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[
         # The refusal for each group that has members of unknown state.
         "unasked": {group: t("guard.uncollected", group=group, hosts=plain.hosts(hosts)) for group, hosts in unconfirmed.items()},
         # The members that must not be counted on, whether they were asked or not.
-        "out_of_service": {group: list(filter(check_config.is_out_of_service, collected[group] + others)) for group, others in left_out.items()},
+        "out_of_service": {
+            group: list(filter(check_config.is_out_of_service, collected[group] + others)) for group, others in left_out.items()
+        },
     }
 
 

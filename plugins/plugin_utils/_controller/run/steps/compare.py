@@ -13,7 +13,7 @@ from ...texts import t
 from ...texts.plain import moment
 from ...topology.diff.history_window import HistoryWindow
 from ...topology.model.history import LAST_HOUR
-from .. import loaders, errors, nova_lookup, pipeline, topology_readers
+from .. import errors, loaders, nova_lookup, pipeline, topology_readers
 from ..record_dir import short_path
 from ..state import RunState
 from .records import criteria_for
@@ -43,7 +43,9 @@ def _compare(run: RunState, before: Record | None, after: Record) -> dict[str, A
     # Nova knows only the present, so it is not asked about a record of an earlier run.
     is_live = not options.after and not topology_readers.Progress.of(after).is_replayed
     if is_live and isinstance(earlier, HistoryWindow):
-        nova_lookup.fetch_vm_states(after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), run.invocation.cloud, run.note)
+        nova_lookup.fetch_vm_states(
+            after, (earlier.now.owner(vm.port_id).server for vm in earlier.unbound()), run.invocation.cloud, run.note
+        )
     return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
 
 

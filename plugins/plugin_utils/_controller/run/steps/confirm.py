@@ -10,16 +10,16 @@ from collections.abc import Callable, Collection, Iterator
 from msgspec import structs
 
 from ...fleet.agent.packet_processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
-from ...record.secret_numbering import number_secrets
 from ...record.record import CONFIRMATION_DIR, Record
+from ...record.secret_numbering import number_secrets
 from ...schema import FileError
 from ...texts import plain, t
-from .. import evaluation, nova_lookup, nsdb_partial_read, pipeline, intent_verification, topology_readers
+from .. import evaluation, intent_verification, nova_lookup, nsdb_partial_read, pipeline, topology_readers
+from ..check_config import CheckConfig, roles_of
 from ..confirmation.rounds import RoundPlan
 from ..errors import one_line
 from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent
-from ..check_config import CheckConfig, roles_of
 from ..state import RunState
 from .collect import first_round, known_params, snapshot_jobs
 
@@ -63,7 +63,9 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     attempts = topology_readers.attempts_again(record, available, reads_part=bool(part)) if plan.reads_topology else []
     hosts = {host: record.planned(host) for host in (*plan.hosts, *(attempt["host"] for attempt in attempts))}
     number = len(record.confirmation_rounds()) + 1
-    round_record = Record.create(record.path / CONFIRMATION_DIR / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})})
+    round_record = Record.create(
+        record.path / CONFIRMATION_DIR / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})}
+    )
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
     topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=part, ensemble=ensemble).save(round_record)
     nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)

@@ -34,12 +34,12 @@ from ...record.playbooks import DRY_RUN, playbook_named
 from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
-from .. import loaders, layers, nova_lookup, topology_readers
+from .. import layers, loaders, nova_lookup, topology_readers
 from .. import options as public
+from ..check_config import unneeded_commands
 from ..errors import NAME, UserError, one_line
 from ..options import Options
 from ..record_dir import free_path, has_free_space, last_healthy, short_path, unused_path
-from ..check_config import unneeded_commands
 from ..state import Invocation, RunState
 from . import slices, watch
 

@@ -24,8 +24,8 @@ from ...network.service import Service
 from ...record.manifest import Lookup, QueriedName
 from ...record.record import COLLECTED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
-from ...report.terminal_page import TerminalPage
 from ...report.path_screen import path_screen, vm_screen
+from ...report.terminal_page import TerminalPage
 from ...report.vm_page import vm_page
 from ...texts import t
 from ...texts.plain import hosts as list_hosts
@@ -52,7 +52,7 @@ from ...trace.endpoints.resolve import (
 from ...trace.expected import Traffic
 from ...trace.observe.attachment import Attachment, find_attachments
 from ...trace.observe.probes import can_probe
-from ...trace.observe.tool_plan import ToolTask, plan_vm_probes, plan_tools
+from ...trace.observe.tool_plan import ToolTask, plan_tools, plan_vm_probes
 from ...trace.observe.tool_results import ToolResults, read_tool_results
 from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
 from ...trace.vm_status.verdict import PortEvidence, evaluate_vm_status
@@ -357,7 +357,9 @@ def _of_former_ends(window: HistoryWindow, names: Sequence[str], service: Servic
         ends, _choices = _resolve_endpoints(window.then, names)
     except UserError:
         return []
-    clauses = topology_history.of_trace(window, ends, Traffic(service)) if len(names) == 2 else topology_history.of_vm(window, ends, service)
+    clauses = (
+        topology_history.of_trace(window, ends, Traffic(service)) if len(names) == 2 else topology_history.of_vm(window, ends, service)
+    )
     return [plain(f"{label}: {text}") for label, text in _dated(window, clauses)]
 
 

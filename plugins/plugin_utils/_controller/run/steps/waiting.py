@@ -20,8 +20,8 @@ from ...texts import plain, t
 from .. import pipeline, topology_readers
 from ..jobs import Step
 from ..layers import GROUPS
-from ..topology_readers import SNAPSHOT_COMMANDS
 from ..state import RunState
+from ..topology_readers import SNAPSHOT_COMMANDS
 from .collect import first_round, snapshot_jobs
 from .records import now
 

@@ -21,7 +21,9 @@ def watch(run: RunState) -> Iterator[Step]:
     if not run.watch:
         return
     seconds, fork_batches = run.record.run.watch_s, run.record.run.turns
-    run.note(t("watch.batches" if fork_batches > 1 else "watch.plan", n=len(run.hosts), seconds=seconds, fork_batches=fork_batches), "watch")
+    run.note(
+        t("watch.batches" if fork_batches > 1 else "watch.plan", n=len(run.hosts), seconds=seconds, fork_batches=fork_batches), "watch"
+    )
     of_test = run.test.params if run.test else {}
     hosts = list(filter(run.watch.get, responsive_hosts(run)))
     jobs: dict[str, Job] = {host: Watch(seconds, {**run.watch[host], **of_test.get(host, {})}) for host in hosts}

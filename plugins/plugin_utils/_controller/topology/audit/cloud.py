@@ -14,9 +14,9 @@ from ...model import Function
 from ...network.ip import contains
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
-from ..running_vms import has_running_vm
-from ..relations import subnet_of
 from ..model import NeutronPort, Port, Topology, group_by
+from ..relations import subnet_of
+from ..running_vms import has_running_vm
 
 
 class Kind(Enum):

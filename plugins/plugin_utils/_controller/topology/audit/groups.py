@@ -12,8 +12,8 @@ from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild, resend
 from ..explain.changes import listed_in
 from ..explain.names import NamedObject
 from ..explain.remedies import delete_rule, midonet_cli, remedy
-from ..relations import floating_ips
 from ..model import Port, Rule, Topology
+from ..relations import floating_ips
 from .cloud import Cloud, Kind, Problem
 
 _DIRECTIONS = ("ingress", "egress")

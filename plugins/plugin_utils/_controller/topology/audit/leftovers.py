@@ -10,8 +10,8 @@ from ...network.ip import is_ipv4
 from ..explain import admin_state, api_repairs, names
 from ..explain.api_repairs import Request, repair
 from ..explain.names import NamedObject
-from ..relations import neighbours
 from ..model import FloatingAddress, NeutronNetwork, NeutronPort, NeutronRouter, Port, Rule, Topology, group_by
+from ..relations import neighbours
 from ..simulation.nat import is_static
 from .cloud import Cloud, Kind, Problem
 

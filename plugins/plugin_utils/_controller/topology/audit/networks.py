@@ -12,8 +12,8 @@ from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import Request, rebuild, repair, resend
 from ..explain.names import NamedObject
 from ..explain.remedies import midonet_cli, remedy, route_addition
-from ..relations import subnet_of
 from ..model import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, Topology, is_neutrons_own
+from ..relations import subnet_of
 from ..simulation.dhcp import settings_for
 from .cloud import Cloud, Kind, Problem
 

@@ -15,8 +15,8 @@ from ..explain.changes import listed_in
 from ..explain.names import NamedObject
 from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
-from ..relations import is_default_route, subnet_of
 from ..model import FloatingAddress, NeutronPort, NeutronRouter, Port, Route, Router, Rule, Topology
+from ..relations import is_default_route, subnet_of
 from ..simulation import balancer
 from ..simulation.nat import is_static
 from ..simulation.router import is_plugged

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The connections that differ between two snapshots of the topology. PRIVATE to the collection: may change without notice.
+"""The connections that differ between two snapshots of the topology.
 
     changes(earlier, later)     # the connections that were lost or gained, each with the edit that did it
 

@@ -24,7 +24,7 @@ from ..simulation.value_sets import Prefix
 from ..symbolic import OUTSIDE, Connections, Space
 from ..symbolic.sets import AddressVariable
 from .edits import Edit, LocatedEdit
-from .witness import Cause, WitnessSimulator, Sender, Witness, pick_witness
+from .witness import Cause, Sender, Witness, WitnessSimulator, pick_witness
 
 CONTRADICTED = Edit("", "the simulator sees no difference")
 _ANYWHERE = (None, "0.0.0.0/0")

@@ -14,14 +14,14 @@ from msgspec.structs import replace
 
 from ...network.ip import PRIVATE_NETWORKS
 from ..explain import names
-from ..running_vms import RunningVm
+from ..matrix.receivers import THE_OUTSIDE, each_address, receiver_name
+from ..matrix.symbolic_cloud import SymbolicCloud
 from ..model import group_by
+from ..running_vms import RunningVm
 from ..simulation.value_sets import Prefix
 from ..symbolic import OUTSIDE, Connections
 from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, SetFormatter
 from .attribution import AttributedPart
-from ..matrix.receivers import THE_OUTSIDE, each_address, receiver_name
-from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import Cause
 
 Kind = Literal["lost", "opened", "gained", "unknown"]
@@ -113,7 +113,9 @@ class Describer:
         space = self._space
         any_client = space.client.forget(connections)
         destinations = [
-            NamedEndpoint.of_addresses(self._formatter.addresses(space.server, ranges), self._formatter.plain_services(services), "any address")
+            NamedEndpoint.of_addresses(
+                self._formatter.addresses(space.server, ranges), self._formatter.plain_services(services), "any address"
+            )
             for services, ranges in space.server.partition(any_client).items()
         ]
         sources = [NamedEndpoint.of_vm(vm) if vm else NamedEndpoint.of_addresses(EVERY_ADDRESS) for vm in senders]

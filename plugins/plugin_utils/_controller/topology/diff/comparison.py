@@ -12,17 +12,17 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ..explain import names
-from ..running_vms import RunningVm
+from ..matrix.symbolic_cloud import SymbolicCloud
 from ..model import Topology
 from ..progress import tracked
+from ..running_vms import RunningVm
 from ..symbolic import OUTSIDE, Connections, Disposition, SenderReachability, header_space
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER
 from ..symbolic.sets import AddressVariable
 from .attribution import CONTRADICTED, Attribution
 from .change import Change, Describer, Kind, NamedEndpoint
 from .ipv6 import filter_changes
-from ..matrix.symbolic_cloud import SymbolicCloud
-from .witness import WitnessSimulator, Sender, explain_unknown
+from .witness import Sender, WitnessSimulator, explain_unknown
 
 
 class Changes(Struct, frozen=True):

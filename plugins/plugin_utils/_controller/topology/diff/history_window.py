@@ -13,10 +13,10 @@ from msgspec.structs import replace
 
 from ...texts import t
 from ..explain.events import Event, TransactionDescriber, may_matter
-from ..running_vms import RunningVm, RunningVms
 from ..model import Topology, group_by
 from ..model.history import Since, Transaction
-from ..traceroute import Question, Reachability, NullExplainer, round_trips
+from ..running_vms import RunningVm, RunningVms
+from ..traceroute import NullExplainer, Question, Reachability, round_trips
 from .edits import Edit
 
 # Each version is built anew, in about a second for 100,000 nodes.

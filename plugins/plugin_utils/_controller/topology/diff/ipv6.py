@@ -14,6 +14,8 @@ from ...network import ip
 from ...network.packet import IPV6, REMOTE_MAC, Packet, first_packet
 from ...network.service import Service
 from ..explain import names
+from ..matrix.receivers import each_address
+from ..matrix.symbolic_cloud import SymbolicCloud
 from ..model import group_by
 from ..progress import tracked
 from ..simulation import Disposition, filter_outcome
@@ -23,8 +25,6 @@ from ..symbolic.set_formatter import Addresses, SetFormatter
 from .attribution import CONTRADICTED, headers_in_scope
 from .change import Change, Kind, NamedEndpoint
 from .edits import Edit, LocatedEdit, Versions, find_edit
-from ..matrix.receivers import each_address
-from ..matrix.symbolic_cloud import SymbolicCloud
 from .witness import Cause
 
 _GLOBAL_UNICAST = Prefix("2000::/3")

@@ -12,13 +12,13 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ...network.endpoint import Endpoint, address, outside
+from ..matrix.symbolic_cloud import SymbolicCloud
 from ..running_vms import RunningVm
-from ..traceroute import DropExplainer, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
 from ..simulation import Assumptions
 from ..symbolic import OUTSIDE, Connections, Example, Space
+from ..traceroute import DropExplainer, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
 from .edits import Edit, LocatedEdit, PathSegment, Versions, find_edit, presence_edits
 from .edits.neutron import floating_ip_updates
-from ..matrix.symbolic_cloud import SymbolicCloud
 
 
 class Sender(Struct, frozen=True):

@@ -1,3 +1,3 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Names for the objects of the topology, explanations of drops, and the commands that fix them. PRIVATE to the collection."""
+"""Names for the objects of the topology, explanations of drops, and the commands that fix them."""

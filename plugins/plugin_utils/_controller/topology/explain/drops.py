@@ -10,9 +10,9 @@ from msgspec import Struct
 
 from ...network.ip import parse_network
 from ...network.packet import ARP
-from ..relations import external_network, has_static_uplinks, sharing_ports
 from ..model import NeutronPort, Port, Rule, Topology
-from ..simulation import DropReason, Termination, Step, StepKind
+from ..relations import external_network, has_static_uplinks, sharing_ports
+from ..simulation import DropReason, Step, StepKind, Termination
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .api_repairs import resend
@@ -75,9 +75,13 @@ def explain(topology: Topology, termination: Termination, steps: Sequence[Step])
     if reason is DropReason.DHCP_BESIDE_IPV6:
         return dhcp_beside_ipv6(topology, termination.device)
     if reason is DropReason.FOR_ROUTER and device.kind == "load balancer":
-        return DropExplanation(device, f"{termination.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings")
+        return DropExplanation(
+            device, f"{termination.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings"
+        )
     if reason in _PLAIN:
-        return DropExplanation(device, _PLAIN[reason].format(device=device, detail=termination.detail, destination=termination.packet.destination))
+        return DropExplanation(
+            device, _PLAIN[reason].format(device=device, detail=termination.detail, destination=termination.packet.destination)
+        )
     return _route(topology, termination, steps)
 
 
@@ -104,7 +108,9 @@ def leads_nowhere(topology: Topology, termination: Termination) -> bool:
     port = topology.ports.get(termination.port or "")
     if port is None or port.is_bound or port.peer_id:
         return False
-    return termination.reason is DropReason.PORT_UNPLUGGED or (termination.rule is not None and termination.rule.chain_id == port.out_filter)
+    return termination.reason is DropReason.PORT_UNPLUGGED or (
+        termination.rule is not None and termination.rule.chain_id == port.out_filter
+    )
 
 
 def _route(topology: Topology, termination: Termination, steps: Sequence[Step]) -> DropExplanation:
@@ -280,7 +286,9 @@ def _anti_spoofing(topology: Topology, termination: Termination, port_id: str) -
         fix = resend("port", [port_id])
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
         return DropExplanation(port, f"{text}, although these are its own", fix, is_fault=True, nodes=[chain])
-    return DropExplanation(port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id))
+    return DropExplanation(
+        port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id)
+    )
 
 
 def _no_group_rule(topology: Topology, termination: Termination, port_id: str, direction: str) -> DropExplanation:

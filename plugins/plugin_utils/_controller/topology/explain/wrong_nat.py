@@ -11,8 +11,8 @@ from msgspec import Struct
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
 from ...network.packet import ARP, TCP, UDP, Packet
-from ..relations import device_of, nat_rules, neighbours, shared_filters, translated_prefixes
 from ..model import Rule, Topology
+from ..relations import device_of, nat_rules, neighbours, shared_filters, translated_prefixes
 from ..simulation import Outcome, Step, StepKind, nat
 from . import names
 from .drops import DropExplanation, guards_snat

@@ -10,8 +10,8 @@ from math import inf
 
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private, parse_network
-from ..relations import device_of, distances_from, is_default_route
 from ..model import Port, Route, Topology
+from ..relations import device_of, distances_from, is_default_route
 from ..simulation import DropReason, Outcome, Step, StepKind
 from . import names
 from .changes import listed_in

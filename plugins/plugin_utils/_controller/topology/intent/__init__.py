@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the cloud promises, compared with what it does. PRIVATE to the collection: may change without notice.
+"""What the cloud promises, compared with what it does.
 
 Promises detect, and the audit's differences explain. See docs/reference/topology.md, and docs/internals/topology-code.md for the terms.
 
@@ -19,14 +19,14 @@ from __future__ import annotations
 from .. import audit
 from ..audit import Problem
 from ..audit.cloud import Cloud
-from ..running_vms import RunningVms
 from ..model import Topology
-from ..traceroute import DropExplainer
+from ..running_vms import RunningVms
 from ..symbolic import Engine, NotComputed, header_space
+from ..traceroute import DropExplainer
 from . import dead_ends
+from .allowed_traffic import SecurityGroupPolicy
 from .deleted_ports import DeletedPorts
 from .filters import Filters
-from .allowed_traffic import SecurityGroupPolicy
 from .paths import Paths
 from .violations import Violation, join, not_computed
 

@@ -12,8 +12,8 @@ from msgspec import Struct
 from ...network.ip import is_ipv4
 from ...network.packet import ICMP
 from ..explain import security_groups
-from ..running_vms import RunningVms
 from ..model import GroupRule, Topology
+from ..running_vms import RunningVms
 from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Space
 from ..symbolic.sets import AddressVariable

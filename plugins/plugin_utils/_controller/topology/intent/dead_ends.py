@@ -19,11 +19,11 @@ from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
 from ..explain import drops, names
 from ..explain.remedies import remedy
-from ..running_vms import RunningVms
-from ..relations import floating_ips, nearest_uplinks, sharing_ports
 from ..model import NeutronPort, NotSimulated, Port, Router, Topology, Vip
+from ..relations import floating_ips, nearest_uplinks, sharing_ports
+from ..running_vms import RunningVms
+from ..simulation import Disposition, DropReason, Outcome, StepKind, Termination, balancer, simulate
 from ..traceroute import DropExplainer
-from ..simulation import Disposition, DropReason, Termination, Outcome, StepKind, balancer, simulate
 
 # By service type: what it is for, and what happens without it.
 _CONTAINERS = {

@@ -15,9 +15,9 @@ from msgspec.structs import replace
 
 from ..audit import Kind, Problem
 from ..explain import api_repairs, names
-from ..running_vms import RunningVms
-from ..relations import floating_ips
 from ..model import Group, Topology, group_by, is_neutrons_own
+from ..relations import floating_ips
+from ..running_vms import RunningVms
 from ..symbolic import Disposition, Engine
 
 _SUBJECT = names.NamedObject("address lists", "address-lists", "of security groups")
@@ -48,7 +48,9 @@ class DeletedPorts:
             return
         kept = (f"{address} in {names.group(topology, group).name}" for group, left in self._unwanted.items() for address in sorted(left))
         text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(kept)})"
-        reuses = names.listing(dict.fromkeys(f"{names.port(topology, reuse.port)} now has {reuse.address}" for reuse in self._address_reuses))
+        reuses = names.listing(
+            dict.fromkeys(f"{names.port(topology, reuse.port)} now has {reuse.address}" for reuse in self._address_reuses)
+        )
         effect = f"{reuses}, without being a member" if reuses else "a port that gets one will count as a member"
         yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [])
 
@@ -62,7 +64,9 @@ class DeletedPorts:
         for reuse, why in suspects:
             for vm in vms.by_port.get(reuse.port, ()):
                 gained = engine.reach(vm).labelled(Disposition.ANSWERED) - cleaned.reach(vm).labelled(Disposition.ANSWERED)
-                exposed = sorted(port_id for port_id in self._admitting[reuse.group] if gained & space.receiver.equal_to(port_id) & space.valid)
+                exposed = sorted(
+                    port_id for port_id in self._admitting[reuse.group] if gained & space.receiver.equal_to(port_id) & space.valid
+                )
                 if exposed:
                     subject, port = names.group(topology, reuse.group), names.port(topology, reuse.port)
                     text = f"MidoNet's address list of {subject} has {reuse.address}, which admits {port} although it is no member: {why}"

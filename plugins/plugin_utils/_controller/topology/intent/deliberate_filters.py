@@ -12,9 +12,9 @@ from msgspec.structs import replace
 from ...network.packet import TCP, UDP
 from ...network.service import Service
 from ..audit import Kind
-from ..running_vms import RunningVms
-from ..relations import shared_filters
 from ..model import Rule, Topology
+from ..relations import shared_filters
+from ..running_vms import RunningVms
 from ..symbolic import Connections, Disposition, SenderReachability, Space
 from .allowed_traffic import Direction, SecurityGroupPolicy
 from .neutron_intents import Intent

@@ -8,13 +8,13 @@ from ...network.endpoint import Endpoint
 from ...network.ip import contains, is_private
 from ..explain import drops, wrong_nat
 from ..explain.drops import DropExplanation
-from ..relations import device_of, has_static_uplinks, is_default_route, subnet_of
 from ..model import Port, Route, Topology
+from ..relations import device_of, has_static_uplinks, is_default_route, subnet_of
+from ..simulation import DropReason, StepKind
 from ..traceroute import Question, RoundTrip
 from ..traceroute.next_hop import next_hop
-from ..simulation import DropReason, StepKind
-from .dead_ends import is_at_member
 from .allowed_traffic import SecurityGroupPolicy
+from .dead_ends import is_at_member
 from .neutron_intents import Intent
 
 _ROUTE_DROPS = (DropReason.NO_ROUTE, DropReason.BLACKHOLE_ROUTE, DropReason.REJECT_ROUTE)
@@ -31,7 +31,9 @@ class BlockedRoundTrip:
         self._request = round_trip.outcomes[0]
         self._last = round_trip.outcomes[-1]
         self._goal = question.source if round_trip.reply else question.destination
-        self.termination = next((termination for termination in self._last.terminations if termination.port == self._goal.port), self._last.terminations[0])
+        self.termination = next(
+            (termination for termination in self._last.terminations if termination.port == self._goal.port), self._last.terminations[0]
+        )
         self._routes = [step.route for step in self._last.steps if step.route]
 
     @property

@@ -20,15 +20,15 @@ from ..explain import drops, names, security_groups
 from ..explain.api_repairs import delete_address, repair, resend
 from ..explain.drops import DropExplanation
 from ..explain.remedies import delete_rule
-from ..running_vms import RunningVm, RunningVms
 from ..model import GroupRule, NotSimulated, Port, Rule
 from ..progress import tracked
-from ..traceroute import Question, trace_command
+from ..running_vms import RunningVm, RunningVms
 from ..simulation import Disposition, Termination, deciding_rule, dhcp
 from ..symbolic import Connections, Engine
 from ..symbolic.set_formatter import SetFormatter
-from .deliberate_filters import allowed_per_rule
+from ..traceroute import Question, trace_command
 from .allowed_traffic import Direction, SecurityGroupPolicy
+from .deliberate_filters import allowed_per_rule
 from .neutron_intents import within_any
 from .violations import SimulatorMismatch, Violation, not_simulated
 
@@ -157,7 +157,9 @@ class Filters:
     def _differs(self, rule: GroupRule, how: str) -> DropExplanation:
         topology = self._topology
         text = f"rule {rule.id} of {names.group(topology, str(rule.group))} ({security_groups.describe(topology, rule)}) is {how}"
-        return DropExplanation(names.NamedObject("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), nodes=[rule.id])
+        return DropExplanation(
+            names.NamedObject("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), nodes=[rule.id]
+        )
 
     def _dropped(self, part: _Part) -> Violation:
         """Report an explicit drop. It is a fault if it blocks all that one group rule allows; operators close single ports on purpose."""

@@ -13,15 +13,15 @@ from ...network.packet import METADATA_ADDRESS, TCP, UDP
 from ...network.service import Service
 from ..audit import Kind
 from ..explain import names
-from ..running_vms import RunningVm, RunningVms
-from ..relations import distances_from, floating_ips, nat_rules, neighbours, translated_prefixes
 from ..model import Port, Router, Rule, Topology, group_by
-from ..traceroute.next_hop import next_hop
+from ..relations import distances_from, floating_ips, nat_rules, neighbours, translated_prefixes
+from ..running_vms import RunningVm, RunningVms
 from ..simulation import balancer, dhcp, nat
 from ..simulation.conditions import port_range, set_fields
 from ..symbolic import Connections
+from ..traceroute.next_hop import next_hop
 from .allowed_traffic import SecurityGroupPolicy
-from .neutron_intents import NeutronIntents, Intent
+from .neutron_intents import Intent, NeutronIntents
 
 _FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_ports", "protocol", "destination_ports"}
 

@@ -15,9 +15,9 @@ from ...network.endpoint import Endpoint
 from ...network.ip import PRIVATE_NETWORKS, contains, is_ipv4
 from ...network.packet import UDP
 from ..audit import Kind
-from ..running_vms import RunningVm, RunningVms
-from ..relations import is_default_route
 from ..model import FloatingAddress, NeutronObjects, NeutronPort, NeutronRoute, NeutronRouter, NeutronSubnet
+from ..relations import is_default_route
+from ..running_vms import RunningVm, RunningVms
 from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Space
 from ..symbolic.reach import ClientUnion, LazyIntersection
@@ -64,7 +64,9 @@ class _Destinations:
         self.endpoints = {address: vm.endpoint(address) for address, vm in sorted(vms)}
         self.addresses = space.server.within(frozenset(self.endpoints))
         ingress = {address: policy.of_port(str(endpoint.port), "ingress") for address, endpoint in self.endpoints.items()}
-        self._granted = ClientUnion(space, [LazyIntersection(space.server.equal_to(address), allowance.required) for address, allowance in ingress.items()])
+        self._granted = ClientUnion(
+            space, [LazyIntersection(space.server.equal_to(address), allowance.required) for address, allowance in ingress.items()]
+        )
 
     def granted_to(self, *clients: str) -> Connections:
         """What a sender may open, whichever of these addresses it arrives with."""

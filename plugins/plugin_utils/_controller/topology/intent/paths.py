@@ -15,23 +15,23 @@ from ...network.endpoint import Endpoint, outside
 from ...network.ip import PRIVATE_NETWORKS, MalformedAddress
 from ..audit import Kind, Problem
 from ..audit.cloud import Cloud
-from ..running_vms import RunningVm, RunningVms
-from ..relations import nearest_uplinks
 from ..model import NotSimulated, Topology
 from ..model.gaps import gaps
 from ..progress import tracked
-from ..traceroute import DropExplainer, Question, Reachability, round_trips, trace_command, worst
+from ..relations import nearest_uplinks
+from ..running_vms import RunningVm, RunningVms
 from ..simulation import Assumptions
 from ..simulation.value_sets import Prefix
 from ..symbolic import Connections, Disposition, Engine, SenderReachability
 from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER
+from ..traceroute import DropExplainer, Question, Reachability, round_trips, trace_command, worst
+from .allowed_traffic import SecurityGroupPolicy
 from .deliberate_filters import DeliberateFilters
 from .exemptions import BlockedRoundTrip
-from .what_if import Experiments
-from .allowed_traffic import SecurityGroupPolicy
 from .implied_intents import ImpliedIntents
-from .neutron_intents import NeutronIntents, Intent, within_any
+from .neutron_intents import Intent, NeutronIntents, within_any
 from .violations import SimulatorMismatch, Violation, not_computed, not_simulated
+from .what_if import Experiments
 
 # With Neutron, these reasons are about hosts that MidoNet does not manage, as on a physical network. No reading settles them.
 _UNMANAGED = (UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER)
@@ -165,7 +165,9 @@ class Paths:
         for rule, kind, dropped in self._filters.grade(intent, reach, filtered):
             question, assumptions = self._example(intent, dropped)
             if (rule.id, kind) not in self._of_rule:
-                losses = sorted(self._losses(question, assumptions), key=lambda loss: loss.termination.rule is not rule)  # this rule's drops first
+                losses = sorted(
+                    self._losses(question, assumptions), key=lambda loss: loss.termination.rule is not rule
+                )  # this rule's drops first
                 if not losses or losses[0].is_exempt(intent, self._policy):
                     continue
                 self._of_rule[rule.id, kind] = self._violation(intent, losses[0], assumptions, kind)

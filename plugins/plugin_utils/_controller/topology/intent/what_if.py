@@ -18,11 +18,11 @@ from ...network.ip import contains
 from ..explain import drops, names
 from ..explain.drops import DropExplanation
 from ..explain.remedies import delete_rule, midonet_cli, remedy, rules_query
-from ..relations import nat_rules, translated_prefixes
 from ..model import Condition, Route, Rule, Topology
-from ..traceroute import Reachability, NullExplainer, round_trips, verdict_of
-from ..simulation import Step, Assumptions
+from ..relations import nat_rules, translated_prefixes
+from ..simulation import Assumptions, Step
 from ..simulation.conditions import set_fields
+from ..traceroute import NullExplainer, Reachability, round_trips, verdict_of
 from .exemptions import BlockedRoundTrip
 
 # These conditions are never removed: that would change a rule's purpose instead of widening it.
@@ -61,7 +61,10 @@ class Experiments:
         if known.is_fault or known.subject.kind in ("route", "rule") or symptom in self._fruitless:
             return known
         for experiment in self._experiments(loss, assumptions):
-            if verdict_of(round_trips(self._topology, loss.question, NullExplainer(self._topology), experiment.assumptions)) is Reachability.REACHES:
+            if (
+                verdict_of(round_trips(self._topology, loss.question, NullExplainer(self._topology), experiment.assumptions))
+                is Reachability.REACHES
+            ):
                 return experiment.explanation
         self._fruitless.add(symptom)
         return known

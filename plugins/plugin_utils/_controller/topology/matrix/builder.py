@@ -15,16 +15,16 @@ from msgspec import Struct
 
 from ...texts import t
 from ..explain import names
-from ..running_vms import RunningVm
 from ..model import Topology
 from ..model.gaps import gaps
 from ..progress import tracked
+from ..running_vms import RunningVm
 from ..symbolic import OUTSIDE, Connections, Disposition, SenderReachability, header_space
 from ..symbolic.reach import Branch, FanOut
 from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, SetFormatter
-from .schema import LargeFanOut, Destination, FromVms, PortOwner, Matrix, Result, ToFanOut, Traffic, Unknown, Vm
 from .outages import as_if_up, outages
 from .receivers import THE_OUTSIDE, each_address, receiver_kind, receiver_name
+from .schema import Destination, FromVms, LargeFanOut, Matrix, PortOwner, Result, ToFanOut, Traffic, Unknown, Vm
 from .symbolic_cloud import SymbolicCloud
 
 _MAX_PAIRS_PER_ENDPOINT = 16  # a fan-out with more is crowded
@@ -70,7 +70,9 @@ class _MatrixBuilder:
         """List what the outside reaches, then what each VM does: pair by pair, or in two halves where a fan-out is crowded."""
         vms = self._vms
         self._list_outside()
-        branches = {vm_name: self._passing_branches(vm_name, vm) for vm_name, vm in tracked(vms.items(), "computing the connections of VMs")}
+        branches = {
+            vm_name: self._passing_branches(vm_name, vm) for vm_name, vm in tracked(vms.items(), "computing the connections of VMs")
+        }
         crowded = _crowded_fan_outs(branches)
         self._list_pairs(branches, crowded)
         fan_outs = [self._list_fan_out(f"t{number}", fan_out, crowded[fan_out]) for number, fan_out in enumerate(crowded, 1)]
@@ -140,7 +142,9 @@ class _MatrixBuilder:
         """Add to each destination the VMs that reach it, except through a crowded fan-out. VMs with equal sets share an entry."""
         senders: dict[tuple[str, Result, Connections, Connections | None], list[str]] = defaultdict(list)
         for vm_name, own_branches in tracked(branches.items(), "listing the connections of VMs"):
-            reach = SenderReachability(self._space, (self._only_to_outside(branch) if branch.fan_out in crowded else branch for branch in own_branches))
+            reach = SenderReachability(
+                self._space, (self._only_to_outside(branch) if branch.fan_out in crowded else branch for branch in own_branches)
+            )
             outside = self._cloud.outside_for(self._vms[vm_name].port_id, self._space.server)
             for disposition in (Disposition.ANSWERED, Disposition.ARRIVED):
                 for receiver, result, connections in self._results_by_receiver(disposition, reach.by_location(disposition)):

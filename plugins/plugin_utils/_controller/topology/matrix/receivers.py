@@ -10,8 +10,8 @@ from typing import Literal
 from ..explain import names
 from ..model import Topology, is_neutrons_own
 from ..symbolic import OUTSIDE
-from ..symbolic.sets import AddressVariable
 from ..symbolic.set_formatter import Addresses, SetFormatter
+from ..symbolic.sets import AddressVariable
 
 ReceiverKind = Literal["vm", "router", "service", "outside"]
 THE_OUTSIDE = "the outside"

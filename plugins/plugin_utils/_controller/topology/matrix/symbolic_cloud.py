@@ -7,11 +7,11 @@ from __future__ import annotations
 from functools import cache, cached_property
 
 from ...network.ip import is_ipv4, is_within
-from ..running_vms import RunningVm, RunningVms
 from ..model import Topology
-from ..traceroute import NullExplainer
+from ..running_vms import RunningVm, RunningVms
 from ..symbolic import Connections, Disposition, Engine, SenderReachability, Space
 from ..symbolic.sets import AddressVariable
+from ..traceroute import NullExplainer
 
 # What tenants number their networks from (RFC 1918 and RFC 6598).
 _PRIVATE = ("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16")
@@ -33,7 +33,9 @@ class SymbolicCloud:
         """The reach of a VM, or for None that of the outside, which enters by any edge router."""
         if sender:
             return self.engine.reach(sender)
-        return SenderReachability(self.space, (branch for edge in self.topology.uplinks for branch in self.engine.reach_from_outside(edge).branches))
+        return SenderReachability(
+            self.space, (branch for edge in self.topology.uplinks for branch in self.engine.reach_from_outside(edge).branches)
+        )
 
     def unknown(self, reach: SenderReachability) -> dict[str, Connections]:
         """The connections that could not be computed on some path, by reason."""

@@ -15,15 +15,14 @@ from __future__ import annotations
 from .chains import Chain, Condition, Group, NatTarget, PortGroup, Rule
 from .devices import ArpEntry, BgpNetwork, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .hosts import Binding, Host, Interface, Vtep, Zone, ZoneMember
-from .partial_collections import PartialCatalog, PartialListing, NotRead, NotSimulated, group_by
 from .neutron import (
     FloatingAddress,
     GroupRule,
     NeutronAgent,
-    NeutronResponse,
     NeutronNetwork,
     NeutronObjects,
     NeutronPort,
+    NeutronResponse,
     NeutronRoute,
     NeutronRouter,
     NeutronSubnet,
@@ -32,6 +31,7 @@ from .neutron import (
 )
 from .origin import BrokenObject, Change, Origin, SnapshotInfo
 from .owners import NameDirectory, Owner
+from .partial_collections import NotRead, NotSimulated, PartialCatalog, PartialListing, group_by
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
 from .topology import Topology
 
@@ -42,28 +42,26 @@ __all__ = [
     "Binding",
     "Bridge",
     "BrokenObject",
-    "PartialCatalog",
     "Chain",
     "Change",
     "Condition",
     "Container",
     "Device",
-    "NameDirectory",
     "FloatingAddress",
     "Group",
     "GroupRule",
     "Host",
     "Interface",
     "Lease",
-    "PartialListing",
     "LoadBalancer",
     "MacEntry",
+    "NameDirectory",
     "NatTarget",
     "NeutronAgent",
-    "NeutronResponse",
     "NeutronNetwork",
     "NeutronObjects",
     "NeutronPort",
+    "NeutronResponse",
     "NeutronRoute",
     "NeutronRouter",
     "NeutronSubnet",
@@ -71,15 +69,17 @@ __all__ = [
     "NotSimulated",
     "Origin",
     "Owner",
+    "PartialCatalog",
+    "PartialListing",
     "Pool",
     "PoolMember",
     "Port",
     "PortGroup",
-    "SnapshotInfo",
     "Route",
     "Router",
     "Rule",
     "SecurityGroup",
+    "SnapshotInfo",
     "Subnet",
     "Topology",
     "TraceRequest",

@@ -20,7 +20,7 @@ from typing import Annotated, Any, Literal, TypedDict, Union, get_args, get_orig
 from msgspec import Struct, StructMeta
 
 from ...network.ip import parse_address, parse_network
-from .partial_collections import PartialCatalog, PartialListing, OwnerCatalog
+from .partial_collections import OwnerCatalog, PartialCatalog, PartialListing
 
 Dialect = Literal["v5", "legacy", "api"]
 

@@ -16,10 +16,10 @@ from .chains import Chain, Group, PortGroup, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .history import History
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
-from .partial_collections import PartialCatalog, PartialListing, NotRead, NotSimulated, OwnerCatalog, catalog, concatenate, group_by, unread
-from .neutron import NeutronResponse, NeutronObjects, is_neutrons_own
+from .neutron import NeutronObjects, NeutronResponse, is_neutrons_own
 from .origin import BrokenObject, Change, Origin
 from .owners import NameDirectory, Owner
+from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCatalog, PartialListing, catalog, concatenate, group_by, unread
 from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, Vip
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
@@ -49,7 +49,9 @@ class Topology(Struct, eq=False, dict=True):
     vteps: Annotated[PartialListing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
     neutron: Annotated[NeutronObjects, "MidoNet's copy of what Neutron sent."] = field(default_factory=NeutronObjects)
     neutron_copy_failed: Annotated[bool, "A request to the API for that copy failed or was cut off."] = False
-    neutron_answers: Annotated[list[NeutronResponse], "What Neutron itself lists; empty if it was not queried."] = field(default_factory=list)
+    neutron_answers: Annotated[list[NeutronResponse], "What Neutron itself lists; empty if it was not queried."] = field(
+        default_factory=list
+    )
     changes: Annotated[list[Change], "The last writes to the newest objects, newest first; empty from the API."] = field(
         default_factory=list
     )

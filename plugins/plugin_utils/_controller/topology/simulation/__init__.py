@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What MidoNet does with a packet, computed from the API's listings. PRIVATE to the collection: may change without notice.
+"""What MidoNet does with a packet, computed from the API's listings.
 
     outcomes = simulate(topology_of(record), port_id, packet)
 
@@ -22,19 +22,19 @@ revalidation  whether a flow that an agent has installed agrees with the simulat
 
 from __future__ import annotations
 
-from .outcome import Disposition, DropReason, Termination, Outcome, State, Step, StepKind
-from .simulator import deciding_rule, filter_outcome, simulate
+from .outcome import Disposition, DropReason, Outcome, State, Step, StepKind, Termination
 from .packet_context import Assumptions
+from .simulator import deciding_rule, filter_outcome, simulate
 
 __all__ = [
+    "Assumptions",
     "Disposition",
     "DropReason",
-    "Termination",
     "Outcome",
     "State",
     "Step",
     "StepKind",
-    "Assumptions",
+    "Termination",
     "deciding_rule",
     "filter_outcome",
     "simulate",

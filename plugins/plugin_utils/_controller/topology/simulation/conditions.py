@@ -16,8 +16,8 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ..model import Condition, NotSimulated, Rule, Topology
-from .value_sets import MaskedMac, PathsThrough, Prefix, Values
 from .packet_context import PacketContext
+from .value_sets import MaskedMac, PathsThrough, Prefix, Values
 
 _HIGHEST_PORT = 65535
 # By fragment policy, the values of Packet.fragment that it admits.

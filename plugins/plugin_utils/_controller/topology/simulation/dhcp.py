@@ -10,7 +10,7 @@ from ...network.ip import parse_network
 from ...network.packet import ARP, BROADCAST_ADDRESS, IPV4, METADATA_ADDRESS, TCP, UDP, DhcpAnswer, Packet
 from ..model import Lease, Port, Subnet
 from .outcome import Disposition, DropReason
-from .packet_context import Stop, PacketContext
+from .packet_context import PacketContext, Stop
 
 CLIENT_PORT = 68
 SERVER_PORT = 67

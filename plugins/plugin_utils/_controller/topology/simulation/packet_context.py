@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from ...network.ip import parse_network
 from ...network.packet import BROADCAST_ADDRESS, ICMP, IPV4, IcmpError, Packet, is_multicast_mac
 from ..model import Condition, Port, Route, Rule, Topology
-from .outcome import Disposition, DropReason, Termination, State, Step, StepKind
+from .outcome import Disposition, DropReason, State, Step, StepKind, Termination
 
 T = TypeVar("T")
 
@@ -135,7 +135,9 @@ class PacketContext(Struct):
             return this in self.conditions
         return self.choose((this, otherwise), str) == this
 
-    def termination(self, disposition: Disposition, reason: DropReason | None = None, rule: Rule | None = None, detail: str = "") -> Termination:
+    def termination(
+        self, disposition: Disposition, reason: DropReason | None = None, rule: Rule | None = None, detail: str = ""
+    ) -> Termination:
         return Termination(disposition, self.packet, self.device, self.passing, reason, rule, detail)
 
     def drop(self, reason: DropReason, rule: Rule | None = None, detail: str = "") -> NoReturn:

@@ -12,8 +12,8 @@ from ...network.packet import IPV6, PROHIBITED
 from ..model import Bridge, NotSimulated, Port, Router, Topology
 from . import bridge, router
 from .chains import run_filters
-from .outcome import Disposition, DropReason, Termination, StepKind
-from .packet_context import Stop, PacketContext
+from .outcome import Disposition, DropReason, StepKind, Termination
+from .packet_context import PacketContext, Stop
 
 MAX_DEVICES = 12  # Simulator.MaxDevicesTraversed. A packet can enter the twelfth device, but not leave it (Port).
 

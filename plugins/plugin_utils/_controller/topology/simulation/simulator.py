@@ -10,8 +10,8 @@ from ...network.packet import Packet
 from ..model import Port, Rule, Topology
 from . import dhcp, ports, router
 from .chains import run_filters
-from .outcome import Disposition, DropReason, Termination, Outcome, State
-from .packet_context import Choices, GeneratedPacket, PacketContext, Assumptions
+from .outcome import Disposition, DropReason, Outcome, State, Termination
+from .packet_context import Assumptions, Choices, GeneratedPacket, PacketContext
 
 MAX_OUTCOMES = 64
 # After these drops the agent discards the NAT bindings that the packet made, so an ICMP error cannot return through them
@@ -25,7 +25,9 @@ _FORGETTING = (
 )
 
 
-def simulate(topology: Topology, port_id: str, packet: Packet, state: State | None = None, assumptions: Assumptions | None = None) -> list[Outcome]:
+def simulate(
+    topology: Topology, port_id: str, packet: Packet, state: State | None = None, assumptions: Assumptions | None = None
+) -> list[Outcome]:
     """Everything that can become of a packet that enters at a port. Never empty, and never raises for a broken topology.
 
     state  from the outcome of an earlier packet, such as the request that this one replies to
@@ -96,7 +98,9 @@ def _simulate_from_host(context: PacketContext, port_id: str) -> Outcome:
 def _simulate_generated(origin: PacketContext, answer: GeneratedPacket) -> Outcome:
     """Walk a packet that MidoNet generated. It is filtered from its first port on, and counts as return traffic (ConnTrackState)."""
     topology = origin.topology
-    context = PacketContext(topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions)
+    context = PacketContext(
+        topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions
+    )
     context.is_return = answer.packet.is_trackable
 
     def go() -> list[Termination]:

@@ -21,7 +21,7 @@ from .....module_utils._host.evidence import Evidence, Output
 from .....module_utils._host.parsing.parsed import OK
 from .....module_utils._host.parsing.sections import sections
 from .....module_utils._host.topology import neutron_list
-from ..model import PartialCatalog, GroupRule, NeutronAgent, NeutronResponse, NeutronObjects, Topology
+from ..model import GroupRule, NeutronAgent, NeutronObjects, NeutronResponse, PartialCatalog, Topology
 from ..model.fields import Dialect, declared_fields, inner_type
 from .decoding import Malformed, Raw, decode, list_in
 

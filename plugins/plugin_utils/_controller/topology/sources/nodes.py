@@ -9,7 +9,20 @@ from functools import partial
 from typing import Any, TypeVar
 
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ..model import ArpEntry, BrokenObject, PartialCatalog, Chain, PartialListing, LoadBalancer, MacEntry, Pool, Rule, Topology, Vip, group_by
+from ..model import (
+    ArpEntry,
+    BrokenObject,
+    Chain,
+    LoadBalancer,
+    MacEntry,
+    PartialCatalog,
+    PartialListing,
+    Pool,
+    Rule,
+    Topology,
+    Vip,
+    group_by,
+)
 from ..model.fields import Dialect
 from .decoding import Malformed, checked, decode, is_test_object, list_in
 from .neutron import copied_object
@@ -98,7 +111,11 @@ class NodeSource:
             catalog.absent = self.tree.part.absent
 
     def fill_children(
-        self, lists: Mapping[str, PartialListing[T]], kind: str, convert: Callable[[Node], T], owner_of: Callable[[Node], str | None] = uuid_of
+        self,
+        lists: Mapping[str, PartialListing[T]],
+        kind: str,
+        convert: Callable[[Node], T],
+        owner_of: Callable[[Node], str | None] = uuid_of,
     ) -> None:
         """Give each owner the nodes of a kind that belong to it.
 

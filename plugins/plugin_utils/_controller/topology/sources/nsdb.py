@@ -13,7 +13,7 @@ from .....module_utils._host.connectivity.probe_resources import has_test_id
 from .....module_utils._host.evidence import Evidence
 from .....module_utils._host.parsing.json_text import get_int, get_str
 from .....module_utils._host.topology import nsdb_nodes
-from ..model import BrokenObject, Change, Origin, SnapshotInfo, Rule, Topology
+from ..model import BrokenObject, Change, Origin, Rule, SnapshotInfo, Topology
 from ..model.history import History
 from . import undo_log
 from .decoding import Malformed

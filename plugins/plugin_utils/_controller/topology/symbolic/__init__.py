@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What MidoNet does with all connections at once. PRIVATE to the collection: may change without notice.
+"""What MidoNet does with all connections at once.
 
     with header_space(topology) as space:
         reach = Engine(topology, space).reach(guest)

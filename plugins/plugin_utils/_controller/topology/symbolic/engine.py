@@ -11,8 +11,8 @@ from msgspec.structs import replace
 
 from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import IPV6, REMOTE_MAC
-from ..running_vms import RunningVm
 from ..model import Bridge, Port, Router, Topology
+from ..running_vms import RunningVm
 from ..simulation.ports import MAX_DEVICES
 from ..simulation.router import is_plugged
 from . import hosts

@@ -10,10 +10,10 @@ from functools import partial
 from ...network.endpoint import Endpoint
 from ...network.ip import parse_network
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_MAC, REMOTE_MAC
-from ..running_vms import RunningVm
 from ..model import Port, Topology
-from ..traceroute.next_hop import ON_LINK, routes_of
+from ..running_vms import RunningVm
 from ..simulation.value_sets import Prefix
+from ..traceroute.next_hop import ON_LINK, routes_of
 from .expressions import having
 from .flow import Flow, State, merge
 from .leg import Leg

@@ -99,7 +99,9 @@ class FanOut:
         """The same for clients whose port SNAT has replaced. Few rules test a client's port, so this is usually the same object."""
         if port not in self._behind_snat:
             translate = port.as_client_port
-            parts = {location: [LazyIntersection(part.servers, translate(part.rest)) for part in parts] for location, parts in self.parts.items()}
+            parts = {
+                location: [LazyIntersection(part.servers, translate(part.rest)) for part in parts] for location, parts in self.parts.items()
+            }
             self._behind_snat[port] = self if parts == self.parts else FanOut(self._space, parts)
         return self._behind_snat[port]
 

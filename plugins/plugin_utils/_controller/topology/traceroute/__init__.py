@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The simulation in the operator's terms. PRIVATE to the collection: may change without notice.
+"""The simulation in the operator's terms.
 
     topology = topology_of(record)
     question = Question(vm(topology, web_port), vm(topology, db_port), Service(TCP, 5432))
@@ -26,10 +26,10 @@ __all__ = [
     "DropExplainer",
     "Line",
     "Narration",
+    "NullExplainer",
     "Question",
     "Reachability",
     "RoundTrip",
-    "NullExplainer",
     "ask",
     "narrate",
     "round_trips",

@@ -18,9 +18,9 @@ from ..explain import drops, names, port_groups, security_groups, wrong_nat, wro
 from ..explain.drops import DropExplanation
 from ..explain.remedies import Command, midonet_cli, remedy
 from ..flow_state import FlowState
-from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
 from ..model import GroupRule, Rule, Topology
-from ..simulation import DropReason, Termination, Outcome, Step, StepKind
+from ..relations import device_of, external_network, floating_ips, neighbours, subnet_of
+from ..simulation import DropReason, Outcome, Step, StepKind, Termination
 
 # These are often the effect of a missing route, NAT rule or table entry.
 _INDIRECT = (
@@ -133,7 +133,9 @@ class DropExplainer:
             return DropExplanation(subject, f"MidoNet's list of the members of {subject} is gone: {plain.text}", fix, is_fault=True)
         if termination.reason is DropReason.FOR_ROUTER and plain.subject.kind == "load balancer" and is_reply:
             text = f"{plain.subject} has lost the rule that translates the replies of its members back"
-            return DropExplanation(plain.subject, text, "No safe command is known. Replace it with a new load balancer in Neutron.", is_fault=True)
+            return DropExplanation(
+                plain.subject, text, "No safe command is known. Replace it with a new load balancer in Neutron.", is_fault=True
+            )
         return None
 
     def explain_misdelivery(self, outcomes: Sequence[Outcome], goal: Endpoint, what_happens: DropExplanation) -> DropExplanation:
@@ -184,7 +186,9 @@ class DropExplainer:
                     return _as_explanation(found[0])
                 subject = names.group(topology, group)
                 text = f"rule {rule.id} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
-                return DropExplanation(names.NamedObject("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), is_fault=True)
+                return DropExplanation(
+                    names.NamedObject("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), is_fault=True
+                )
         return None
 
     def _no_floating_ip(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:

@@ -12,7 +12,7 @@ from ...network.packet import DhcpAnswer
 from ..explain import names
 from ..explain.names import NamedObject
 from ..model import Rule, Topology
-from ..simulation import Disposition, Termination, Outcome, Step, StepKind
+from ..simulation import Disposition, Outcome, Step, StepKind, Termination
 from ..simulation.nat import TYPES as NAT_TYPES
 from ..simulation.nat import is_static
 from .round_trip import RoundTrip

@@ -9,8 +9,8 @@ from contextlib import suppress
 
 from ...network.endpoint import Endpoint
 from ...network.ip import contains, parse_network
-from ..relations import device_of
 from ..model import NotSimulated, Topology
+from ..relations import device_of
 from ..simulation.dhcp import settings_for
 
 ON_LINK = "0.0.0.0"

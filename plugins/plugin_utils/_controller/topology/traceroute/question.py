@@ -14,8 +14,8 @@ from ...network.ip import is_ipv4
 from ...network.packet import CLIENT_PORT
 from ...network.service import PING, Service
 from ..explain import names
-from ..relations import device_of, floating_ips, neighbours
 from ..model import Topology
+from ..relations import device_of, floating_ips, neighbours
 
 # Ansible splits the value of -e at spaces and evaluates templates in it, so quoting for the shell would not be enough.
 _UNSAFE = re.compile(r"[^\w.:@-]", re.ASCII)
@@ -54,7 +54,11 @@ def destination_address(topology: Topology, question: Question) -> str | None:
         return destination.address
     own_router = floating[0].router_id
     near = {device_of(topology, destination), *(neighbours(topology, own_router) if own_router else ())}
-    is_near = question.source.kind == "vm" and device_of(topology, question.source) in near and device_of(topology, question.source) != _external(topology, own_router)
+    is_near = (
+        question.source.kind == "vm"
+        and device_of(topology, question.source) in near
+        and device_of(topology, question.source) != _external(topology, own_router)
+    )
     return destination.address if is_near else floating[0].address
 
 
@@ -71,7 +75,10 @@ def trace_command(question: Question, snat_port: int | None = None) -> str:
     Tenants share names and private addresses, so each end is written as ADDRESS@PLACE (docs/reference/names.md).
     """
     service = question.service
-    options = {"from": _spelled(question.source, question.source.address), "to": _spelled(question.destination, question.destination.target_address)}
+    options = {
+        "from": _spelled(question.source, question.source.address),
+        "to": _spelled(question.destination, question.destination.target_address),
+    }
     is_implied = question.destination.kind in ("dhcp", "metadata") and service.client_port in (None, CLIENT_PORT)
     if service.protocol is not None and not is_implied:
         options["service"] = str(replace(service, snat_port=snat_port or service.snat_port))

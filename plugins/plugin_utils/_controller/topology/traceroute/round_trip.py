@@ -21,9 +21,9 @@ from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
 from ..explain.remedies import remedy
 from ..flow_state import ReturnPath
-from ..relations import device_of, nearest_uplinks, subnet_of
 from ..model import NotSimulated, Port, Topology
-from ..simulation import Disposition, DropReason, Termination, Outcome, State, StepKind, Assumptions, dhcp, simulate
+from ..relations import device_of, nearest_uplinks, subnet_of
+from ..simulation import Assumptions, Disposition, DropReason, Outcome, State, StepKind, Termination, dhcp, simulate
 from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .drop_explainer import DropExplainer, NullExplainer
@@ -80,7 +80,9 @@ def ask(topology: Topology, question: Question, assumptions: Assumptions | None 
     return Answer(verdict, _summary(question, verdict, shown), shown, possible, question)
 
 
-def round_trips(topology: Topology, question: Question, explainer: DropExplainer, assumptions: Assumptions | None = None) -> tuple[RoundTrip, ...]:
+def round_trips(
+    topology: Topology, question: Question, explainer: DropExplainer, assumptions: Assumptions | None = None
+) -> tuple[RoundTrip, ...]:
     """Each course that a connection can take. Never empty, and never raises."""
     assumptions = assumptions or Assumptions()
     if question.service.snat_port:
@@ -225,7 +227,9 @@ class _Conversation(Struct, frozen=True, dict=True):
     def _arp_answer(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
         """The answer to an ARP request: (MAC address, the VM's port). The port is None if MidoNet answers, and both are if nobody does."""
         if arp.disposition is Disposition.ANSWERED:
-            answered_mac = arp.answer.terminations[0].packet.source_mac if arp.answer else UNKNOWN_MAC  # the metadata proxy's is not simulated
+            answered_mac = (
+                arp.answer.terminations[0].packet.source_mac if arp.answer else UNKNOWN_MAC
+            )  # the metadata proxy's is not simulated
             return answered_mac, None
         goal = self.question.destination
         owner_first = sorted(arp.terminations, key=lambda termination: neighbour not in fixed_addresses(self.topology, termination.port))
@@ -251,7 +255,9 @@ class _Conversation(Struct, frozen=True, dict=True):
             return _unknown(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
         nobody = DropExplanation(network, f"no active port of {network} has the address {neighbour}")
-        return RoundTrip(Reachability.BLOCKED, arp, explanation=self.explainer.find_problem_on_path([arp]) or nobody, conditions=arp.conditions)
+        return RoundTrip(
+            Reachability.BLOCKED, arp, explanation=self.explainer.find_problem_on_path([arp]) or nobody, conditions=arp.conditions
+        )
 
     def _send_dhcp_discover(self, mac: str) -> Iterator[RoundTrip]:
         source = self.question.source
@@ -278,7 +284,9 @@ class _Conversation(Struct, frozen=True, dict=True):
         if settings and source.address and settings.address not in own_addresses:
             port = names.port(self.topology, str(source.port))
             fix = restore_leases(self.topology, [port.id])
-            explanation = DropExplanation(port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True)
+            explanation = DropExplanation(
+                port, f"DHCP offers {port} the address {settings.address} instead of {source.address}", fix, is_fault=True
+            )
             return RoundTrip(Reachability.BLOCKED, request, explanation=explanation)
         return RoundTrip(Reachability.REACHES, request, offer, conditions=request.conditions)
 
@@ -306,7 +314,14 @@ class _Conversation(Struct, frozen=True, dict=True):
 
     def _arrival(self, outcome: Outcome, goal: Endpoint) -> Termination | None:
         """The delivery at which a packet reaches an end."""
-        return next((termination for termination in outcome.deliveries if self._is_at(self.topology.port(termination.port), goal, termination.packet)), None)
+        return next(
+            (
+                termination
+                for termination in outcome.deliveries
+                if self._is_at(self.topology.port(termination.port), goal, termination.packet)
+            ),
+            None,
+        )
 
     def _is_at(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
         """Whether a packet that is delivered to this port has reached the goal."""
@@ -346,7 +361,9 @@ class _Conversation(Struct, frozen=True, dict=True):
             if not is_on_link and any(contains(prefix, client) for prefix in path.prefixes):
                 yield from self._reply_by_other_uplink(path, request, arrival, before)
 
-    def _reply_by_other_uplink(self, path: ReturnPath, request: Outcome, arrival: Termination, before: Sequence[str]) -> Iterator[RoundTrip]:
+    def _reply_by_other_uplink(
+        self, path: ReturnPath, request: Outcome, arrival: Termination, before: Sequence[str]
+    ) -> Iterator[RoundTrip]:
         """Send the reply with the state that this gateway has. Blame the port group only if the missing state would let it through."""
         uplink = path.uplink
         conditions = (*before, f"the reply returns by {names.port(self.topology, uplink.id)}")
@@ -451,7 +468,9 @@ class _Conversation(Struct, frozen=True, dict=True):
             explanation = self.explainer.explain_drop(termination, outcomes, goal)
         elif termination.port and termination.port == goal.port:
             port = names.port(self.topology, termination.port)
-            ignored = DropExplanation(port, f"the frame reaches {port} addressed to {termination.packet.destination_mac}, which is not its MAC address")
+            ignored = DropExplanation(
+                port, f"the frame reaches {port} addressed to {termination.packet.destination_mac}, which is not its MAC address"
+            )
             explanation = self.explainer.find_problem_on_path(outcomes) or ignored
         else:
             place = names.port(self.topology, termination.port) if termination.port else names.device(self.topology, termination.device)

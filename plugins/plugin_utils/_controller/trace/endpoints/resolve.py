@@ -15,8 +15,8 @@ from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, free
 from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_name
 from ...texts import t
 from ...topology.explain import names as object_names
-from ...topology.relations import sharing_ports, subnets_of
 from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutrons_own
+from ...topology.relations import sharing_ports, subnets_of
 from . import vm_macs
 from .secondary_addresses import holder_of, likeliest_holder, may_share, translations
 

@@ -10,8 +10,8 @@ from contextlib import suppress
 from msgspec import Struct
 
 from ...network import ip
-from ...topology.relations import subnet_of
 from ...topology.model import Bridge, NotSimulated, Port, Router, Rule, Topology
+from ...topology.relations import subnet_of
 from ...topology.simulation.nat import is_static
 
 

@@ -22,8 +22,8 @@ from ...network.endpoint import EXTERNAL
 from ...network.ip import is_in_network
 from ...record.commands import with_labels
 from ...texts import t
-from ...topology.vm_state import PortOnHost, VmState, find_vm_state, is_live, uncollected_hosts
 from ...topology.model import Host, Port, Topology
+from ...topology.vm_state import PortOnHost, VmState, find_vm_state, is_live, uncollected_hosts
 from ..endpoints.resolve import ResolvedEndpoint
 from ..phrases import Text, phrase
 from .flows import Flows, count_packets

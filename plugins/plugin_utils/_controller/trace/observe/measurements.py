@@ -16,8 +16,8 @@ from .....module_utils._host.overlay.path_flows import PathFlow
 from ...network.ip import Networks, is_in_network, is_ipv4
 from ...network.packet import ICMP
 from ...network.service import ANY, Service
-from ...topology.relations import CloudSubnet, subnets_of
 from ...topology.model import Topology
+from ...topology.relations import CloudSubnet, subnets_of
 from ..expected import Expectation, PathSimulator, Traffic
 from .attachment import FROM_VM, TO_VM, Attachment
 from .capture import UNKNOWN_MAC, CapturedPacket

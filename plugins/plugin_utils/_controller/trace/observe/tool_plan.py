@@ -21,7 +21,7 @@ from ...topology.traceroute import NullExplainer
 from ..endpoints.resolve import ResolvedEndpoint, ipv4_addresses
 from ..vm_prerequisites import simulate_prerequisites
 from .attachment import Attachment
-from .probes import PROBE_ID, build_vm_probes, build_probe_frame, can_probe
+from .probes import PROBE_ID, build_probe_frame, build_vm_probes, can_probe
 
 _MAX_PACKETS = 1000  # of one capture
 

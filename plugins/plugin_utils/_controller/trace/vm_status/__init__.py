@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a server works, and whose move it is if not (docs/tasks/vm-unreachable.md). PRIVATE to the collection.
+"""Whether a server works, and whose move it is if not (docs/tasks/vm-unreachable.md).
 
 stage       one thing that a server needs, and its state
 faults      the diagnosis as far as it concerns one port

@@ -15,8 +15,8 @@ from ...model import duration
 from ...texts import t
 from ...topology.explain import drops
 from ...topology.explain.remedies import remedy
-from ...topology.vm_state import VmState, uncollected_hosts
 from ...topology.model import Topology
+from ...topology.vm_state import VmState, uncollected_hosts
 from ..endpoints.resolve import ResolvedEndpoint
 from .faults import Faults
 from .owners import drop_owner
@@ -143,7 +143,16 @@ class HostedPort(Struct, frozen=True):
         if self.vm["admin_up"] is not False:
             return []
         explanation = drops.disabled_port(self.topology, self.vm["port"])
-        return [Stage("binding", Status.BROKEN, explanation.text, drop_owner(self.topology, self.vm, explanation), explanation.fix, self.vm["port"])]
+        return [
+            Stage(
+                "binding",
+                Status.BROKEN,
+                explanation.text,
+                drop_owner(self.topology, self.vm, explanation),
+                explanation.fix,
+                self.vm["port"],
+            )
+        ]
 
     def _unbound(self) -> list[Stage]:
         """The stage "binding" of an unbound port. A shelved server's is rightly unbound, so blaming the operator takes more evidence."""

@@ -13,8 +13,8 @@ from ...diagnosis.impact import affected_ports
 from ...diagnosis.types import Diagnosis, FindingEntry, NumberedCause, WarningGroup
 from ...model import AFFECTED_PORTS, Function
 from ...texts import t
-from ...topology.vm_state import ActionOwner
 from ...topology.model import Topology
+from ...topology.vm_state import ActionOwner
 from ..endpoints.resolve import ResolvedEndpoint
 from .owners import is_extra_route, object_owner
 from .stage import Stage, Status

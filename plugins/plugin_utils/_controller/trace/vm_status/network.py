@@ -16,14 +16,14 @@ from ...texts import t
 from ...topology.explain import drops, names, security_groups
 from ...topology.explain.drops import DropExplanation
 from ...topology.explain.remedies import remedy
-from ...topology.vm_state import ActionOwner
-from ...topology.relations import external_network, subnet_of
 from ...topology.model import NeutronSubnet, Topology
+from ...topology.relations import external_network, subnet_of
 from ...topology.traceroute import Answer, Reachability
+from ...topology.vm_state import ActionOwner
 from ..endpoints.resolve import ResolvedEndpoint
 from ..vm_prerequisites import VmPrerequisites, group_rules
 from .faults import Faults
-from .owners import is_disabled, drop_owner
+from .owners import drop_owner, is_disabled
 from .stage import Stage, Status
 
 

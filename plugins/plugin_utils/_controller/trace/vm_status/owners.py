@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from ...topology.explain.drops import DropExplanation
 from ...topology.explain.names import NamedObject
-from ...topology.vm_state import ActionOwner
 from ...topology.model import Topology
+from ...topology.vm_state import ActionOwner
 from ..endpoints.resolve import ResolvedEndpoint
 
 _TENANTS_FILTERS = ("security group", "firewall")

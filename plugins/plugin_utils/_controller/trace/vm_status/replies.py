@@ -46,9 +46,7 @@ def _unanswered_neighbours(network: Network, probes: Sequence[VmProbe]) -> list[
 
 def _services(network: Network, probes: Sequence[VmProbe]) -> Stage:
     """The stage for the guest's answers to probes from outside. Only services that its security groups publish must answer."""
-    text = t(
-        "stage_text.replies", results="; ".join(t(f"vm_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes)
-    )
+    text = t("stage_text.replies", results="; ".join(t(f"vm_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes))
     published = {(address, str(service)) for address, service in network.needs.published}
     expected = [probe for probe in probes if (probe.destination, probe.service) in published]
     # Many guests ignore pings, so these count only where no port is published.

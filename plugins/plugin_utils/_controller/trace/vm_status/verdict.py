@@ -15,12 +15,12 @@ from .....module_utils._host.facts import HostFacts
 from ...diagnosis.types import Diagnosis
 from ...network.service import Service
 from ...texts import t
-from ...topology.vm_state import VmState, ActionOwner
 from ...topology.model import Topology, group_by
 from ...topology.traceroute import DropExplainer
+from ...topology.vm_state import ActionOwner, VmState
 from ..endpoints.resolve import ResolvedEndpoint
-from ..vm_prerequisites import simulate_prerequisites
 from ..observe.probes import VmProbe
+from ..vm_prerequisites import simulate_prerequisites
 from .attachment import HostedPort, nova_stage
 from .faults import Faults
 from .liveness import address_stages, with_late_binding
@@ -101,7 +101,9 @@ def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence
 
 def _not_a_vm(end: ResolvedEndpoint) -> VmStatus:
     endpoint_problems = [Stage("address", Status.BROKEN, problem) for problem in end["troubles"]]
-    return VmStatus([[]], Verdict("faults" if endpoint_problems else "healthy", None, t("action.not_a_vm", role=end["role"]), endpoint_problems))
+    return VmStatus(
+        [[]], Verdict("faults" if endpoint_problems else "healthy", None, t("action.not_a_vm", role=end["role"]), endpoint_problems)
+    )
 
 
 def _portless(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:

@@ -12,8 +12,8 @@ from ....network.ip import contains
 from ....network.packet import Packet
 from ...announcements import Announcements
 from ...explain import names
-from ...relations import subnet_of
 from ...model import Device, LoadBalancer, Pool, PoolMember, Port, Route, Topology, Vip
+from ...relations import subnet_of
 from . import neutron
 from .versions import Edit, Versions
 
