@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cache, cached_property
 from ipaddress import IPv4Address
-from itertools import product
+from itertools import product, starmap
 from typing import Any, NamedTuple
 
 import recorded_cloud
@@ -137,7 +137,7 @@ class MutatedCloud:
         destinations = [*sources, *(vm.endpoint(public) for vm in vms for public in _PUBLIC)]
         destinations += [endpoint.address(str(vip.address)) for vip in self._healthy.vips.values()]
         working = {}
-        for question in map(Question._make, product(sources, destinations, _SERVICES)):
+        for question in starmap(Question, product(sources, destinations, _SERVICES)):
             possible = _round_trips(self._healthy, question)
             if question.source != question.destination and traceroute.verdict_of(possible) is Reachability.REACHES:
                 outcomes = [outcome for round_trip in possible for outcome in round_trip.outcomes]

@@ -7,7 +7,6 @@ from __future__ import annotations
 import datetime
 import shutil
 from collections.abc import Iterator
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_results import begin_confirmation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles_of
+from msgspec.structs import replace
 from simulator import generate, write
 
 

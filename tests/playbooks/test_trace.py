@@ -8,7 +8,7 @@ import json
 import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
+import dataclasses
 from pathlib import Path
 from typing import Any
 
@@ -23,6 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
+from msgspec.structs import replace
 from recorded_cloud import uuid
 
 from .in_process import InProcess
@@ -134,7 +135,7 @@ def test_a_record_from_when_only_the_path_was_read(option: str, in_process: InPr
     record = Record.create(in_process.path / "old", {"hosts": {"api1": {"groups": ["api"]}}})
     record.write_host_output("api1", ["api"], 1, "complete", "", lists)
     for number, listings in by_round.items():
-        way = replace(lists[0], command_id="topology.way", round=number, stdout=recorded_cloud.as_output(listings))
+        way = dataclasses.replace(lists[0], command_id="topology.way", round=number, stdout=recorded_cloud.as_output(listings))
         record.write_host_output("api1", ["api"], number, "complete", "", [way])
     (in_process.path / "fleet.yml").write_text("all: {children: {api: {hosts: {api1: }}}}")
     ended = in_process.play("trace", "-e", json.dumps({option: str(record.path), **question("web2 external icmp")}), COLUMNS="400")

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-from dataclasses import replace
 from ipaddress import IPv4Network
 from typing import Any
 
@@ -21,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Assumptions,
     simulate,
 )
+from msgspec.structs import replace
 
 RECORDING = json.loads((recorded_cloud.ORACLE / "packets.json").read_text())
 CASES = {case["id"]: case for case in RECORDING["packets"]}

@@ -10,7 +10,6 @@ name of the case. Keep that format and the order of the random choices when you 
 from __future__ import annotations
 
 import copy
-import dataclasses
 import gc
 import gzip
 import json
@@ -36,6 +35,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import diagnose
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import all_port_endpoints
+from msgspec import Struct
+from msgspec.structs import asdict, astuple, replace
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "testbed"))
@@ -51,8 +52,8 @@ _MEASURED = ("path_flows", "links", "datapath", "probes")  # the facts that vari
 
 def to_json(value: Any) -> Any:
     """Convert a value that json.dumps cannot serialise."""
-    if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return dataclasses.asdict(value)
+    if isinstance(value, Struct):
+        return astuple(value) if value.__struct_config__.array_like else asdict(value)
     if isinstance(value, Mapping):
         return dict(value)
     return sorted(value, key=str) if isinstance(value, set | frozenset) else list(value)
@@ -142,8 +143,8 @@ def _varied_tools(tools: Mapping[str, Any], rng: random.Random) -> dict[str, Any
             kept_share = rng.choice([1, 1, 1, 1, 0.9, 0.5, 0])
             packets = [packet for packet in capture.packets if rng.random() < kept_share]
             if rng.random() < 0.9:
-                captures[point] = dataclasses.replace(capture, packets=packets, hit_limit=capture.hit_limit or rng.random() < 0.05)
-        varied[host] = dataclasses.replace(results, captures=captures)
+                captures[point] = replace(capture, packets=packets, hit_limit=capture.hit_limit or rng.random() < 0.05)
+        varied[host] = replace(results, captures=captures)
     return varied
 
 

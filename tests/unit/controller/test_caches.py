@@ -7,6 +7,7 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
+from msgspec.structs import asdict
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.secret_numbering import number_secrets
@@ -38,7 +39,7 @@ def after_round_1(name: str, directory: Path) -> tuple[Record, Record]:
 
 
 def uncached_facts(record: Record) -> list[facts.HostFacts]:
-    return [facts.build(record.outputs(host), vars(record.host(host))) for host in record.hosts()]
+    return [facts.build(record.outputs(host), asdict(record.host(host))) for host in record.hosts()]
 
 
 @pytest.mark.sweep

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 import nova_edits as edits
 import pytest
@@ -15,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_results import begin_confirmation, apply_new_rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles_of
+from msgspec.structs import replace
 from simulator import generate, simulate, topology, write
 from simulator.printers import nsdb
 
@@ -61,7 +61,7 @@ def confirm(record: Record, later: simulate.FleetState, reads_parts: bool) -> tu
     confirmation, passes = confirmation_of(record), []
     while plan := confirmation.plan_next_round(record, record.hosts()):
         passes.append("part" if plan.part else "whole")
-        run_round(record, confirmation, later, plan if reads_parts else plan._replace(part=[]))
+        run_round(record, confirmation, later, plan if reads_parts else replace(plan, part=[]))
     assert not confirmation.tool_errors
     results = confirmation.concluded(record, CheckConfig.of(record)).results_so_far().values()
     findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.reported()}

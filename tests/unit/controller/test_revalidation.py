@@ -16,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import first_round
+from msgspec.structs import replace
 from dumped_flows import sample_of
 from nova_edits import Edit, nodes, record_with, replaced, unresponsive
 from run_states import state_of
@@ -187,7 +188,7 @@ def test_a_flow_that_agrees_shows_connections_working_only_with_a_reply(handshak
 def test_three_agents_outvote_the_simulator_unless_one_agrees(against, in_favour, is_outvoted, tmp_path):
     dropped = tcp("new", f"{WEB1} 40000 > {ROUTER} 10.0.2.11 5432", "drop")
     wrong, right = replays_of(record_with(tmp_path, [sampled(to_db("new", 40000), dropped)], name=STALE))
-    replays = [replay._replace(host=Host(replay.host.facts)) for replay in [wrong] * against + [right] * in_favour]
+    replays = [replace(replay, host=Host(replay.host.facts)) for replay in [wrong] * against + [right] * in_favour]
     assert bool(flows._outvoted_decisions(replays)) is is_outvoted
 
 

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent.packet_processing import FLOW_LIFETIME_S
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, topology_readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import confirm
+from msgspec.structs import replace
 from nova_edits import NO_DOMAIN, no_tap, record_with
 from run_states import state_of
 
@@ -19,7 +20,7 @@ def test_only_a_live_run_waits_for_ports_and_flows(is_replayed, pauses_s, tmp_pa
     record = record_with(tmp_path, [no_tap(), NO_DOMAIN])
     topology_readers.Progress(is_replayed=is_replayed).save(record)
     first = next(evaluation.evaluate(record, record.hosts()))
-    monkeypatch.setattr(evaluation, "evaluate", lambda *_given: [first, first._replace(waits_for_flow_expiry=True)])
+    monkeypatch.setattr(evaluation, "evaluate", lambda *_given: [first, replace(first, waits_for_flow_expiry=True)])
 
     def start_of_first_round() -> float:
         return (record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import importlib
-from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -22,6 +21,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import data_type
+from msgspec.structs import replace
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
 from topology_sketch import built
 

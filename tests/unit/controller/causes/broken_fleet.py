@@ -10,11 +10,11 @@ A selector is check@host>peer#name; each part but the check may be a pattern, an
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
 from fnmatch import fnmatchcase
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding, Layer, Subject
+from msgspec.structs import replace
 
 SIMULATION = ("agent", "nsdb", "zookeeper", "cassandra")
 TOPOLOGY = ("api", "topology", "bgp", "vm")

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +12,7 @@ import yaml
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
+from msgspec.structs import replace
 from broken_fleet import healthy, ruin, selected
 
 FAULTS: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("faults.yml").read_text(encoding="utf-8"))
@@ -27,11 +27,11 @@ def broken(fault: dict[str, Any], base: list[Finding] | None = None) -> list[Fin
     findings = ruin(findings, **{status: fault[status] for status in STATUSES if status in fault})
     keys, peers = fault.get("key", {}), fault.get("peer", {})
     findings = [with_key(one, keys[one.check]) if one.check in keys and one.status == "fail" else one for one in findings]
-    return [replace(one, subject=one.subject._replace(peer=peers.get(one.check, one.subject.peer))) for one in findings]
+    return [replace(one, subject=replace(one.subject, peer=peers.get(one.check, one.subject.peer))) for one in findings]
 
 
 def with_key(one: Finding, key: str) -> Finding:
-    return replace(one, subject=one.subject._replace(key=key))
+    return replace(one, subject=replace(one.subject, key=key))
 
 
 def wanted(entry: str | list[str], findings: list[Finding]) -> frozenset[tuple[str, str]]:

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable
-from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges, find
@@ -14,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, failed
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
+from msgspec.structs import replace
 from broken_fleet import finding, healthy, names, ruin
 
 EDGES = collection_edges()
@@ -150,7 +150,7 @@ def test_the_same_object_or_the_same_host() -> None:
     assert len(roots([tap("vm.tap.name", "p1"), tap("vm.tap.datapath", "p2")])) == 2
     namespace = finding("bgp.namespace", "fail", host="g1")
     process = finding("bgp.process", "fail", kind="namespace", host="g1", name="ns1")
-    assert roots([namespace, process, replace(process, subject=process.subject._replace(host="g2"))]) == [
+    assert roots([namespace, process, replace(process, subject=replace(process.subject, host="g2"))]) == [
         ["bgp.namespace@g1"],
         ["bgp.process@g2"],
     ]
@@ -167,7 +167,7 @@ def test_a_stopped_server_refuses_and_does_not_time_out() -> None:
 
 def test_a_packet_filter_explains_its_own_port_only() -> None:
     rule = finding("underlay.firewall.ports", "fail", kind="service", host="z1", name="zookeeper", key="tcp/2181")
-    other = replace(rule, subject=rule.subject._replace(key="tcp/9042"))
+    other = replace(rule, subject=replace(rule.subject, key="tcp/9042"))
     assert roots([rule, connect("a", "z1")]) == [["underlay.firewall.ports@z1"]]
     assert len(roots([other, connect("a", "z1")])) == 2
 

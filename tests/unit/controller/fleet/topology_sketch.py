@@ -8,11 +8,11 @@ A dict has the fields of its class in the model, without the "_id" of references
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from dataclasses import fields
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import model
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from msgspec.structs import fields
 
 Sketch = dict[str, Any]
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Sequence
-from dataclasses import replace
 from pathlib import Path
 
 import jsonschema
@@ -15,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from msgspec.structs import replace
 from comparison_format import Comparison
 from hypothesis import given, settings
 from hypothesis import strategies as st

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import random
-from dataclasses import replace
 
 import jsonschema
 import pytest
@@ -13,6 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
+from msgspec.structs import replace
 from report_cases import broken_fleet, finding, healthy_fleet, symptoms
 
 SCHEMA = schema_of(Diagnosis)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import csv
 from collections import Counter
-from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.impact import Impact
@@ -18,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.markdown import markdown
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
+from msgspec.structs import replace
 from report_cases import finding, symptoms
 
 VMS = [
@@ -61,8 +61,8 @@ def test_an_unbound_vm_is_affected_only_by_a_fault_of_its_own_port() -> None:
 
 
 def test_vms_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> None:
-    ports = [VMS[1]._replace(port=f"p{number}", server=f"s{number // 2}", project="a", project_name="=[x](y)") for number in range(1200)]
-    vms = [*ports, VMS[1]._replace(port="other", project="b")]
+    ports = [replace(VMS[1], port=f"p{number}", server=f"s{number // 2}", project="a", project_name="=[x](y)") for number in range(1200)]
+    vms = [*ports, replace(VMS[1], port="other", project="b")]
     found = finding(CUTS_OFF, "compute1", name="eth0", kind="link")
     made = diagnosis(DiagnosisInput(hosts=[], findings=[found], causes=[Cause("no link", (found,))], impact=Impact(vms)))
     assert 'affects 601 VMs on 1 network: 600 of project "=[x](y)", 1 of project b' in screen(made, 100)

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import xml.etree.ElementTree as ET  # what we parse here is our own
-from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.junit import junit
+from msgspec.structs import replace
 from hypothesis import given
 from hypothesis import strategies as st
 from report_cases import HOSTS, broken_fleet, finding, healthy_fleet

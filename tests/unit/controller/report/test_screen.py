@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import os
 import re
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -16,6 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.mo
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.terminal_page import TerminalPage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import hosts, natural, plain, shorten, wrap
+from msgspec.structs import replace
 from hypothesis import given
 from hypothesis import strategies as st
 from report_cases import broken_fleet, finding, healthy_fleet, symptoms

@@ -5,7 +5,6 @@ from __future__ import annotations
 import lzma
 import re
 import time
-from dataclasses import replace
 from datetime import datetime
 
 import pytest
@@ -24,6 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import topology_history
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
+from msgspec.structs import replace
 from real_records import real_records
 
 SNAPSHOT = lzma.decompress((recorded_cloud.RECORDED.parent / "past/ten-cuts.nsdb.txt.xz").read_bytes()).decode()

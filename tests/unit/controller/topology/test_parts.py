@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
@@ -19,6 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery, needs_whole
+from msgspec.structs import replace
 from partial_reads import answer, read
 from recorded_nsdb import MODELS, recording
 from simulator.printers import nsdb

@@ -9,7 +9,7 @@ forward() and back() take the flows and captured packets, and options that say h
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP
@@ -32,6 +32,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import FLOWS, Direction, Observation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import ToolResults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import Phrase
+from msgspec.structs import replace
 from topology_sketch import built
 
 from .support import flow
@@ -87,12 +88,12 @@ def replies(count: int = 10, size: int = 98, **fields: Any) -> list[Placed]:
 
 def packet(number: int, protocol: int, *words: int, **fields: Any) -> CapturedPacket:
     padded = (*words, *[0] * (7 - len(words)))
-    return CapturedPacket(101 + number / 1000, MAC_A, MAC_B, A, B, protocol, 84, number, False, padded)._replace(**fields)
+    return replace(CapturedPacket(101 + number / 1000, MAC_A, MAC_B, A, B, protocol, 84, number, False, padded), **fields)
 
 
 def turned(one: CapturedPacket, **fields: Any) -> CapturedPacket:
     """The packet from b to a."""
-    return one._replace(**{"from_mac": MAC_B, "to_mac": MAC_A, "source": B, "destination": A} | fields)
+    return replace(one, **{"from_mac": MAC_B, "to_mac": MAC_A, "source": B, "destination": A} | fields)
 
 
 def pings(count: int, first: int = 1, identifier: int = 7, **fields: Any) -> list[CapturedPacket]:
@@ -149,9 +150,9 @@ def _captures(seen: list[Seen], uncaptured: Any, full: Any) -> dict[str, dict[st
     for packets, points in seen:
         for one in packets:
             path, ends = (order[::-1], (C2, C1)) if one.destination == A and one.from_mac != MAC_A else (order, (C1, C2))
-            in_tunnel = one._replace(tunnel_from=ends[0], tunnel_to=one.tunnel_to or ends[1])
+            in_tunnel = replace(one, tunnel_from=ends[0], tunnel_to=one.tunnel_to or ends[1])
             for point in path[:points]:
-                found[point].append(in_tunnel if point.endswith("wire") else one._replace(tunnel_to=""))
+                found[point].append(in_tunnel if point.endswith("wire") else replace(one, tunnel_to=""))
     labels = dict(zip(order, ["from:tap-a", f"tunnel:{C2}", f"tunnel:{C1}", "to:tap-b"], strict=True))
     running = [point for point in order if seen and point not in uncaptured]
     return {side: {labels[point]: Capture(found[point], point in full) for point in running if point[0] == side} for side in "ab"}

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP, METADATA, Endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
@@ -14,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     Traffic,
     build_question,
 )
+from msgspec.structs import replace
 
 from ..topology.simulation.support import Cloud
 from .scenarios import C3, FLOATING, HTTP, MAC_B, REMOTE, B, expectation, forward

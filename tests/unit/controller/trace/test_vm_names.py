@@ -15,6 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_vm,
     with_missing_ports,
 )
+from msgspec.structs import replace
 
 ONE, TWO = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
 SHOP = Owner(ONE, "Shop-1", "p1", "acme")
@@ -79,7 +80,7 @@ def test_a_trace_takes_the_nearest_port_and_names_the_other(other, chosen):
 
 
 def test_a_hostile_name_stays_in_its_quotes_and_out_of_subjects():
-    topology = cloud(web1=SHOP._replace(server_name='a" `id`\n\x1b\u202e' + "x" * 200))
+    topology = cloud(web1=replace(SHOP, server_name='a" `id`\n\x1b\u202e' + "x" * 200))
     port = names.port(topology, resolve_endpoint(topology, ONE)["port"])
     assert port.name == r'"acme/a\" \x60id\x60\n\x1b\u202e' + "x" * 53 + '…" (10.0.1.11)'
     assert names.lasting(topology, port).name == "web1"

@@ -168,7 +168,7 @@ class NeutronObjects(Struct, eq=False, dict=True):
     @property
     def catalogs(self) -> dict[str, PartialCatalog[Any]]:
         """The fields above, by name."""
-        return {name: getattr(self, name) for name in self.__dataclass_fields__}
+        return {name: getattr(self, name) for name in self.__struct_fields__}
 
     @property
     def was_read(self) -> bool:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
@@ -18,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Disposition,
 )
+from msgspec.structs import replace
 
 from .support import (
     FRONT_GATEWAY,

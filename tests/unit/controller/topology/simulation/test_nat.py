@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
@@ -14,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
     Packet,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.nat import is_static
+from msgspec.structs import replace
 
 from .support import (
     DB,
@@ -73,7 +73,7 @@ def test_static_nat_swaps_one_address_for_any_protocol_without_state(cloud, head
     add_floating_ip(cloud)
     sent = routed(OUTSIDE, **headers)
     request = cloud.send("web", sent)
-    assert delivered(request, "uplink").flow == sent.flow._replace(source=FLOATING)
+    assert delivered(request, "uplink").flow == replace(sent.flow, source=FLOATING)
     assert delivered(cloud.send("uplink", incoming(FLOATING, **headers)), "web").flow == incoming(WEB, **headers).flow
     assert not request.state.bindings
 

@@ -9,7 +9,6 @@ import lzma
 import os
 import tarfile
 from collections import Counter
-from dataclasses import fields
 from functools import cache
 from random import Random
 from unittest import mock
@@ -43,6 +42,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.engine import _Requests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.matcher import Matcher
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.round_trip import RequestLeg
+from msgspec.structs import fields
 
 from ..traceroute.support import NeutronCloud
 from .random_clouds import FAR_ADDRESSES, TopologyMutator, random_service

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
@@ -14,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import TraceResult
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import AGENT_CHECKS, LossReason
+from msgspec.structs import replace
 
 from ..scenarios import HTTP, arrived, expectation, forward, home, marks, said, sent, there
 

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from types import SimpleNamespace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Subject
@@ -13,6 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import TraceResult
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from msgspec.structs import asdict, replace
 
 from ..scenarios import C1, C2, forward, home, said, there
 
@@ -25,7 +25,7 @@ def result(reason=ALL_LOST, *observations, hosts=("c1", "c2"), outcome="broken")
 
 
 def cause(*hosts, check="underlay.link", kind="link", **subject):
-    return {"findings": [{"check": check, "subject": Subject(kind, host, **subject)._asdict()} for host in hosts]}
+    return {"findings": [{"check": check, "subject": asdict(Subject(kind, host, **subject))} for host in hosts]}
 
 
 def explains(one, traced=None):

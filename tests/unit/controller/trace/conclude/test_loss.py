@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.conclusion import (
@@ -29,6 +28,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import BGP, FLOWS, LINKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from msgspec.structs import replace
 
 from ..scenarios import C2, DROP, FLOATING, HTTP, LARGE_PINGS_FAIL, Seen, back, expectation, forward, home, pings, route, said, sent, there
 
@@ -280,7 +280,7 @@ def test_without_the_probes_that_were_asked_for_a_silent_sender_proves_nothing()
 
 
 def test_a_result_is_rendered_field_by_field():
-    result = replace(unknown_result("answer", (there("c1", None, why="why")._replace(packets=3),)), fault="fault", fix="fix", checks=("x",))
+    result = replace(unknown_result("answer", (replace(there("c1", None, why="why"), packets=3),)), fault="fault", fix="fix", checks=("x",))
     hop = {"way": "there", "host": "c1", "place": "hop", "seen": None, "packets": 3, "why": "why", "evidence": FLOWS}
     assert render_result(result) == {
         "outcome": "unknown",

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, UDP
@@ -24,6 +23,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import PROBE_ID
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from msgspec.structs import replace
 
 from ..scenarios import (
     ANYONE,
@@ -244,7 +244,7 @@ def test_icmp_errors_are_described():
     for code, name in codes.items():
         found = describe_icmp_error([None, False, *answers(pings(1)), *errors(pings(1), *code, mtu=1400)])
         assert found == (phrase("trace_answer.icmp_error", sender=B, error=phrase(f"icmp_error.{name}", mtu="1400")),)
-    from_router = [one._replace(from_mac=MAC_A) for one in errors(pings(2))]
+    from_router = [replace(one, from_mac=MAC_A) for one in errors(pings(2))]
     assert said(locate(Seen(pings(2) + from_router, 1)).trace.caveats) == ["icmp_error"]
 
 
@@ -362,7 +362,7 @@ def test_the_sender_ignores_replies_if_it_leaves_three_and_half_of_its_handshake
 
     assert [ignores(2, 0), ignores(3, 0), ignores(3, 3), ignores(3, 4)] == [False, True, True, False]
     assert reason(talk([segment(n, "S", ports=(PROBE_ID, 80)) for n in (1, 2, 3)], "SA")) is None
-    assert reason(talk(pings(2)), Seen([one._replace(time=90) for one in syns(3, 5)])) is None
+    assert reason(talk(pings(2)), Seen([replace(one, time=90) for one in syns(3, 5)])) is None
 
 
 def test_the_sender_ignores_replies_if_it_repeats_acknowledged_data():
@@ -535,12 +535,12 @@ def test_unanswered_udp_counts_once_anything_is_refused():
 
 def test_what_needs_no_reply_is_no_one_way_udp():
     assert (
-        locate(talk(pings(2)), Seen([one._replace(time=90) for one in syns(3, 5)]), Seen([segment(9, "A", data=5, time=90)])).caveats == ()
+        locate(talk(pings(2)), Seen([replace(one, time=90) for one in syns(3, 5)]), Seen([segment(9, "A", data=5, time=90)])).caveats == ()
     )
 
 
 def test_only_a_syn_ack_accepts_a_connection():
-    assert reason(talk(pings(2)), Seen([one._replace(time=90) for one in syns(3, 5)] + answers(syns(3, 5), "A"))) is None
+    assert reason(talk(pings(2)), Seen([replace(one, time=90) for one in syns(3, 5)] + answers(syns(3, 5), "A"))) is None
 
 
 def test_silence_is_evaluated_by_the_senders_clock_and_capture():

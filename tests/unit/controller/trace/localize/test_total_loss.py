@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
@@ -17,6 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import HopResult, Trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import FLOWS, LINKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from msgspec.structs import replace
 
 from ..scenarios import ANYONE, arrived, back, forward, home, requests, reverse, said, sent, there, why
 

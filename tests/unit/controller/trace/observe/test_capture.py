@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
@@ -18,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     trace_packets,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import PROBE_ID
+from msgspec.structs import replace
 
 from ..scenarios import (
     C1,
@@ -60,7 +60,7 @@ KINDS = {
     "is-at": arp(2),
     "from port 1": packet(1, UDP, 1, 2, later_fragment=True),
     "from port 2": packet(1, 47, 2),
-    "icmp fragment": ECHO._replace(later_fragment=True),
+    "icmp fragment": replace(ECHO, later_fragment=True),
     "tcp fragment": segment(1, "SR", data=9, later_fragment=True),
 }
 
@@ -97,7 +97,7 @@ def test_packets_are_classified_by_their_headers():
 def test_sizes_allow_for_options_and_offloading():
     assert packet(1, TCP, 0, 0, 0, 0, 0, 0, 8 << 12, size=152).payload_size == 100
     assert packet(1, TCP, 0, 0, 0, 0, 0, 0, 8 << 12, size=40).payload_size == 0
-    assert (segment(1, "A", data=9000).wire_size, ECHO._replace(size=9000).wire_size) == (1450, 9000)
+    assert (segment(1, "A", data=9000).wire_size, replace(ECHO, size=9000).wire_size) == (1450, 9000)
 
 
 def test_sequence_numbers_wrap_around():
@@ -111,18 +111,18 @@ def test_identity_survives_nat_and_tells_packets_apart():
     assert ECHO.identity == pings(1, identifier=9)[0].identity
     assert packet(1, UDP, 0, 0, 1, later_fragment=True).identity == packet(1, UDP, 0, 0, 2, later_fragment=True).identity
     distinct = [segment(1, "A"), segment(2, "A"), segment(1, "A", seq=1), segment(1, "A", ack=1), segment(1, "S"), segment(1, "R")]
-    distinct += [ECHO, KINDS["pong"], pings(1, 2, ip_id=1)[0], ECHO._replace(ip_id=2), DATAGRAM, packet(1, UDP, 40001, 5000, 65)]
+    distinct += [ECHO, KINDS["pong"], pings(1, 2, ip_id=1)[0], replace(ECHO, ip_id=2), DATAGRAM, packet(1, UDP, 40001, 5000, 65)]
     distinct += [packet(1, UDP, later_fragment=True), packet(2, UDP, later_fragment=True)]
     assert len({one.identity for one in distinct}) == len(distinct)
 
 
 def test_later_fragments_follow_their_first():
     later = packet(1, UDP, later_fragment=True)
-    strangers = [later._replace(**change) for change in ({"ip_id": 2}, {"source": REMOTE}, {"destination": REMOTE}, {"protocol": TCP})]
-    capture = Capture([DATAGRAM, ECHO, *strangers, later, DATAGRAM._replace(words=(1,) * 7)])
+    strangers = [replace(later, **change) for change in ({"ip_id": 2}, {"source": REMOTE}, {"destination": REMOTE}, {"protocol": TCP})]
+    capture = Capture([DATAGRAM, ECHO, *strangers, later, replace(DATAGRAM, words=(1,) * 7)])
     assert capture.select_with_fragments(lambda one: one.later_fragment or one == DATAGRAM) == [
         DATAGRAM,
-        later._replace(words=DATAGRAM.words),
+        replace(later, words=DATAGRAM.words),
     ]
     assert Capture([ECHO], hit_limit=True).filter(lambda one: False) == Capture([], hit_limit=True)
 
@@ -137,7 +137,7 @@ def test_a_packet_is_missed_only_while_the_capture_provably_ran():
 
 
 def test_identical_packets_share_no_copy_and_prove_no_running_time():
-    early = ECHO._replace(time=90)
+    early = replace(ECHO, time=90)
     assert Capture([ECHO]).find_copies([early, ECHO, ECHO], WINDOW) == [None, ECHO, False]
     assert Capture([ECHO, ECHO]).find_copies([early, ECHO, *pings(1, 2, time=95)], WINDOW) == [ECHO, ECHO, None]
 
@@ -154,7 +154,7 @@ def test_a_reply_answers_one_request():
     assert [is_answer(reply, data) for reply in flagged] == [True, True, False]
     assert [is_answer(reply, ECHO) for reply in (*answers(pings(2)), turned(ECHO))] == [True, False, False]
     assert [is_answer(reply, DATAGRAM) for reply in answers(datagrams(2))] == [True, False]
-    assert [is_answer(reply, ECHO) for reply in (*errors(pings(2)), KINDS["unreachable"]._replace(destination=REMOTE))] == [
+    assert [is_answer(reply, ECHO) for reply in (*errors(pings(2)), replace(KINDS["unreachable"], destination=REMOTE))] == [
         True,
         False,
         False,
@@ -182,7 +182,7 @@ def test_traced_packets_are_of_the_service_and_between_the_endpoints():
     assert is_traced_packet(forward(service=HTTP), segment(1, "S"))
     assert is_traced_packet(back(service=HTTP), *answers(syns(1)))
     assert not is_traced_packet(forward(service=HTTP), segment(1, "S", ports=(80, 22)))
-    for stranger in (arp(1), packet(1, ICMP, 3 << 8), ECHO._replace(source=REMOTE), ECHO._replace(destination=REMOTE)):
+    for stranger in (arp(1), packet(1, ICMP, 3 << 8), replace(ECHO, source=REMOTE), replace(ECHO, destination=REMOTE)):
         assert not is_traced_packet(forward(), stranger)
     assert [packet_traces.service_of(one, forward()) for one in (ECHO, packet(1, UDP))] == [PING, Service(UDP)]
 
@@ -229,7 +229,7 @@ def test_only_an_icmp_error_quotes_a_packet():
 
 def test_packets_at_the_ends_of_the_window_get_their_copy_first():
     for time in WINDOW:
-        assert Capture([ECHO]).find_copies([ECHO._replace(time=90), ECHO._replace(time=time)], WINDOW) == [None, ECHO]
+        assert Capture([ECHO]).find_copies([replace(ECHO, time=90), replace(ECHO, time=time)], WINDOW) == [None, ECHO]
 
 
 def test_packets_are_selected_by_their_path():

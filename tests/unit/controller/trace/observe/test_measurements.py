@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
+from msgspec.structs import replace
 
 from ..scenarios import (
     ANYONE,
