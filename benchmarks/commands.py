@@ -48,8 +48,11 @@ FLOOR_PLAYBOOK = "- {hosts: all, gather_facts: false, tasks: [ansible.builtin.de
 DIAGNOSIS_EXIT_CODES = (0, 2)
 WALL_TIME, CPU_TIME = "wall time, s", "CPU time, s"
 
-# The generated ensemble has three members, but the real ZooKeeper is a standalone server. These replacements let a build read its files.
-STANDALONE_PATCHES = {
+# Text replacements in the copy of every build.
+PATCHES = {
+    # This tree generates the hosts' output for both builds. Passing its fields by position makes their names irrelevant.
+    "[Output(**fields) for fields in reply": "[Output(*fields.values()) for fields in reply",
+    # The generated ensemble has three members, but the real ZooKeeper is a standalone server. These let a build read its files.
     "zookeeper_config() {\n": 'zookeeper_config() {\n  echo "$ZOO_CFG"\n  return\n',
     '"members": self.size': '"members": 1',
     " and self.size == 1": "",
@@ -146,10 +149,11 @@ def start_cloud(name: str, parent: Path) -> Iterator[AnyCloud]:
         yield GeneratedCloud(directory, cloud, port, directory / "zookeeper/zoo.cfg")
 
 
-def patch_for_standalone_zookeeper(build: Build) -> None:
-    """Apply STANDALONE_PATCHES to a build. Exit unless each matches exactly one file."""
-    sources = [*build.tree.glob("plugins/plugin_utils/**/*.py"), *build.tree.glob("plugins/**/*.sh")]
-    for old, new in STANDALONE_PATCHES.items():
+def patch_build(build: Build) -> None:
+    """Apply PATCHES to a build. Exit unless each matches exactly one file."""
+    patterns = ("plugins/plugin_utils/**/*.py", "plugins/**/*.sh", "testbed/*/callback_plugins/*.py")
+    sources = [source for pattern in patterns for source in build.tree.glob(pattern)]
+    for old, new in PATCHES.items():
         matching = [source for source in sources if old in source.read_text("utf-8")]
         if len(matching) != 1:
             raise SystemExit(f"{build.name}: expected one file with {old!r}, found {len(matching)}")
@@ -249,7 +253,7 @@ def main() -> int:
             columns += [arguments.base, "ratio"]
         with start_cloud("demo", Path(temporary)) as demo:
             for build in builds:
-                patch_for_standalone_zookeeper(build)
+                patch_build(build)
                 demo.run(build, "troubleshoot")  # compiles the bytecode
 
         output = Path(arguments.keep or temporary).resolve()
