@@ -122,7 +122,7 @@ def _why_missing(host: Host, command_id: str) -> str:
 # --- versions
 
 
-class _Version(Struct, frozen=True):
+class _Version(Struct, frozen=True, order=True):
     major: int
     minor: int
     patch: int
