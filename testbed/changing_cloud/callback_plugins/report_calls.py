@@ -12,13 +12,13 @@ import os
 import socket
 import time
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output, Params
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.stream import CollectorOutput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import NotReached, Transport
-from msgspec.structs import replace
 
 _run_on_host = Transport.run
 _TRUE_CLOCK = {"skew_s": 0.0, "skew_error_s": 0.03}

@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import json
-from dataclasses import asdict, replace
+from dataclasses import replace
 from typing import Literal
 
 import msgspec
 from msgspec import Struct
+from msgspec.structs import asdict
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
@@ -67,7 +68,7 @@ class Ensemble(Struct):
     def requested(self, command: Command, host: str, accepts: Accepts, since: Since | None) -> Command:
         """The reader's command for this member."""
         request = {
-            **asdict((since or LAST_HOUR)),
+            **asdict(since or LAST_HOUR),
             "is_asked": since is not None,
             "generation": self.generation or "-",
             "members": self.size,

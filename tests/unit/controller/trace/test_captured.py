@@ -10,7 +10,6 @@ from typing import Any, NamedTuple
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import RenderedResult
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from msgspec.structs import replace
 from topology_sketch import built
 
 from .support import count, flows_of, follow, results, under_security_groups
@@ -120,7 +119,7 @@ CASES = {
     "reset": ([*transfer(200)[:5], segment(B, 30000, RST)], "refused", "refuses"),
     "offloaded": (transfer(3000) + [segment(A, 30001, ACK, n, size=9000, reach=2) for n in (1, 9000)], "lossy", "About 29%"),
     "flooded replies": (
-        [replace(one, to_mac="02:00:00:00:00:09" * (one.source == B)) for one in pings()],
+        [one._replace(to_mac="02:00:00:00:00:09" * (one.source == B)) for one in pings()],
         "wrong_mac",
         "02:00:00:00:00:09",
     ),
