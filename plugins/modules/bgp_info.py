@@ -67,7 +67,7 @@ EXAMPLES = r"""
 RETURN = r"""
 bgp:
   description: The BGP routers that the agent runs on this gateway. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     software: {description: 'The routing software in use. One of V(quagga), V(frr).', type: str}
@@ -225,7 +225,7 @@ bgp:
                 network: {description: The network in CIDR notation., type: str}
                 filter: {description: 'The kind and name of the filter, such as prefix-list PUBLIC.', type: str}
         timed_out: {description: Whether vtysh waited for this daemon until its timeout., type: bool}
-        has_router: {description: Whether the daemon has a BGP router configured; null if it did not answer., type: bool}
+        has_router: {description: Whether the daemon has a BGP router configured; null if it did not respond., type: bool}
     namespaces: {description: 'All network namespaces of the host, sorted; null when they were not listed.', type: list,
       elements: str}
     log:
@@ -307,7 +307,7 @@ about:
   description:
     - How complete the data is, and where it came from.
     - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
 """
 

@@ -45,10 +45,10 @@ EXAMPLES = r"""
 RETURN = r"""
 cassandra:
   description: A Cassandra server. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
-    native_answers: {description: Whether the native port answers a CQL handshake correctly., type: bool}
+    native_answers: {description: Whether the native port responds to a CQL handshake correctly., type: bool}
     native_versions: {description: Supported native protocol versions; null if not reported., type: list, elements: int}
     uptime_s: {description: 'Uptime, in seconds.', type: int}
     native_transport: {description: Whether the native transport is active., type: bool}
@@ -75,7 +75,8 @@ cassandra:
         type: {description: The message type., type: str}
         count: {description: Number of dropped messages., type: int}
     running: {description: Whether Cassandra is running., type: bool}
-    probe_failure: {description: 'Why a running server did not answer the handshake, as a clause; otherwise null.', type: str}
+    probe_failure: {description: 'Why a running server did not respond to the handshake, as a clause; otherwise null.',
+      type: str}
     config:
       description: Settings from cassandra.yaml; null if it was not read. Unset values are null.
       type: dict
@@ -107,7 +108,7 @@ cassandra:
       type: list
       elements: dict
       contains:
-        version: {description: Its UUID; null for nodes that did not answer., type: str}
+        version: {description: Its UUID; null for nodes that did not respond., type: str}
         nodes: {description: Addresses of the nodes that have it., type: list, elements: str}
     log:
       description:
@@ -191,7 +192,7 @@ about:
   description:
     - How complete the data is, and where it came from.
     - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
 """
 

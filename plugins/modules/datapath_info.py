@@ -48,7 +48,7 @@ EXAMPLES = r"""
 RETURN = r"""
 datapath:
   description: The kernel datapath that carries all virtual traffic. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     name: {description: Its name., type: str}
@@ -151,7 +151,7 @@ datapath:
       - {started_s: 1798315974.0, duration_s: 0.97}
 upcalls:
   description: How the datapath hands packets without a flow to the agent. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     user_features: {description: 'The datapath''s user features, as a bit mask.', type: int}
@@ -161,7 +161,7 @@ upcalls:
 tunnels:
   description: Traffic to and from each tunnel peer, from the datapath's flows. Idle flows expire after a minute or more.
     Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     flows: {description: Number of flows that were summed., type: int}
@@ -193,8 +193,8 @@ tunnels:
             large_packets: {description: Number of new packets in flows that average at least 1200 bytes per packet.,
               type: int}
             dropped_packets: {description: Number of new packets in drop flows., type: int}
-            intact: {description: 'Whether no total has fallen. A flow that ends takes its counters with it, which the
-                growth of others can hide.', type: bool}
+            intact: {description: 'Whether no total has fallen. A flow that ends takes its counters with it, which an
+                increase in others can hide.', type: bool}
             idle_before_s: {description: 'idle_s at the first sample, in seconds; null if no flow had been used.', type: float}
     drops:
       description: Flows that drop packets from local ports.
@@ -226,7 +226,7 @@ about:
   description:
     - How complete each subsystem's data is, and where it came from.
     - Each entry has the fields of RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     datapath: {description: Status of the subsystem C(datapath)., type: dict}

@@ -40,7 +40,7 @@ EXAMPLES = r"""
 RETURN = r"""
 firewall:
   description: 'The firewall: iptables and nftables rules. Null if unavailable; RV(about) says why.'
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     loaded: {description: Whether legacy iptables tables are loaded. There may be nftables rules either way., type: bool}
@@ -133,7 +133,7 @@ about:
   description:
     - How complete the data is, and where it came from.
     - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
 """
 

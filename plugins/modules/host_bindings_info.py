@@ -74,7 +74,7 @@ about:
   description:
     - How complete each subsystem's data is, and where it came from.
     - Each entry has the fields of RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     agent: {description: Status of the subsystem C(agent)., type: dict}

@@ -79,7 +79,7 @@ EXAMPLES = r"""
 RETURN = r"""
 ansible_facts:
   description: Facts to add to ansible_facts.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     midonet:
@@ -253,7 +253,7 @@ ansible_facts:
             utc_offset_s: {description: 'Local time minus UTC, in seconds.', type: int}
             timezone: {description: 'The time zone''s abbreviation: JST, UTC, +09, …', type: str}
             epoch_s: {description: 'The host''s time, in seconds since 1970-01-01 UTC.', type: int}
-            daemon: {description: 'The time daemon that answered; null if none did or it could not be identified. One
+            daemon: {description: 'The time daemon that responded; null if none did or it could not be identified. One
                 of V(chrony), V(ntpd), V(ntpd-rs), V(openntpd), V(timesyncd).', type: str}
             synced: {description: Whether a time daemon has selected a source other than the host's own clock. It may
                 still follow an inaccurate source., type: bool}
@@ -486,7 +486,7 @@ ansible_facts:
               elements: dict
               contains:
                 counter: {description: 'The kernel''s name of the counter, as nstat prints it.', type: str}
-                dropped: {description: Number of its growth between the samples., type: int}
+                dropped: {description: Number of its increase between the samples., type: int}
                 passed: {description: Number of packets of the same protocol and direction that were not discarded in
                     that time., type: int}
             carrier_changes:
@@ -818,11 +818,11 @@ ansible_facts:
               elements: dict
               contains:
                 name: {description: 'libvirt''s name, for virsh.', type: str}
-                uuid: {description: 'Its UUID, which is Nova''s server ID.', type: str}
-                server_name: {description: 'The server''s name in Nova: a tenant''s free text, which may be out of date.',
+                uuid: {description: 'Its UUID, which is the VM''s ID in Nova.', type: str}
+                server_name: {description: 'The VM''s name in Nova: a tenant''s free text, which may be out of date.',
                   type: str}
                 project_id: {description: ID of its project., type: str}
-                project_name: {description: The project's name when the server was created., type: str}
+                project_name: {description: The project's name when the VM was created., type: str}
                 defined: {description: 'Whether it has a definition, and so outlasts its process.', type: bool}
                 state: {description: 'running, paused, frozen (QEMU is stopped by a signal), stopped, crashed, failed
                     (to start) or unknown.', type: str}
@@ -834,7 +834,7 @@ ansible_facts:
                   type: list
                   elements: dict
                   contains:
-                    mac: {description: The guest's MAC address., type: str}
+                    mac: {description: The VM's MAC address., type: str}
                     tap: {description: Name of its interface on the host., type: str}
                     managed: {description: Whether it is a plain tap (type ethernet) that libvirt creates and deletes.,
                       type: bool}
@@ -887,7 +887,7 @@ ansible_facts:
           type: dict
           contains:
             seconds: {description: 'Time between the two samples, in seconds.', type: float}
-            window: {description: 'Times of the two readings of the counters by the host''s clock, in seconds since 1970.',
+            window: {description: 'Times of the two samples of the counters by the host''s clock, in seconds since 1970.',
               type: list, elements: float}
             counters:
               description: Packet counters of the interfaces.
@@ -954,8 +954,8 @@ ansible_facts:
             kind: {description: tomcat (up to 2015.06) or cluster (5.x)., type: str}
             service: {description: 'The name to start it by: midonet-cluster, tomcat7, tomcat, …; null if unknown.', type: str}
             answers: {description: Whether it responds to HTTP requests., type: bool}
-            probe_failure: {description: 'Why a running server did not answer the anonymous request, as a clause; otherwise
-                null.', type: str}
+            probe_failure: {description: 'Why a running server did not respond to the anonymous request, as a clause;
+                otherwise null.', type: str}
             http_status: {description: HTTP status of an anonymous request to the API root., type: int}
             http_json: {description: Whether the response is JSON., type: bool}
             config:
@@ -978,7 +978,7 @@ ansible_facts:
             reads_database: {description: Whether it can read NSDB; null if unknown., type: bool}
             host_ids: {description: UUIDs of the hosts that it lists; null unless the whole list was read., type: list,
               elements: str}
-            trouble: {description: 'The problem as a phrase, such as ''does not answer''; null if none was found.', type: str}
+            trouble: {description: 'The problem as a phrase, such as ''does not respond''; null if none was found.', type: str}
             login:
               description: The result of logging in with midonet-cli's credentials. Without them it is null, unless the
                 API cannot reach Keystone.

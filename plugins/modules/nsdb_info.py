@@ -45,7 +45,7 @@ EXAMPLES = r"""
 RETURN = r"""
 nsdb:
   description: Connectivity to NSDB. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     zookeeper_sessions: {description: Number of established connections from this host to ZooKeeper servers., type: int}
@@ -74,7 +74,7 @@ nsdb:
       elements: dict
       contains: *id001
     remote_probes:
-      description: Requests to servers that did not answer on their own hosts; null if none was sent.
+      description: Requests to servers that did not respond on their own hosts; null if none was sent.
       type: list
       elements: dict
       contains:
@@ -102,7 +102,7 @@ nsdb:
     events: null
 about:
   description: How complete the data is, and where it came from.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     state: {description: 'known: everything was collected; partial: something is missing or was not understood; unknown:

@@ -62,7 +62,7 @@ EXAMPLES = r"""
 RETURN = r"""
 probes:
   description: Results of pinging the tunnel peers. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     ping:
@@ -143,7 +143,7 @@ about:
   description:
     - How complete the data is, and where it came from.
     - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
 """
 

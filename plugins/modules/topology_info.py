@@ -58,7 +58,7 @@ EXAMPLES = r"""
 RETURN = r"""
 topology:
   description: The virtual topology. A list that was not read in full is null. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     origin:
@@ -70,7 +70,7 @@ topology:
           description: How ZooKeeper was read; null if it was not.
           type: dict
           contains:
-            server: {description: 'The server that was asked, as address:port.', type: str}
+            server: {description: 'The server that was queried, as address:port.', type: str}
             mode: {description: 'Its role, such as follower.', type: str}
             nodes: {description: Number of nodes that were to be read., type: int}
             unread: {description: Number of those of them that were not read., type: int}
@@ -528,7 +528,7 @@ topology:
             remote_group: {description: The remote security group., type: str}
     neutron_copy_failed: {description: Whether a request to the API for that copy failed or was cut off., type: bool}
     neutron_answers:
-      description: What Neutron itself lists; empty if it was not asked.
+      description: What Neutron itself lists; empty if it was not queried.
       type: list
       elements: dict
       contains:
@@ -538,8 +538,7 @@ topology:
           type: dict
           contains: *id004
         error: {description: 'Why lists are missing: no openstacksdk, no credentials, or an error.', type: str}
-        is_outage: {description: 'Whether the error is that Neutron did not answer, or answered with a server error.',
-          type: bool}
+        is_outage: {description: 'Whether the error is that Neutron did not respond, or returned a server error.', type: bool}
         agents:
           description: Neutron's agents.
           type: list
@@ -557,7 +556,7 @@ topology:
       contains:
         id: {description: UUID of the object; of its network for a DHCP entry or subnet up to 2015.06., type: str}
         kind: {description: 'Its class in NSDB, such as Rule.', type: str}
-        age_s: {description: Seconds from the write (by ZooKeeper's clock) to the reading (by the host's)., type: int}
+        age_s: {description: Seconds from the write (by ZooKeeper's clock) to the snapshot (by the host's)., type: int}
         created: {description: Whether it has not been written since it was created., type: bool}
         writer: {description: 'api, neutron, containers, binding (mm-ctl) or health_monitor; null before 5.0.', type: str}
         written: {description: 'What that writer changed: its settings, only a reference to it, or either; null before
@@ -774,7 +773,7 @@ about:
   description:
     - How complete the data is, and where it came from.
     - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
 """
 

@@ -70,7 +70,7 @@ about:
   description:
     - How complete the data is, and where it came from.
     - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
 """
 

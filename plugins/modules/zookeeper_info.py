@@ -43,7 +43,7 @@ EXAMPLES = r"""
 RETURN = r"""
 zookeeper:
   description: A ZooKeeper server. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     serving: {description: 'Whether it accepts reads and writes. False if it is down, unresponsive or read-only.', type: bool}
@@ -90,13 +90,14 @@ zookeeper:
         data_dir: {description: The snapshot directory., type: str}
         data_log_dir: {description: The transaction log directory; null if it is data_dir., type: str}
         purge_interval: {description: 'autopurge.purgeInterval, in hours unless it has a unit; null if not set.', type: str}
-    tls_only: {description: 'Whether it runs and accepts only TLS, so it could not be asked; null if its configuration
+    tls_only: {description: 'Whether it runs and accepts only TLS, so it could not be queried; null if its configuration
         was not read.', type: bool}
     requires_authentication: {description: 'Whether its configuration, command line or log shows that clients must authenticate;
         null if its configuration was not read.', type: bool}
     ruok: {description: 'The reply to ruok: imok, not_allowed (not whitelisted), silent (connected, no reply), refused
         or timeout.', type: str}
-    probe_failure: {description: 'Why a running server answered no status command, as a clause; otherwise null.', type: str}
+    probe_failure: {description: 'Why a running server responded to no status command, as a clause; otherwise null.',
+      type: str}
     clients:
       description: Clients with a session, by address; null if not reported.
       type: list
@@ -276,7 +277,7 @@ about:
   description:
     - How complete the data is, and where it came from.
     - Same fields as RV(midonet.diagnostics.nsdb_info#module:about).
-  returned: when the host answered
+  returned: when the host responded
   type: dict
 """
 
