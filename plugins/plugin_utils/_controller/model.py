@@ -87,7 +87,7 @@ def crash_text(error: Exception) -> str:
     return f"{text} ({Path(innermost.filename).name} line {innermost.lineno})"
 
 
-class Subject(Struct, frozen=True, array_like=True):
+class Subject(Struct, frozen=True, order=True, array_like=True):
     """The one thing that a finding is about.
 
     kind   host, link, filesystem, pair, port, peer, server, zone, ensemble, fleet, …
