@@ -106,7 +106,7 @@ def test_every_recorded_state_is_named_and_no_secret_leaves_the_host(state, tmp_
     files = files_in(state)
     output = collect(tmp_path, files)
     found = find_vm_state(facts_from(output)[0], PortOnHost("c1", TAP))
-    assert found[:3] == VERDICTS.get(Path(state).name, ("running", "pass", None))
+    assert (found.condition, found.outcome, found.owner) == VERDICTS.get(Path(state).name, ("running", "pass", None))
     owner = [found.domain[key] for key in ("uuid", "server_name", "project_id", "project_name")]
     assert owner == [VM_ID, "web-1 <R&D> 東京", "b" * 32, "shop-prod"]
     assert all(secret in files[DEFINITION] + recorded("7.0/status.xml") and secret not in output.stdout for secret in SECRETS)

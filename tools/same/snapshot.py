@@ -48,6 +48,7 @@ _TRACE_TESTS = "tests/unit/controller/trace"
 _VARIANTS_OF_TEST, _VARIANTS_OF_RECORD = 30, 200
 _TRACED_VMS = 2  # of a real record that is no trace itself
 _MEASURED = ("path_flows", "links", "datapath", "probes")  # the facts that variants change
+_SNAPSHOT_KEYS = {"owner": "party", "action": "move"}
 
 
 def to_json(value: Any) -> Any:
@@ -179,8 +180,15 @@ def offline_result(record: Path, options: Mapping[str, str]) -> Any:
         "summary": outcome.message,
         "last_line": outcome.summary,
         "tool_errors": outcome.tool_errors,
-        **({"ports": ports, "answer": answer} if is_locate else {"path": answer}),
+        **(_with_snapshot_keys({"ports": ports, "answer": answer}) if is_locate else {"path": answer}),
     }
+
+
+def _with_snapshot_keys(value: Any) -> Any:
+    """Rename the keys of a VM's status to those that the snapshots of other commits have."""
+    if isinstance(value, dict):
+        return {_SNAPSHOT_KEYS.get(key, key): _with_snapshot_keys(item) for key, item in value.items()}
+    return list(map(_with_snapshot_keys, value)) if isinstance(value, list) else value
 
 
 def snapshot_record(source: Path) -> dict[str, Any]:

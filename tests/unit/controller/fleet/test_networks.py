@@ -51,8 +51,8 @@ def test_inside(addresses: list[list[str]], network: str) -> None:
     every = [(host.name, address) for host, own in zip(hosts, addresses, strict=True) for address in own]
     wanted = [(name, address) for name, address in every if ":" not in network and address != "?" and inside(address, network)]
     found = Fleet(hosts, Topology()).inside(network)
-    assert [(host.name, address) for _number, host, address in found] == wanted
-    assert found == sorted(found, key=lambda one: one[0])
+    assert [(one.host.name, one.address) for one in found] == wanted
+    assert found == sorted(found, key=lambda one: one.position)
 
 
 def test_a_server_s_port_is_read_behind_any_kind_of_address():

@@ -74,7 +74,7 @@ def _router(entry: Mapping[str, Any]) -> model.Router:
 
 
 def _rule(entry: Mapping[str, Any]) -> model.Rule:
-    matches = {name: value for name, value in entry.items() if name in model.Condition.__slots__}
+    matches = {name: value for name, value in entry.items() if name in model.Condition.__struct_fields__}
     targets = [
         model.NatTarget(addresses.split("-")[0], addresses.split("-")[-1], *ports)
         for addresses, ports in zip(entry.get("targets", ()), entry.get("target_ports", ()), strict=True)

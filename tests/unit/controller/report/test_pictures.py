@@ -19,6 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     tunnels,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import Cell
 from report_cases import broken_fleet, finding
 
 RACKS = {f"compute{number}": {"rack": f"rack{number % 10}", "role": "compute"} for number in range(300)}
@@ -78,7 +79,7 @@ def test_few_hosts_are_drawn_one_by_one() -> None:
     ]
     drawn = matrix(tunnels(found, CheckDetails()), {})
     assert list(drawn.ends) == ["a", "b"]
-    assert drawn.cells == {("a", "b"): ("narrow", "a", 1, 1), ("b", "a"): ("slow", "b", 1, 1)}
+    assert drawn.cells == {("a", "b"): Cell("narrow", "a", 1, 1), ("b", "a"): Cell("slow", "b", 1, 1)}
 
 
 def test_many_hosts_are_drawn_by_rack() -> None:
@@ -86,7 +87,7 @@ def test_many_hosts_are_drawn_by_rack() -> None:
     drawn = matrix(tunnels(found, CheckDetails()), RACKS)
     assert drawn.by_rack
     assert len(drawn.ends) == 10
-    assert drawn.cells["rack4", "rack5"] == ("lost", "compute14", 1, 30)
+    assert drawn.cells["rack4", "rack5"] == Cell("lost", "compute14", 1, 30)
 
 
 def test_without_racks_the_worst_hosts_are_drawn() -> None:

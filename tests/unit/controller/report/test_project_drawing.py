@@ -19,6 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.project_drawing import Mark
 from recorded_cloud import uuid
 
 from ..topology.symbolic.test_agreement import CLOUDS
@@ -63,7 +64,7 @@ def test_an_inactive_port_is_marked_but_not_as_broken():
     topology.ports[uuid("port:db1")].active = False
     drawing = Drawings(topology, {topology.ports[WEB1].server: "crashed"}).of(topology.ports[WEB1].project)
     marks = {node.name: node.marks for node in drawing.nodes() if node.marks}
-    assert marks == {"web1": [("fail", "crashed")], "db1": [("off", "port inactive")]}
+    assert marks == {"web1": [Mark("fail", "crashed")], "db1": [Mark("off", "port inactive")]}
 
 
 def test_a_long_list_is_folded_but_not_what_is_chosen_or_broken():
@@ -117,5 +118,5 @@ def test_the_report_counts_the_projects_that_it_has_no_room_for():
     projects = ["huge"] * 5000 + [f"small{number}" for number in range(25)]
     topology.ports.fill(Port(str(number), "bridge", "net", project=project) for number, project in enumerate(projects))
     topology.link()
-    drawings, undrawn = affected_projects(topology, [{"number": 1, "impact": {"losses": [{"ports": topology.ports}]}, "findings": []}])
-    assert (len(drawings), undrawn, drawings[0].project) == (20, 6, "small0")
+    affected = affected_projects(topology, [{"number": 1, "impact": {"losses": [{"ports": topology.ports}]}, "findings": []}])
+    assert (len(affected.drawings), affected.undrawn, affected.drawings[0].project) == (20, 6, "small0")

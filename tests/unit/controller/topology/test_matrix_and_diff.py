@@ -24,6 +24,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import builder
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, NullExplainer
+from msgspec.structs import astuple
 from compare_cases import has_address, has_service
 from recorded_cloud import Listings, rules, uuid
 from simulator import generate, tenants, topology
@@ -138,7 +139,8 @@ def _delete_group_rule(bodies: Listings, rng: random.Random) -> None:
 
 def _add_rule(bodies: Listings, rng: random.Random) -> None:
     rule: dict[str, Any] = {"id": f"added-{rng.random()}", "position": 0, "type": rng.choice(["accept", "drop"]), "dlType": 2048}
-    protocol, port, *_rest = rng.choice(SERVICES)
+    service = rng.choice(SERVICES)
+    protocol, port = service.protocol, service.port
     rule.update(rng.choice([{}, {"nwProto": protocol}, {"nwProto": protocol, "tpDst": port and {"start": port, "end": port + 100}}]))
     side = rng.choice(["nwSrc", "nwDst"])
     address, length = rng.choice(
@@ -190,9 +192,9 @@ def unchanged_verdicts(floating: tuple[tuple[str, frozenset[str]], ...]) -> dict
 def covers(change: diff.Change, walk: Walk) -> bool:
     sender, receiver, address, service = walk
     is_source = any(
-        end.id == sender if end.id else sender in HOSTS_OUTSIDE and has_address(*end.addresses, sender) for end in change.sources
+        end.id == sender if end.id else sender in HOSTS_OUTSIDE and has_address(*astuple(end.addresses), sender) for end in change.sources
     )
-    ends = (end for end in change.destinations if end.id == receiver and has_address(*end.addresses, address))
+    ends = (end for end in change.destinations if end.id == receiver and has_address(*astuple(end.addresses), address))
     return is_source and any(has_service(end.services, service) for end in ends)
 
 

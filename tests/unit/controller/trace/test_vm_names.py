@@ -74,8 +74,9 @@ def test_a_vm_without_a_port_is_told_from_an_unknown_one():
 def test_a_trace_takes_the_nearest_port_and_names_the_other(other, chosen):
     topology = cloud(db1=SHOP, app1=SHOP)
     both = resolve_vm(topology, ONE)
-    _source, destination, [note] = choose_pair(topology, resolve_vm(topology, other), both)
-    assert destination["names"][0] == chosen
+    pair = choose_pair(topology, resolve_vm(topology, other), both)
+    [note] = pair.notes
+    assert pair.destination["names"][0] == chosen
     assert all(end["port"] in note for end in both)
 
 

@@ -12,6 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     StepKind,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Flow
 
 from .support import (
     DB,
@@ -45,14 +46,14 @@ def parts(cloud):
 
 def test_tcp_to_the_vip_goes_to_a_member(cloud, parts):
     outcome = cloud.send("web", routed(VIP))
-    assert delivered(outcome, "db").flow == (TCP, WEB, 40000, DB, 8080)
+    assert delivered(outcome, "db").flow == Flow(TCP, WEB, 40000, DB, 8080)
     assert StepKind.BALANCE in [step.kind for step in outcome.steps]
 
 
 def test_the_reply_comes_from_the_vip(cloud, parts):
     request = cloud.send("web", routed(VIP))
     reply = cloud.send("db", delivered(request, "db").reply(), request.state)
-    assert delivered(reply, "web").flow == (TCP, VIP, 80, WEB, 40000)
+    assert delivered(reply, "web").flow == Flow(TCP, VIP, 80, WEB, 40000)
     assert StepKind.BALANCE in [step.kind for step in reply.steps]
 
 

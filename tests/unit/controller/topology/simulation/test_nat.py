@@ -13,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
     Packet,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.nat import is_static
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Flow
 from msgspec.structs import replace
 
 from .support import (
@@ -129,8 +130,8 @@ def test_dynamic_snat_is_undone_for_the_reply(cloud, protocol):
     request = cloud.send("web", routed(OUTSIDE, protocol=protocol), snat_port=5000)
     left = delivered(request, "uplink")
     reply = delivered(cloud.send("uplink", from_upstream(left.reply()), request.state), "web")
-    assert left.flow == (protocol, UPLINK, 5000, OUTSIDE, 80)
-    assert reply.flow == (protocol, OUTSIDE, 80, WEB, 40000)
+    assert left.flow == Flow(protocol, UPLINK, 5000, OUTSIDE, 80)
+    assert reply.flow == Flow(protocol, OUTSIDE, 80, WEB, 40000)
 
 
 def test_dynamic_snat_picks_a_port_of_its_range(cloud):
@@ -207,8 +208,8 @@ def test_dynamic_dnat_is_undone_for_the_reply(cloud):
     request = cloud.send("uplink", incoming(FLOATING))
     arrived = delivered(request, "web")
     reply = delivered(cloud.send("web", arrived.reply(), request.state), "uplink")
-    assert arrived.flow == (TCP, OUTSIDE, 40000, WEB, 8080)
-    assert reply.flow == (TCP, FLOATING, 80, OUTSIDE, 40000)
+    assert arrived.flow == Flow(TCP, OUTSIDE, 40000, WEB, 8080)
+    assert reply.flow == Flow(TCP, FLOATING, 80, OUTSIDE, 40000)
 
 
 @pytest.mark.parametrize(("reporter", "seen_as"), [(WEB, FLOATING), (WEB2, WEB2)], ids=["from the receiver", "from a router"])

@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     trace_packets,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import PROBE_ID
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import CapturedPacket
 from msgspec.structs import replace
 
 from ..scenarios import (
@@ -170,7 +171,7 @@ def test_captures_are_parsed_without_failed_points_and_injected_probes():
     captures, failed = parse_captures("\n".join(["x ready", "y ready", "y full", "z ready", "z tcpdump: no device", *rows]))
     assert (failed, {point: one.hit_limit for point, one in captures.items()}) == ({"z": "tcpdump: no device"}, {"x": False, "y": True})
     assert [(one.later_fragment, one.outer_fragmented) for one in captures["x"].packets] == [(False, True), (True, False), (False, False)]
-    assert captures["x"].packets[0] == (101.5, "m1", "m2", A, B, UDP, 84, 1, False, (5, 6, 0, 0, 0, 0, 0), C1, C2, True)
+    assert captures["x"].packets[0] == CapturedPacket(101.5, "m1", "m2", A, B, UDP, 84, 1, False, (5, 6, 0, 0, 0, 0, 0), C1, C2, True)
 
 
 def test_a_packet_is_lost_at_the_first_point_that_missed_it_after_the_last_that_saw_it():
