@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Runs the module flows_info, evaluates `query`, and says what to do without Python. Documented in plugins/modules/flows_info.py."""
+"""Run the module flows_info, and apply `query` to its result. Documented in plugins/modules/flows_info.py."""
 
 from __future__ import annotations
 
@@ -20,13 +20,18 @@ if not missing_packages():
 _NO_PROGRAM = re.compile(
     r"(?:^|[\s'\"])(/?[^\s:'\"]*python[^\s:'\"]*)['\"]?: (?:No such file|not found|command not found|Permission denied)", re.MULTILINE
 )
-_NOT_STARTED = (126, 127)  # a shell's exit codes for the same
+_NOT_STARTED = (126, 127)  # a shell's exit codes for a program that is not executable or is missing
 
 
 class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no types
-    """flows_info."""
+    """The controller side of flows_info, a module that needs Python on the host."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the module on the host, and return its result or the value of the JMESPath expression in `query`.
+
+        The task fails in a dry run, if the query is invalid, or if the controller lacks a required package. If the host has no usable
+        Python, Ansible's error is replaced with advice on how to read the flows without it.
+        """
         if missing_packages():
             return lacks_packages(missing_packages())
         arguments = dict(self._task.args)
@@ -53,7 +58,12 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
 
 
 def missing_python(result: dict[str, Any]) -> str:
-    """The Python that could not be started; empty if the module did not fail for that reason."""
+    """Return the Python interpreter that the host could not start, according to a module's result.
+
+    Returns:
+        The interpreter's path or name, or "its interpreter" if only the exit code shows the problem. Empty if the module succeeded or
+        failed for another reason.
+    """
     if not result.get("failed") or "module_stdout" not in result:
         return ""
     output = f"{result.get('module_stderr') or ''}\n{result['module_stdout'] or ''}"

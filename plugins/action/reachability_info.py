@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the virtual topology allows some connections. Documented in plugins/modules/reachability_info.py."""
+"""Check whether the virtual topology allows the given connections. Documented in plugins/modules/reachability_info.py."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Standard output for people who only want the diagnosis."""
+"""A stdout callback that prints brief progress and the diagnosis, without Ansible's task banners and recap."""
 
 from __future__ import annotations
 
@@ -55,13 +55,16 @@ if not missing_packages():
 _STATES = ("complete", "partial", "failed", "not_reached")
 
 
-def _runs(task: Any, *modules: str) -> bool:
-    """Whether a task runs one of these modules of ours."""
+def _runs_module(task: Any, *modules: str) -> bool:
+    """Return whether the task runs one of the modules, which are named without the collection's prefix."""
     return str(task.action).endswith(tuple(f".{module}" for module in modules))
 
 
 def _unpack(result: Any) -> tuple[dict[str, Any], str, Any]:
-    """(data, host, task) of a result, in ansible-core 2.16 and in 2.21."""
+    """Return a task result as (result data, host name, task).
+
+    The attributes are private in ansible-core 2.16 and public in 2.21, so both spellings are tried.
+    """
     data = getattr(result, "result", None)
     if data is None:
         data = result._result
@@ -71,7 +74,7 @@ def _unpack(result: Any) -> tuple[dict[str, Any], str, Any]:
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no types
-    """See DOCUMENTATION."""
+    """The stdout callback midonet.diagnostics.quiet."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
@@ -80,59 +83,71 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def __init__(self) -> None:
         exit_if_packages_are_missing()
         super().__init__()
-        self._label = ""  # of the current round
-        self._pending: set[str] = set()  # its hosts that have no result yet
-        self._states: Counter[str] = Counter()
+        self._round_label = ""
+        self._pending_hosts: set[str] = set()  # the hosts of the current round that have no result yet
+        self._state_counts: Counter[str] = Counter()  # the number of hosts in each collection state
         self._printed: set[str] = set()
         self._record = ""
         self._progress: Progress | None = None
         self._pid = os.getpid()
         self._ansible_sigint_handler: Any = None  # kept while ours is installed
-        self._ad_hoc: Any = None  # for the ansible command, the callback that it would use without ours
+        self._ad_hoc_callback: Any = None  # for the ansible command, the callback that it would use without ours
         self._results_by_table: dict[tables.Table, dict[str, tables.Result]] = {}
-        self._written_to: set[str] = set()
+        self._output_directories: set[str] = set()
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
+        """Load Ansible's minimal callback if this is an ad hoc command, so that other modules' results are printed as usual."""
         if playbook._file_name == "__adhoc_playbook__":
-            self._ad_hoc = callback_loader.get("ansible.builtin.minimal")
-            self._ad_hoc.set_options()
+            self._ad_hoc_callback = callback_loader.get("ansible.builtin.minimal")
+            self._ad_hoc_callback.set_options()
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        """Print the tables of the previous task, whose results are now complete."""
         self._show_tables()
 
     def v2_runner_on_skipped(self, result: Any) -> None:
-        if self._ad_hoc:
-            self._ad_hoc.v2_runner_on_skipped(result)
+        """Report a skipped host, but only for an ad hoc command."""
+        if self._ad_hoc_callback:
+            self._ad_hoc_callback.v2_runner_on_skipped(result)
 
     def v2_on_file_diff(self, result: Any) -> None:
-        if self._ad_hoc:
-            self._ad_hoc.v2_on_file_diff(result)
+        """Print a file's diff, but only for an ad hoc command."""
+        if self._ad_hoc_callback:
+            self._ad_hoc_callback.v2_on_file_diff(result)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
+        """Print the tables of the previous play's last task."""
         self._show_tables()
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
+        """Print any pending tables and round summary in place of Ansible's recap."""
         self._show_tables()
         self._end_round()
 
     def v2_playbook_on_no_hosts_remaining(self) -> None:
+        """Print any pending tables and round summary, because no more results will arrive."""
         self._show_tables()
         self._end_round()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        if self._progress and self._is_counted(host.get_name(), task):
+        """Notify the progress counter when collection from a host starts."""
+        if self._progress and self._is_pending_collection(host.get_name(), task):
             self._progress.started(host.get_name(), time.monotonic())
 
     def v2_runner_on_ok(self, result: Any) -> None:
+        """Handle a successful result: save it for a table, print it for an ad hoc command, or update the run's progress."""
         if self._add_to_table(result):
             return
-        if self._ad_hoc:
-            self._ad_hoc.v2_runner_on_ok(result)
+        if self._ad_hoc_callback:
+            self._ad_hoc_callback.v2_runner_on_ok(result)
         else:
-            self._follow_run(result)
+            self._show_playbook_result(result)
 
     def _add_to_table(self, result: Any) -> bool:
-        """Keep an *_info module's result for its table. Returns False if no table will show it."""
+        """Save an *_info module's result for the table that covers all hosts, and return whether it was saved.
+
+        No table is used if the module has none, or if the user wants the data itself (with `query` or -v).
+        """
         data, host, task = _unpack(result)
         module = str(task.resolved_action or task.action).removeprefix("midonet.diagnostics.")
         table = tables.table_for(module, data)
@@ -141,95 +156,120 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._handle_warnings(data)
         self._results_by_table.setdefault(table, {})[host] = data
         if task.args.get("dest"):
-            self._written_to.add(plain(task.args["dest"]))
+            self._output_directories.add(plain(task.args["dest"]))
         return True
 
     def _show_tables(self) -> None:
+        """Print the saved *_info results as tables, with the directories that the task wrote to, and clear them."""
         for table, results in self._results_by_table.items():
-            self._say(tables.render(table, results))
-            for directory in sorted(self._written_to):
-                self._say(t("table.files", directory=directory))
-            self._say(t("table.more"), "dark gray")
+            self._print(tables.render(table, results))
+            for directory in sorted(self._output_directories):
+                self._print(t("table.files", directory=directory))
+            self._print(t("table.more"), "dark gray")
         self._results_by_table.clear()
-        self._written_to.clear()
+        self._output_directories.clear()
 
-    def _follow_run(self, result: Any) -> None:
-        data, host, task = self._receive(result)
-        if _runs(task, "plan") and data.get("counter"):
+    def _show_playbook_result(self, result: Any) -> None:
+        """Update the display after a successful task of a playbook.
+
+        The `plan` action announces each collection round and the end of collection. The `verdict` action supplies the closing line.
+        """
+        data, host, task = self._count_and_unpack(result)
+        if _runs_module(task, "plan") and data.get("counter"):
             self._begin_round(data["counter"])
-        if _runs(task, "plan") and data.get("is_final"):
+        if _runs_module(task, "plan") and data.get("is_final"):
             self._end_round()
             self._release_sigint()
-        if _runs(task, "verdict") and data.get("verdict"):
-            self._say_once(data["summary"], "green" if data["verdict"] == "healthy" else "yellow")
+        if _runs_module(task, "verdict") and data.get("verdict"):
+            self._print_once(data["summary"], "green" if data["verdict"] == "healthy" else "yellow")
         if self._display.verbosity > 1:
-            self._say(f"ok: {host}: {task.get_name().strip()}: {_json(data)}")
+            self._print(f"ok: {host}: {task.get_name().strip()}: {_result_as_json(data)}")
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        if self._ad_hoc:
-            self._ad_hoc.v2_runner_on_failed(result, ignore_errors)
+        """Print a failed task's error in one line, or the run's summary if the task is the verdict."""
+        if self._ad_hoc_callback:
+            self._ad_hoc_callback.v2_runner_on_failed(result, ignore_errors)
             return
-        data, host, task = self._receive(result)
-        message = str(data.get("msg") or data.get("message") or _json(data))
-        if _runs(task, "verdict"):
-            self._say_once(data.get("summary") or message, "red")  # the screen has shown the causes
+        data, host, task = self._count_and_unpack(result)
+        message = str(data.get("msg") or data.get("message") or _result_as_json(data))
+        if _runs_module(task, "verdict"):
+            self._print_once(data.get("summary") or message, "red")  # the screen has shown the causes
         else:
             label = t("word.ignored" if ignore_errors else "word.error")
-            self._say_once(f"{label}: {host}: {message}", "red")
+            self._print_once(f"{label}: {host}: {message}", "red")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        if self._ad_hoc:
-            self._ad_hoc.v2_runner_on_unreachable(result)
+        """Print why a host is unreachable, or the error with which one of our actions aborted the run."""
+        if self._ad_hoc_callback:
+            self._ad_hoc_callback.v2_runner_on_unreachable(result)
             return
-        data, host, _task = self._receive(result)
-        message = str(data.get("msg") or _json(data))
+        data, host, _task = self._count_and_unpack(result)
+        message = str(data.get("msg") or _result_as_json(data))
         # Our own errors apply to the whole run, not to the host that happened to run the task.
         if "midonet_error" not in data:
             message = f"{host}: {message}"
-        self._say_once(f"{t('word.error')}: {message}", "bright red")
+        self._print_once(f"{t('word.error')}: {message}", "bright red")
 
-    def _receive(self, result: Any) -> tuple[dict[str, Any], str, Any]:
-        """Count a result if it belongs to the current round, and return it unpacked."""
+    def _count_and_unpack(self, result: Any) -> tuple[dict[str, Any], str, Any]:
+        """Count a result towards the current collection round if it belongs to it, and return (result data, host name, task).
+
+        The round ends with the result of its last pending host.
+        """
         data, host, task = _unpack(result)
-        if self._is_counted(host, task):
-            self._pending.remove(host)
+        if self._is_pending_collection(host, task):
+            self._pending_hosts.remove(host)
             if data.get("asked"):
-                self._states[data["state"]] += 1
+                self._state_counts[data["state"]] += 1
             if self._progress:
                 self._progress.done(host, data.get("state") in ("complete", "partial"))
-            if not self._pending:
+            if not self._pending_hosts:
                 self._end_round()
         return data, host, task
 
-    def _is_counted(self, host: str, task: Any) -> bool:
-        return host in self._pending and _runs(task, "collect") and not task.run_once
+    def _is_pending_collection(self, host: str, task: Any) -> bool:
+        """Return whether the task collects from a host that the current round is still waiting for."""
+        return host in self._pending_hosts and _runs_module(task, "collect") and not task.run_once
 
     def _begin_round(self, counter: dict[str, Any]) -> None:
+        """Start tracking a collection round, with a progress counter if the playbook shows one.
+
+        The first round of a record also prints a heading. In a playbook that ends with a diagnosis, Ctrl-C is intercepted from now on, so
+        that an interrupted run is still diagnosed.
+
+        Args:
+            counter: The round as the `plan` action describes it: label, hosts, playbook, record (its directory), deadline_s, and watch_s
+                (the sampling time, if this round watches the hosts).
+        """
         self._end_round()
-        self._label, self._pending = counter["label"], set(counter["hosts"])
+        self._round_label = counter["label"]
+        self._pending_hosts = set(counter["hosts"])
         playbook = playbook_named(counter["playbook"])
         if not playbook.shows_progress:
             return
         if counter["record"] != self._record:
             self._record = counter["record"]
             deadline = t("progress.deadline", seconds=round(counter["deadline_s"]))
-            self._say(_progress_line(t("progress.collecting"), len(self._pending), deadline))
+            self._print(_progress_line(t("progress.collecting"), len(self._pending_hosts), deadline))
         if playbook.diagnoses and self._ansible_sigint_handler is None:
-            self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._interrupted)
-        self._progress = Progress(len(self._pending), counter["watch_s"] or counter["deadline_s"], watches=bool(counter["watch_s"]))
+            self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._handle_sigint)
+        self._progress = Progress(len(self._pending_hosts), counter["watch_s"] or counter["deadline_s"], watches=bool(counter["watch_s"]))
 
     def _release_sigint(self) -> None:
+        """Restore Ansible's own Ctrl-C handler, if ours is installed."""
         if self._ansible_sigint_handler is not None:
             signal.signal(signal.SIGINT, self._ansible_sigint_handler)
             self._ansible_sigint_handler = None
 
-    def _interrupted(self, _signal: int, _frame: Any) -> None:
-        """Stop the workers and exec the analyse playbook. This process may be in any state, even halfway through a fork."""
+    def _handle_sigint(self, _signal: int, _frame: Any) -> None:
+        """Stop the workers on Ctrl-C, and diagnose the output collected so far by executing the analyse playbook.
+
+        The process is replaced rather than reused, because the signal may have caught it in any state, even halfway through a fork.
+        """
         signal.signal(signal.SIGINT, signal.SIG_DFL)
         if os.getpid() != self._pid:  # a worker that has inherited this handler
             signal.raise_signal(signal.SIGINT)
         for worker in multiprocessing.active_children():
-            _end_worker(worker)
+            _kill_worker(worker)
         shutil.rmtree(constants.DEFAULT_LOCAL_TMP, ignore_errors=True)
         with contextlib.suppress(OSError):
             for stream in (0, 1, 2):
@@ -239,41 +279,47 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         command = [sys.executable, sys.argv[0], "midonet.diagnostics.analyse", "-i", "localhost,", "-e", options]
         os.execve(sys.executable, command, {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(Path(__file__).parents[5])})
 
-    def _say(self, line: str, colour: str | None = None) -> None:
+    def _print(self, line: str, colour: str | None = None) -> None:
+        """Print a line, after erasing the progress counter so that the two do not mix."""
         if self._progress:
             self._progress.erase()
         self._display.display(line, color=colour)
 
     def _end_round(self) -> None:
-        """Print the summary of a collection round."""
-        self._pending.clear()
+        """Stop the progress counter, and print how many hosts ended the collection round in each state."""
+        self._pending_hosts.clear()
         if self._progress:
             self._progress.stop()
             self._progress = None
-        if self._states:
-            hosts = sum(self._states.values())
-            coverage = ", ".join(t(f"coverage.{state}", n=self._states[state]) for state in _STATES if self._states[state])
-            self._display.display(_progress_line(self._label, hosts, coverage))
-        self._states.clear()
+        if self._state_counts:
+            host_count = sum(self._state_counts.values())
+            coverage = ", ".join(t(f"coverage.{state}", n=self._state_counts[state]) for state in _STATES if self._state_counts[state])
+            self._display.display(_progress_line(self._round_label, host_count, coverage))
+        self._state_counts.clear()
 
-    def _say_once(self, text: str, colour: str) -> None:
+    def _print_once(self, text: str, colour: str) -> None:
         """Print a message only once, however many hosts report it."""
         line = plain(" ".join(text.split()))
         if line not in self._printed:
             self._printed.add(line)
-            self._say(line, colour)
+            self._print(line, colour)
 
 
-def _end_worker(worker: Any) -> None:
-    """End a worker and its connection. One that has only just been forked would run its parent's handler for SIGTERM, and survive."""
+def _kill_worker(worker: Any) -> None:
+    """Kill an Ansible worker process, and terminate its connection to the host.
+
+    SIGKILL is needed because a worker that has only just been forked would run its parent's handler for SIGTERM, and survive.
+    """
     worker.kill()
-    with contextlib.suppress(OSError):  # it leads a process group only from ansible-core 2.19 on
+    with contextlib.suppress(OSError):  # a worker leads a process group only from ansible-core 2.19 on
         os.killpg(worker.pid, signal.SIGTERM)
 
 
-def _progress_line(label: str, hosts: int, text: str) -> str:
-    return f"{label:<10} {count(hosts, 'host'):>10}  {text}"
+def _progress_line(label: str, host_count: int, text: str) -> str:
+    """Format a progress line in three aligned columns: the label, the number of hosts and the text."""
+    return f"{label:<10} {count(host_count, 'host'):>10}  {text}"
 
 
-def _json(data: Any) -> str:
+def _result_as_json(data: Any) -> str:
+    """Format a task's result data as one line of JSON, without Ansible's internal keys."""
     return json.dumps({key: value for key, value in data.items() if not str(key).startswith("_ansible")}, default=str, sort_keys=True)

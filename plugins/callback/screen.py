@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The diagnosis again, after everything else that Ansible prints."""
+"""A callback that repeats the diagnosis after Ansible's recap."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from ansible.plugins.callback import CallbackBase
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no types
-    """See DOCUMENTATION."""
+    """The aggregate callback midonet.diagnostics.screen."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -38,6 +38,10 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._screen_file = ""
 
     def v2_runner_on_ok(self, result: Any) -> None:
+        """Remember the path of the diagnosis text when the `plan` action returns it.
+
+        The result's attributes are private in older releases of ansible-core, so both spellings are tried.
+        """
         data = getattr(result, "result", None)
         if data is None:
             data = result._result
@@ -46,6 +50,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._screen_file = str(data["screen"])
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
+        """Print the diagnosis at the end of the playbook, if the run wrote one."""
         if not self._screen_file:
             return
         try:

@@ -32,7 +32,7 @@ attributes:
       - O(ignore:midonet_host_deadline) limits the time per host.
 """
 
-    # Modules that ask a host.
+    # Modules that collect from a host.
     HOST = r"""
 options: {}
 attributes:
@@ -75,7 +75,7 @@ attributes:
     support: full
 """
 
-    # Modules that return facts.
+    # Modules that accept a query on their result.
     QUERY = r"""
 options:
   query:

@@ -1,5 +1,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""An inventory plugin that discovers a cloud's hosts through the MidoNet REST API."""
+
 from __future__ import annotations
 
 DOCUMENTATION = r"""
@@ -114,14 +116,21 @@ if not missing_packages():
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: ignore[misc]  # Ansible has no types
-    """midonet.diagnostics.midonet."""
+    """The inventory plugin midonet.diagnostics.midonet."""
 
     NAME = "midonet.diagnostics.midonet"
 
     def verify_file(self, path: str) -> bool:
+        """Return whether the file is readable and is named like a configuration of this plugin."""
         return bool(super().verify_file(path)) and path.endswith(("midonet.yml", "midonet.yaml"))
 
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:
+        """Add the cloud's hosts to the inventory, from Ansible's inventory cache or from the API.
+
+        Raises:
+            AnsibleParserError: The hosts cannot be obtained.
+            SystemExit: The same, if Ansible is configured to treat an unparsed inventory as fatal.
+        """
         exit_if_packages_are_missing()
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
@@ -132,26 +141,36 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         try:
             hosts = cached or self._query_api(key)
         except ApiError as error:
-            _give_up(str(error))
+            _fail_inventory(str(error))
         for host in hosts:
-            self._add(host)
+            self._add_host(host)
 
     def _query_api(self, cache_key: str) -> list[Host]:
-        """Fetch and save the hosts. While the API or Keystone is down, return the ones saved last. Raises ApiError."""
+        """Fetch the hosts from the API, and save them for use during an outage.
+
+        While the API or Keystone is down, the hosts that an earlier run saved are returned instead.
+
+        Args:
+            cache_key: The key of this inventory in Ansible's inventory cache, which is also updated if it is enabled.
+
+        Raises:
+            ApiError: The query failed, and saved hosts cannot be used instead.
+        """
         client, logins = open_api(self.get_option)
         try:
             hosts = read_as_administrator(client, logins, lambda: discover(client, _resolve))
         except ApiUnavailable as outage:
-            return _hosts_last_seen(client.url, outage)
+            return _load_saved_hosts(client.url, outage)
         if self.get_option("cache"):
             self._cache[cache_key] = hosts
         try:
             host_cache.save(client.url, hosts)
         except OSError as error:
-            _say(f"the hosts cannot be saved for an outage in {host_cache.state_directory()}: {error.strerror}")
+            _warn(f"the hosts cannot be saved for an outage in {host_cache.state_directory()}: {error.strerror}")
         return hosts
 
-    def _add(self, host: Host) -> None:
+    def _add_host(self, host: Host) -> None:
+        """Add a host with its groups and variables, then apply the options compose, groups and keyed_groups to it."""
         name = host["name"]
         for group in host["groups"]:
             self.inventory.add_host(name, self.inventory.add_group(group))
@@ -166,28 +185,37 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, name, strict=strict)
 
 
-def _hosts_last_seen(api_url: str, outage: ApiUnavailable) -> list[Host]:
+def _load_saved_hosts(api_url: str, outage: ApiUnavailable) -> list[Host]:
+    """Return the hosts that an earlier run saved for this API, and warn about the outage and their age.
+
+    Raises:
+        ApiError: No hosts were saved.
+    """
     saved = host_cache.load(api_url)
     if saved is None:
         raise ApiError(f"{outage}, and no earlier run has saved the hosts: list them in an inventory of your own")
-    _say(f"{outage}: using the hosts that were last seen {duration(saved.age_s)} ago")
+    _warn(f"{outage}: using the hosts that were last seen {duration(saved.age_s)} ago")
     return saved.hosts
 
 
-def _give_up(reason: str) -> NoReturn:
-    """Fail the inventory. If that is fatal, exit here, because Ansible would bury the reason under every other plugin's errors."""
+def _fail_inventory(reason: str) -> NoReturn:
+    """Fail the inventory with the given reason.
+
+    If Ansible is configured to treat that as fatal, exit here: it would bury the reason under every other inventory plugin's errors.
+    """
     if not constants.INVENTORY_ANY_UNPARSED_IS_FAILED:
         raise AnsibleParserError(reason) from None
-    _say(reason)
+    _warn(reason)
     raise SystemExit(RUN_FAILED)
 
 
-def _say(line: str) -> None:
+def _warn(line: str) -> None:
     """Print a warning to standard error, because standard output may be the JSON of ansible-inventory."""
     Display().display(f"inventory: {line}", color=constants.COLOR_WARN, stderr=True)
 
 
 def _resolve(name: str) -> list[str]:
+    """Return the IPv4 addresses of a host name, or an empty list if it cannot be resolved."""
     try:
         return socket.gethostbyname_ex(name)[2]
     except (OSError, UnicodeError):
