@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""typing.Annotated for record types: a field's type with its description.
+"""Provide typing.Annotated, with which record types attach a description to each field.
 
-Python 3.8 has none and needs none, because annotations are never evaluated on hosts.
+Python 3.8 lacks it. A placeholder is enough there, because annotations are never evaluated on hosts.
 """
 
 from __future__ import annotations

@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Access to one host's collected output, with helpers for missing data."""
+"""Give fact builders access to one host's command output, and track what is missing from it.
+
+A builder is a function that turns command output into the facts of one subsystem, such as "bgp". If it can produce nothing, it raises
+Missing. If only a part is unavailable, it notes a gap: a short reason why the facts are incomplete.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,7 @@ Builder = TypeVar("Builder", bound=Callable[..., Any])
 # A command's result (collector.command.Output). Duck-typed, because this code also runs on managed hosts: state, exit_code, stdout, stderr,
 # truncated, reason, started, duration_ms.
 Output = Any
-# By command ID and round.
+# One host's command results, by (command ID, collection round).
 Outputs = Mapping[Tuple[str, int], Output]
 # The exit codes that count as success; None accepts any, as when the code is only that of the last of several commands.
 ExitCodes = Optional[Collection[int]]
@@ -38,6 +42,7 @@ FINISHED = ("ok", "failed")
 # The states of a host that returned nothing.
 NOT_COLLECTED = ("not_reached", "failed")
 
+# The states of a command that did not finish, each with its wording for messages.
 _UNFINISHED = {
     "timeout": "timed out",
     "killed": "was killed",
@@ -61,12 +66,17 @@ class NotApplicable(Exception):
 
 
 class Evidence:
-    """One builder's view of a host's outputs. Each subsystem gets its own instance, from which its `about` is made.
+    """One host's command output, as the builder of one subsystem reads it.
 
-    command_ids  the commands that the builder looked at
-    unread       the number of lines that no parser understood
-    gaps         why the facts are incomplete
-    truncated    the round 1 commands whose lists may be incomplete, so that a missing entry proves nothing
+    Each subsystem gets its own instance, which tracks what was read and what was missing. That becomes the subsystem's collection status
+    (`about`). Methods without a `round_number` read the first collection round, unless they say otherwise.
+
+    Attributes:
+        host: The host's entry in the record, with its name, groups and collection state.
+        command_ids: The commands that the builder has read.
+        unparsed: The number of lines that no parser understood.
+        gaps: The reasons why the facts are incomplete.
+        truncated: The commands whose output was cut short or only partly parsed, so that a missing entry proves nothing.
     """
 
     def __init__(self, outputs: Outputs, host: Mapping[str, Any]) -> None:
@@ -81,87 +91,103 @@ class Evidence:
 
     @property
     def name(self) -> str:
+        """The host's inventory name."""
         return str(self.host.get("name", ""))
 
     @property
     def groups(self) -> tuple[str, ...]:
+        """The host's groups, such as "compute"; empty if they are unknown."""
         return tuple(self.host.get("groups") or ())
 
     @property
     def generation(self) -> Generation | None:
-        """The detected generation: "legacy" (up to 2015.06), "v5" or None."""
+        """The host's MidoNet generation: "legacy" (up to 2015.06), "v5", or None if unknown."""
         return generation(self._outputs, self.host)
 
     def not_obtained(self) -> list[str]:
-        """Sorted IDs of the commands that were skipped, could not start or did not finish."""
+        """Return the sorted IDs of the commands that were skipped, could not start or did not finish, in any round."""
         return sorted({command_id for (command_id, _round), output in self._outputs.items() if _was_not_obtained(output)})
 
     def error_lines(self) -> list[tuple[str, str]]:
-        """(command ID, line) for each line on the standard error of any command."""
+        """Return (command ID, line) for every line that a command printed to standard error, in any round."""
         errors = sorted((command_id, output.stderr) for (command_id, _round), output in self._outputs.items() if output.stderr)
         return [(command_id, line) for command_id, stderr in errors for line in stderr.splitlines()]
 
     # Raw output
 
     def output(self, command_id: str, round_number: int = 1) -> Output | None:
-        """The output of a command in one round, or None when it was not collected."""
+        """Return a command's result, or None if it was not collected, and list the command among the subsystem's sources."""
         self.command_ids.add(command_id)
         return self._outputs.get((command_id, round_number))
 
     def was_collected(self, command_id: str, round_number: int = 1) -> bool:
-        """Whether an optional command was run. If it was not, that is no gap, and `about` does not list it."""
+        """Return whether an optional command was collected.
+
+        If it was not, the facts still count as complete, and the command is not listed among the subsystem's sources.
+        """
         if self.output(command_id, round_number) is None:
             self.command_ids.remove(command_id)
             return False
         return True
 
     def require_command(self, command_id: str) -> None:
-        """Raise NotApplicable if the host answered but was not asked for this, as in a record that is older than the command."""
+        """Raise NotApplicable if the host responded but the command was not collected from it.
+
+        This happens, for example, in a record that was made before the command existed.
+        """
         responded = self.host.get("state") not in NOT_COLLECTED
         if responded and not self.was_collected(command_id):
             raise NotApplicable(not_collected(command_id))
 
     def stdout(self, command_id: str, round_number: int = 1) -> str:
-        """What the command printed, whether or not it succeeded; empty if it was not collected."""
+        """Return a command's standard output even if it failed, or "" if it was not collected."""
         return _stdout(self.output(command_id, round_number))
 
     def stderr(self, command_id: str) -> str:
+        """Return a command's standard error, or "" if it was not collected."""
         output = self.output(command_id)
         if output is None:
             return ""
         return output.stderr or ""
 
     def error_line(self, command_id: str) -> str:
-        """The first line of the command's standard error, fit to be shown; empty if there is none."""
+        """Return the first line of a command's standard error, cleaned up for display, or "" if there is none."""
         return first_line(self.stderr(command_id))
 
     def exit_code(self, command_id: str) -> int | None:
+        """Return a command's exit code, or None if it has none or was not collected."""
         output = self.output(command_id)
         return None if output is None else output.exit_code
 
     def failed(self, command_id: str) -> bool:
-        """Whether the command has an exit code other than 0."""
+        """Return whether the command exited with a code other than 0."""
         return self.exit_code(command_id) not in (0, None)
 
     def timed_out(self, command_id: str) -> bool:
-        """Tell whether the command has used up its own timeout, and not only the rest of the host's deadline."""
+        """Return whether the command ran into its own timeout.
+
+        A command that was stopped by the deadline for the whole host does not count, because it did not get its full time.
+        """
         output = self.output(command_id)
         return output is not None and output.state == "timeout" and not (output.reason or "").startswith(DEADLINE_PASSED)
 
     def ended_early(self, command_id: str) -> bool:
-        """Whether the command's round 1 output is incomplete: it hit its size limit, or the command did not finish."""
+        """Return whether the command's round 1 output is incomplete, because it hit its size limit or the command did not finish."""
         output = self._outputs.get((command_id, 1))
         if output is None:
             return False
         return bool(output.truncated) or output.state in _UNFINISHED
 
     def rounds_of(self, command_id: str) -> list[int]:
-        """The rounds that have an output of the command, in order."""
+        """Return the numbers of the collection rounds that have output of the command, in ascending order."""
         self.command_ids.add(command_id)
         return sorted(round_number for output_id, round_number in self._outputs if output_id == command_id)
 
     def seconds_between(self, command_id: str) -> float | None:
-        """Seconds from a command's first to its second sample by the host's own clock; None when not known or not positive."""
+        """Return the seconds between the command's starts in rounds 1 and 2, by the host's clock.
+
+        The result is None if either time is unknown or the interval is not positive.
+        """
         first = self._outputs.get((command_id, 1))
         second = self._outputs.get((command_id, 2))
         if first is None or second is None:
@@ -175,10 +201,16 @@ class Evidence:
     # Checked output
 
     def text(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> str:
-        """The command's output, which may be empty.
+        """Return a command's standard output, after checking that the command succeeded.
 
-        Raises Missing if the command was not run or gave no usable output. Truncated output, or output with an unexpected exit code, is
-        returned and noted as a gap.
+        The output may be empty. If it is truncated, or the command failed after printing something, it is still returned, and the facts are
+        marked as incomplete.
+
+        Args:
+            accept: The exit codes that count as success; None accepts any.
+
+        Raises:
+            Missing: The command was not collected, or failed without printing anything.
         """
         output = self.output(command_id, round_number)
         if output is None:
@@ -187,7 +219,7 @@ class Evidence:
         text = _stdout(output)
         if output.state == "ok" and output.exit_code == 0 and not output.truncated:
             return text
-        failure = _failure(command_id, output, accept)
+        failure = _describe_failure(command_id, output, accept)
         if failure:
             if not text.strip():
                 raise Missing(failure)
@@ -199,19 +231,30 @@ class Evidence:
         return text
 
     def text_optional(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> str | None:
-        """Like text(), but notes a gap and returns None instead of raising."""
+        """Return a command's standard output like text(), but mark the facts as incomplete and return None if it is unavailable."""
         return self.optional(lambda: self.text(command_id, round_number, accept))
 
     def sections(self, command_id: str) -> dict[str, Section]:
-        """The command's text() as sections_by_name(). Ignores the exit code, which only reflects the last section."""
+        """Split a command's output at its "### name" headers, and return the sections by name.
+
+        The exit code is ignored, because it only reflects the last section. The result is cached and must not be changed.
+
+        Raises:
+            Missing: The command's output is unavailable.
+        """
         return _shared_sections(self.text(command_id, accept=None))
 
     # Parsed output
 
     def take(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> T:
-        """Return the parsed data and record any unparsed lines. Raises Missing if nothing was parsed.
+        """Return the data in a parser's result, and mark the facts as incomplete if only part of the output was parsed.
 
-        empty_is_known   an empty answer means "there are none"; when it is False, an empty answer means unknown
+        Args:
+            command_id: The command whose output was parsed.
+            empty_is_known: True if empty output means "there are no entries", False if it means that the data is unknown.
+
+        Raises:
+            Missing: The output is an error message, was not understood at all, or is empty while `empty_is_known` is False.
         """
         self.command_ids.add(command_id)
         self.unparsed += len(parsed.unparsed)
@@ -220,37 +263,54 @@ class Evidence:
         if parsed.state == TOOL_ERROR:
             raise Missing(f"{command_id}: {parsed.error or 'the command printed an error'}")
         if parsed.state == NOT_UNDERSTOOD:
-            raise Missing(f"{command_id} was not understood{_first_unparsed(parsed)}")
+            raise Missing(f"{command_id} was not understood{_describe_first_unparsed(parsed)}")
         if parsed.state == EMPTY and not empty_is_known:
             raise Missing(with_detail(f"{command_id} printed nothing", self.error_line(command_id)))
         if parsed.state == PARTIAL:
-            self.note_gap(f"{command_id} was only partly understood{_first_unparsed(parsed)}")
+            self.note_gap(f"{command_id} was only partly understood{_describe_first_unparsed(parsed)}")
             self.truncated.add(command_id)
         return parsed.data
 
     def take_optional(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> T | None:
-        """Like take(), but notes a gap and returns None instead of raising."""
+        """Return the data in a parser's result like take(), but mark the facts as incomplete and return None if it has none."""
         return self.optional(lambda: self.take(command_id, parsed, empty_is_known))
 
     def read(self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True) -> T:
-        """Read and parse a command's output: text() followed by take()."""
+        """Parse a command's output and return the data.
+
+        Args:
+            accept: The exit codes that count as success; None accepts any.
+            empty_is_known: True if empty output means "there are no entries", False if it means that the data is unknown.
+
+        Raises:
+            Missing: The output is unavailable or cannot be parsed.
+        """
         text = self.text(command_id, round_number, accept)
         return self.take(command_id, parse(text), empty_is_known)
 
     def read_optional(
         self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True
     ) -> T | None:
-        """Like read(), but notes a gap and returns None instead of raising. Use it for commands that a subsystem can do without."""
+        """Parse a command's output like read(), but mark the facts as incomplete and return None if that fails.
+
+        Use this for commands that a subsystem can do without.
+        """
         return self.optional(lambda: self.read(command_id, parse, round_number, accept, empty_is_known))
 
     def read_if_present(self, command_id: str, parse: Parser[T]) -> T | None:
-        """Like read_optional(), but it is no gap if the command was not run or printed nothing."""
+        """Parse a command's output whatever its exit code, or return None if there is no usable output.
+
+        Unlike with read_optional(), the facts still count as complete if the command was not collected or printed nothing.
+        """
         if not self.was_collected(command_id) or not self.stdout(command_id).strip():
             return None
         return self.read_optional(command_id, parse, accept=None)
 
     def read_second_sample(self, command_id: str, parse: Parser[T], accept: ExitCodes = (0,)) -> T | None:
-        """A command's second sample (round 2), or None. A missing one is not a gap, because smoke runs have only one round."""
+        """Parse a command's round 2 output, the second sample of its counters, or return None if it is unavailable.
+
+        The facts still count as complete if the sample was not collected, because smoke runs have only one round.
+        """
         if (command_id, 2) not in self._outputs:
             return None
         # Entries missing from the second sample only lose their delta, so it never counts as truncated.
@@ -260,13 +320,17 @@ class Evidence:
         return sample
 
     def parse_section(self, command_id: str, section: Section | None, parse: Parser[T], empty_is_known: bool = True) -> T | None:
-        """Parse one section of a command's output. Returns None if it is absent, and None with a gap if it cannot be parsed."""
+        """Parse one section of a command's output, and return the data.
+
+        The result is None if the section is absent or cannot be parsed. Only the latter marks the facts as incomplete. An empty section
+        counts as unparsable if `empty_is_known` is False.
+        """
         if section is None:
             return None
         return self.take_optional(command_id, placed(parse(section.text), section), empty_is_known)
 
     def parse_section_if_any(self, command_id: str, section: Section | None, parse: Parser[T]) -> T | None:
-        """Like parse_section(), but returns None without a gap if the section is blank."""
+        """Parse one section of a command's output like parse_section(), but treat a blank section as absent and return None."""
         if section is None or not section.text.strip():
             return None
         return self.parse_section(command_id, section, parse)
@@ -274,7 +338,7 @@ class Evidence:
     # Gaps
 
     def optional(self, read: Callable[[], T]) -> T | None:
-        """What `read` returns. If it raises Missing, note the reason as a gap and return None."""
+        """Call `read` and return its result; if it raises Missing, mark the facts as incomplete and return None."""
         try:
             return read()
         except Missing as missing:
@@ -282,7 +346,7 @@ class Evidence:
             return None
 
     def without_gaps(self) -> Evidence:
-        """A view of the same outputs, whose gaps do not count for this subsystem."""
+        """Return a separate view of the same output, for reads whose failure should not mark this subsystem as incomplete."""
         return Evidence(self._outputs, self.host)
 
     def note_gap(self, reason: str) -> None:
@@ -291,28 +355,34 @@ class Evidence:
             self.gaps.append(reason)
 
     def note_error_line(self, command_id: str) -> None:
-        """Note the command's error_line() as a gap, if it has one."""
+        """Mark the facts as incomplete if the command printed to standard error, with the first line as the reason."""
         error = self.error_line(command_id)
         if error:
             self.note_gap(f"{command_id}: {error}")
 
     def describe_gaps(self) -> str:
-        """All gaps in one line; empty if there are none."""
+        """Return the reasons why the facts are incomplete in one line, or "" if there are none."""
         return "; ".join(self.gaps)
 
     def require_any(self, facts: Mapping[str, object], default_reason: str, besides: str = "") -> None:
-        """Raise Missing unless has_any_value(). The reason is the gaps, if there are any."""
+        """Raise Missing if every field of a subsystem's facts is None.
+
+        Args:
+            default_reason: The exception's message if no reason for missing data has been noted.
+            besides: The name of a field to ignore.
+        """
         if not has_any_value(facts, besides):
             raise Missing(self.describe_gaps() or default_reason)
 
 
 @dataclass
 class Subsystem:
-    """One part of a host's facts.
+    """The declaration of one part of a host's facts, such as "agent" or "bgp".
 
-    build     raises Missing or NotApplicable
-    commands  the IDs of the commands whose output it reads
-    groups    the groups of hosts that have it; empty: all hosts
+    Attributes:
+        build: The function that builds the facts. It may raise Missing or NotApplicable.
+        commands: The IDs of the commands whose output the function reads.
+        groups: The groups whose hosts have the subsystem; empty for all hosts.
     """
 
     build: Callable[[Evidence], Any]
@@ -324,7 +394,12 @@ DECLARED_SUBSYSTEMS: dict[str, Subsystem] = {}
 
 
 def subsystem(name: str, commands: Sequence[str], groups: Sequence[str] = ()) -> Callable[[Builder], Builder]:
-    """Declare the builder of `facts.<name>`."""
+    """Return a decorator that registers a function as the builder of the host facts `facts.<name>`.
+
+    Args:
+        commands: The IDs of the commands whose output the builder reads.
+        groups: The groups whose hosts have the subsystem; empty for all hosts.
+    """
 
     def declare(build: Builder) -> Builder:
         DECLARED_SUBSYSTEMS[name] = Subsystem(build, commands, groups)
@@ -334,22 +409,25 @@ def subsystem(name: str, commands: Sequence[str], groups: Sequence[str] = ()) ->
 
 
 def has_any_value(facts: Mapping[str, object], besides: str = "") -> bool:
-    """Whether any field is known, apart from the one named."""
+    """Return whether any field is not None, ignoring the field named by `besides`."""
     return any(value is not None for field, value in facts.items() if field != besides)
 
 
 def not_collected(command_id: str) -> str:
-    """The reason to give when a command was not run."""
+    """Return the standard message for a command that was not collected."""
     return f"{command_id} was not collected"
 
 
 def with_detail(message: str, detail: str | None) -> str:
-    """The message, followed by a colon and the detail if there is one."""
+    """Return "message: detail", or the message alone if there is no detail."""
     return f"{message}: {detail}" if detail else message
 
 
 def sections_by_name(text: str, is_name: Callable[[str], bool] | None = None) -> dict[str, Section]:
-    """The sections of a text, with "" for the part before the first header."""
+    """Split a text at its "### name" headers, and return the sections by name.
+
+    Any text before the first header has the name "". If `is_name` is given, only the headers that it accepts start a section.
+    """
     return {section.name: section for section in sections(text, is_name)}
 
 
@@ -357,37 +435,42 @@ _shared_sections = memoised(sections_by_name)
 
 
 def is_path(header: str) -> bool:
-    """Whether a section header names a file. Other headers are comments in the file that was printed."""
+    """Return whether a "### ..." section header names a file.
+
+    When a command prints files, any other line of that form is a comment inside one of them.
+    """
     return header.startswith("/")
 
 
 def file_sections(text: str) -> list[Section]:
-    """The files that a command printed, each as a section named by its path."""
+    """Split output that has a "### /path" header before each file into one section per file, named by its path."""
     return [section for section in sections(text, is_name=is_path) if section.name]
 
 
 def complete_lines(text: str) -> str:
-    """The text without an unfinished last line."""
+    """Return the text up to its last newline, dropping a last line that may be truncated."""
     return text[: text.rfind("\n") + 1]
 
 
 def convert_each(convert: Callable[[T], U], values: Iterable[T] | None) -> list[U] | None:
-    """Convert each entry of a list that may be unknown. An unknown list stays unknown."""
+    """Apply `convert` to each value, or return None if the values are unknown (None)."""
     if values is None:
         return None
     return [convert(value) for value in values]
 
 
 def sum_of_known(values: Iterable[N | None]) -> N | None:
-    """The sum of the values that are known; None if none is."""
+    """Return the sum of the values that are not None, or None if there are no such values."""
     known = [value for value in values if value is not None]
     return sum(known) if known else None
 
 
 def counter_deltas(before: Mapping[str, Any], after: Mapping[str, Any], names: Iterable[str]) -> dict[str, int | None] | None:
-    """The growth of each named counter between two samples, or None for a counter that one of them lacks.
+    """Return how much each named counter increased between two samples.
 
-    None as a whole if any counter was reset (agent restart, recreated interface).
+    Returns:
+        The delta by counter name, with None for a counter that either sample lacks. The whole result is None if any counter decreased,
+        which means a reset (an agent restart or a recreated interface).
     """
     deltas: dict[str, int | None] = {}
     for name in names:
@@ -403,21 +486,21 @@ def counter_deltas(before: Mapping[str, Any], after: Mapping[str, Any], names: I
 
 
 def share(part: float | None, whole: float | None) -> float | None:
-    """The part as a fraction of the whole; None if either is unknown or the whole is zero."""
+    """Return `part` as a fraction of `whole`, or None if either is unknown or `whole` is zero."""
     if part is None or not whole:
         return None
     return round(part / whole, 6)
 
 
 def age_s(time_s: float | None, now_s: float | None) -> float | None:
-    """Return the seconds since a time, or None if either is unknown. A time in the future has the age 0."""
+    """Return the seconds from `time_s` to `now_s`: 0 for a time in the future, and None if either time is unknown."""
     if time_s is None or now_s is None:
         return None
     return max(0.0, round(now_s - time_s, 3))
 
 
 def epoch_seconds(iso_time: str | None) -> float | None:
-    """Seconds since the epoch of an ISO time in UTC ("2026-11-22T03:14:07.25Z"); None for anything else."""
+    """Convert an ISO time in UTC, such as "2026-11-22T03:14:07.25Z", to seconds since the epoch, or to None if it is invalid."""
     match = _ISO_TIME.match(iso_time or "")
     if match is None:
         return None
@@ -430,7 +513,10 @@ def epoch_seconds(iso_time: str | None) -> float | None:
 
 
 def generation(outputs: Outputs, host: Mapping[str, Any]) -> Generation | None:
-    """MidoNet's generation on a host. Tries the packages, then mm-dpctl's output format, then the collector's guess."""
+    """Detect a host's MidoNet generation: "legacy" (up to 2015.06), "v5", or None if unknown.
+
+    The package version is tried first, then the format of mm-dpctl's output, then the collector's guess in the host's record entry.
+    """
     version = _PACKAGE_VERSION.search(_stdout(outputs.get(("agent.packages", 1))))
     if version:
         major = int(version[1][:6])
@@ -441,8 +527,8 @@ def generation(outputs: Outputs, host: Mapping[str, Any]) -> Generation | None:
         return "legacy"
     if datapath.startswith("Name:"):
         return "v5"
-    guess = host.get("generation")
-    return guess if guess in ("legacy", "v5") else None
+    collector_guess = host.get("generation")
+    return collector_guess if collector_guess in ("legacy", "v5") else None
 
 
 def _stdout(output: Output | None) -> str:
@@ -451,8 +537,11 @@ def _stdout(output: Output | None) -> str:
     return output.stdout or ""
 
 
-def _failure(command_id: str, output: Output, accept: ExitCodes) -> str:
-    """Why the command failed; empty if it succeeded."""
+def _describe_failure(command_id: str, output: Output, accept: ExitCodes) -> str:
+    """Return a message that explains why the command failed, or "" if it succeeded.
+
+    `accept` lists the exit codes that count as success; None accepts any.
+    """
     if output.state in _UNFINISHED:
         return with_detail(f"{command_id} {_UNFINISHED[output.state]}", output.reason)
     code = output.exit_code
@@ -467,31 +556,36 @@ def _failure(command_id: str, output: Output, accept: ExitCodes) -> str:
 
 
 def _was_not_obtained(output: Output) -> bool:
+    """Return whether a command was skipped, did not finish, or printed nothing because the shell could not start it."""
     if output.state in _UNFINISHED:
         return True
     return output.exit_code in (NOT_EXECUTABLE, COMMAND_NOT_FOUND) and not _stdout(output).strip()
 
 
 def first_line(text: str | None, longest: int = _MAX_LINE_LENGTH) -> str:
-    """The first non-blank line, shortened, without control characters or shell noise."""
+    """Return the first non-blank line of a text, cleaned up for display, or "" if there is none.
+
+    The line is cut to `longest` characters, ANSI codes are removed, and other control characters become "?". The shells' various errors for
+    a missing program all become "command not found: NAME".
+    """
     if not text:
         return ""
     for raw_line in text.splitlines():
-        line = _printable(strip_ansi(raw_line)).strip()[:longest]
+        line = _replace_unprintable(strip_ansi(raw_line)).strip()[:longest]
         if line:
             not_found = _NOT_FOUND.fullmatch(line)
             return f"command not found: {not_found[1]}" if not_found else line
     return ""
 
 
-def _printable(line: str) -> str:
+def _replace_unprintable(line: str) -> str:
     if line.isprintable():
         return line
     return "".join(char if char.isprintable() else "?" for char in line)
 
 
-def _first_unparsed(parsed: Parsed[Any]) -> str:
-    """The first line that was not understood and its position, to append to a message."""
+def _describe_first_unparsed(parsed: Parsed[Any]) -> str:
+    """Return a message suffix that quotes the first unparsed line with its position, or "" if there is no such line."""
     if not parsed.unparsed:
         return ""
     first = parsed.unparsed[0]

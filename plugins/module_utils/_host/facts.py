@@ -129,22 +129,29 @@ class HostFacts(TypedDict):
     watch: Annotated[list[Series] | None, "What the playbook watch sampled once a second."]
 
 
-# Importing the types above has declared their builders.
+# Importing the types above has also registered their builders, through @subsystem.
 SUBSYSTEMS = {name: DECLARED_SUBSYSTEMS[name] for name in HostFacts.__annotations__ if name != "about"}
 
 
 def build(outputs: Outputs, host: Mapping[str, Any]) -> HostFacts:
-    """The facts of one host.
+    """Build the facts of one host.
 
-    outputs  its command outputs, by (command ID, round)
-    host     its record entry: name, groups, state (complete, partial, not_reached, failed), reason, clock;
-             optionally "skip" (subsystems to leave unknown)
+    Args:
+        outputs: The host's command results, by (command ID, round).
+        host: The host's entry in the record: name, groups, state (complete, partial, not_reached or failed), reason and clock. The optional
+            key "skip" lists subsystems to leave unknown.
     """
     return build_each([(outputs, host)])[0]
 
 
 def build_each(hosts: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostFacts]:
-    """Like build() for several hosts. Going subsystem by subsystem keeps the CPU's caches warm, which saves a fifth of the time."""
+    """Build the facts of several hosts, and return them in the same order.
+
+    The outer loop is over subsystems, because that keeps the CPU's caches warm and saves a fifth of the time.
+
+    Args:
+        hosts: For each host, its command results and its record entry, as build() takes them.
+    """
     hosts = [(outputs, _with_actual_groups(outputs, host)) for outputs, host in hosts]
     all_facts: list[dict[str, Any]] = [{"about": {}} for _host in hosts]
     for name in SUBSYSTEMS:
@@ -155,7 +162,10 @@ def build_each(hosts: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostF
 
 
 def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The host's entry. If it turns out to have no agent, its agent groups are moved to "without_agent"."""
+    """Return the host's record entry, corrected if the output shows that no MidoNet agent is installed.
+
+    The groups that imply an agent (compute and gateway) then move from "groups" to "without_agent".
+    """
     without_agent = groups_without_agent(outputs, host)
     if not without_agent:
         return host
@@ -164,49 +174,63 @@ def _with_actual_groups(outputs: Outputs, host: Mapping[str, Any]) -> Mapping[st
 
 
 def build_subsystem(name: str, outputs: Outputs, host: Mapping[str, Any]) -> tuple[Any, CollectionStatus]:
-    """The facts of one subsystem, or None, and how complete they are."""
+    """Run the builder of one subsystem, such as "bgp", on a host's command results.
+
+    Returns:
+        (facts, collection status). The facts are None if the host lacks the subsystem, the output is unavailable or the builder crashed;
+        the status gives the reason.
+    """
     builder = DECLARED_SUBSYSTEMS[name]
     evidence = Evidence(outputs, host)
-    if not _applies(builder, outputs, host):
-        return None, _about(evidence, "not_applicable", f"only collected from hosts in {', '.join(builder.groups)}")
+    if not _may_have_subsystem(builder, outputs, host):
+        return None, _collection_status(evidence, "not_applicable", f"only collected from hosts in {', '.join(builder.groups)}")
     try:
         facts = builder.build(evidence)
     except NotApplicable as reason:
-        return None, _about(evidence, "not_applicable", str(reason))
+        return None, _collection_status(evidence, "not_applicable", str(reason))
     except Missing as reason:
-        return None, _about(evidence, "unknown", _collection_failure(host) or str(reason))
+        return None, _collection_status(evidence, "unknown", _collection_failure(host) or str(reason))
     except Exception as crash:  # our bug: don't blame the host or lose the other subsystems
-        return None, _about(evidence, "unknown", "internal error", _describe_crash(crash))
+        return None, _collection_status(evidence, "unknown", "internal error", _describe_crash(crash))
     if evidence.gaps or evidence.unparsed:
-        return facts, _about(evidence, "partial", evidence.describe_gaps())
-    return facts, _about(evidence, "known", "")
+        return facts, _collection_status(evidence, "partial", evidence.describe_gaps())
+    return facts, _collection_status(evidence, "known", "")
 
 
-def _applies(builder: Subsystem, outputs: Outputs, host: Mapping[str, Any]) -> bool:
-    """Whether the host may have the subsystem: it is in one of its groups, its groups are unknown, or it ran one of its commands."""
+def _may_have_subsystem(builder: Subsystem, outputs: Outputs, host: Mapping[str, Any]) -> bool:
+    """Return whether a subsystem's facts should be built for the host.
+
+    A subsystem that is limited to certain groups applies if the host is in one of them, if the host's groups are unknown, or if one of the
+    subsystem's commands was collected anyway.
+    """
     if not builder.groups:
         return True
     groups = set(host.get("groups") or ())
-    groups_are_known = groups or host.get("without_agent")
+    # A host may have no groups left because it turned out to have no agent.
+    groups_are_known = bool(groups or host.get("without_agent"))
     if not groups_are_known or groups.intersection(builder.groups):
         return True
     return any((command_id, 1) in outputs or (command_id, 2) in outputs for command_id in builder.commands)
 
 
-def _about(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> CollectionStatus:
-    return _shared_about(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unparsed, crash)
+def _collection_status(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> CollectionStatus:
+    """Return a subsystem's collection status, including which commands its builder read and which of them were incomplete."""
+    return _cached_status(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unparsed, crash)
 
 
 @lru_cache(maxsize=512)
-def _shared_about(
+def _cached_status(
     state: State, reason: str, command_ids: frozenset[str], truncated: frozenset[str], unparsed: int, crash: str | None
 ) -> CollectionStatus:
-    """A cached About. It is the same on most hosts, so they share one object: do not change it."""
+    """Return a cached CollectionStatus, which the caller must not change.
+
+    The status is the same on most hosts, so they share one object.
+    """
     return CollectionStatus(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unparsed, crash=crash)
 
 
 def _collection_failure(host: Mapping[str, Any]) -> str:
-    """Why the host returned no data; empty if it answered."""
+    """Return why nothing was collected from the host, or "" if it responded."""
     if host.get("state") == "not_reached":
         return with_detail("the host was not reached", host.get("reason"))
     if host.get("state") == "failed":
@@ -215,7 +239,7 @@ def _collection_failure(host: Mapping[str, Any]) -> str:
 
 
 def _describe_crash(crash: Exception) -> str:
-    """What failed and where: "ValueError: … (links.py line 12)"."""
+    """Describe an exception and where it was raised, as in "ValueError: … (links.py line 12)"."""
     frame = traceback.extract_tb(crash.__traceback__)[-1]
     file_name = frame.filename.rsplit("/", 1)[-1]
     return f"{type(crash).__name__}: {str(crash)[:200]} ({file_name} line {frame.lineno})"

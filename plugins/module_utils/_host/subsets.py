@@ -1,13 +1,14 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Interpret gather_subset and build the result."""
+"""Interpret the gather_subset option of midonet_facts, and build the module's result."""
 
 from __future__ import annotations
 
 from difflib import get_close_matches
 from typing import Any, Iterable, Mapping
 
-# The options of midonet_facts, wherever it runs. gather_facts gives all fact modules the others; `query` is for the controller only.
+# The options of midonet_facts, both on the controller and on a host. `query` only works on the controller. The others must be accepted
+# because gather_facts passes them to every fact module.
 ARGUMENTS: dict[str, Any] = {
     "gather_subset": {"type": "list", "elements": "str", "default": ["all"]},
     "gather_timeout": {"type": "int", "default": 30},
@@ -22,55 +23,62 @@ _NEED_PARAMETERS = {"probes": "no peers were given; use midonet.diagnostics.ping
 
 
 def result(facts: Mapping[str, Any], wanted: Iterable[str]) -> dict[str, Any]:
-    """The wanted subsystems with their "about", as midonet_facts returns them."""
-    chosen: dict[str, Any] = {name: facts[name] for name in wanted}
-    about = {name: facts["about"][name] for name in chosen}
+    """Return the result of midonet_facts: the facts of the `wanted` subsystems, and their collection status under "about".
+
+    If a subsystem is unknown because it needs parameters, its status names the module that accepts them.
+    """
+    selected: dict[str, Any] = {name: facts[name] for name in wanted}
+    about = {name: facts["about"][name] for name in selected}
     for name, reason in _NEED_PARAMETERS.items():
         if name in about and about[name]["state"] == "unknown":
             about[name] = {**about[name], "reason": reason}
-    return {**chosen, "about": about}
+    return {**selected, "about": about}
 
 
-def wanted_subsystems(gather_subset: str | Iterable[str], known: Iterable[str]) -> list[str]:
-    """The subsystems that `gather_subset` names, in the order of `known`; all of them when it only leaves some out.
+def wanted_subsystems(gather_subset: str | Iterable[str], all_subsystems: Iterable[str]) -> list[str]:
+    """Return the subsystems that `gather_subset` selects, in the order of `all_subsystems`.
 
-    "all" is all, "min" is "host", "!name" leaves one out, "!all" all but "host" and those named. Words of
-    ansible.builtin.setup ("hardware", "!facter", …) mean nothing here: gather_facts gives one list to all fact modules.
-    Raises ValueError, one line, for any other word.
+    "all" selects everything, and is implied if there are only exclusions. "min" selects "host". "!name" excludes a subsystem, and "!all"
+    excludes everything except "host" and the subsystems that are named. Subsets of ansible.builtin.setup ("hardware", "!facter", …) are
+    accepted but match nothing, because gather_facts passes the same list to every fact module.
+
+    Raises:
+        ValueError: A subset is unknown. The message is one line.
     """
-    names = list(known)
+    names = list(all_subsystems)
     subsets = {"all": set(names), "min": {"host"}}
     subsets.update((name, {name}) for name in names)
 
     included: set[str] = set()
     excluded: set[str] = set()
-    for word in _words(gather_subset):
+    for word in _split_option(gather_subset):
         if word.startswith("!"):
-            excluded.add(_validated(word[1:], subsets))
+            excluded.add(_validate_subset(word[1:], subsets))
         else:
-            included.add(_validated(word, subsets))
+            included.add(_validate_subset(word, subsets))
 
     if "all" in excluded:
         # Applied first regardless of position: "!min,!all" selects nothing, as in setup.
         included = {"min"} if "all" in included else included | {"min"}
         excluded.remove("all")
-    chosen = _expand(included or {"all"}, subsets) - _expand(excluded, subsets)
-    return [name for name in names if name in chosen]
+    selected = _expand(included or {"all"}, subsets) - _expand(excluded, subsets)
+    return [name for name in names if name in selected]
 
 
 def names_subsystems(gather_subset: str | Iterable[str]) -> bool:
-    """Whether subsystems are selected by name rather than by "all" or by exclusion."""
-    included = [word for word in _words(gather_subset) if not word.startswith("!")]
+    """Return whether `gather_subset` selects subsystems by name, rather than with "all" or by exclusion."""
+    included = [word for word in _split_option(gather_subset) if not word.startswith("!")]
     return bool(included) and "all" not in included
 
 
-def _words(gather_subset: str | Iterable[str]) -> list[str]:
-    """The option's words. It may be a list, a comma-separated string, or a list of such strings."""
+def _split_option(gather_subset: str | Iterable[str]) -> list[str]:
+    """Split `gather_subset` into its entries, whether it is a list, a comma-separated string or a list of such strings."""
     text = gather_subset if isinstance(gather_subset, str) else ",".join(map(str, gather_subset))
     return [word.strip() for word in text.split(",") if word.strip()]
 
 
-def _validated(name: str, subsets: Mapping[str, set[str]]) -> str:
+def _validate_subset(name: str, subsets: Mapping[str, set[str]]) -> str:
+    """Return the name if it is one of `subsets` or a subset of ansible.builtin.setup, or else raise ValueError with a hint."""
     if name in subsets or name in _SETUP_SUBSETS:
         return name
     similar = get_close_matches(name, subsets, n=1)
@@ -79,7 +87,7 @@ def _validated(name: str, subsets: Mapping[str, set[str]]) -> str:
 
 
 def _expand(names: Iterable[str], subsets: Mapping[str, set[str]]) -> set[str]:
-    """The subsystems in the named subsets."""
+    """Return the subsystems in the named subsets, ignoring names that `subsets` does not have."""
     return {subsystem for name in names for subsystem in subsets.get(name, ())}
 
 
