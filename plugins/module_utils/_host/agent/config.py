@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The agent's identity and settings, from its files and from mn-conf."""
+"""Read the agent's host ID and settings from its configuration files and from mn-conf."""
 
 from __future__ import annotations
 
@@ -64,7 +64,10 @@ _UUID = re.compile(r"host_uuid\s*[=:]\s*([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0
 
 
 def read_config(evidence: Evidence) -> Config | None:
-    """The settings in midolman.conf or midonet.conf, the start script's environment, and logback.xml."""
+    """Read the settings in midolman.conf or midonet.conf, the start script's environment file, and logback.xml.
+
+    The result is None if none of these files was collected.
+    """
     text = evidence.text_optional(CONFIG)
     if text is None:
         return None
@@ -89,10 +92,17 @@ def read_config(evidence: Evidence) -> Config | None:
         evidence.note_gap(f"{CONFIG}: midolman.conf and midonet.conf are both missing")
     if not files:
         return None
-    return _config_from(values, environment, log_level)
+    return _build_config(values, environment, log_level)
 
 
-def _config_from(values: Mapping[str, str], environment: Mapping[str, str] | None, log_level: str | None) -> Config:
+def _build_config(values: Mapping[str, str], environment: Mapping[str, str] | None, log_level: str | None) -> Config:
+    """Combine the contents of the agent's configuration files into the Config fact.
+
+    Args:
+        values: The settings in midolman.conf and midonet.conf, by dotted name.
+        environment: The shell variables in the start script's *-env.sh; None if that file was not read.
+        log_level: The root log level in logback.xml.
+    """
     variables = environment or {}
     zookeeper_servers = variables.get("MIDO_ZOOKEEPER_HOSTS") or values.get("zookeeper.zookeeper_hosts")
     return Config(
@@ -110,7 +120,11 @@ def _config_from(values: Mapping[str, str], environment: Mapping[str, str] | Non
 
 
 def read_settings(evidence: Evidence) -> Settings | None:
-    """The effective settings from mn-conf. None, without a gap, if it was not run or does not exist (before 2015.03)."""
+    """Read the agent's effective settings from the output of mn-conf, or return None if they are unavailable.
+
+    The output is headed "local" for the host's own settings, or "default" for the default template. The facts still count as complete if
+    mn-conf was not run or does not exist (before 2015.03).
+    """
     if not evidence.was_collected(SETTINGS):
         return None
     if evidence.exit_code(SETTINGS) == COMMAND_NOT_FOUND and not evidence.stdout(SETTINGS).strip():
@@ -144,16 +158,20 @@ def read_settings(evidence: Evidence) -> Settings | None:
 
 
 def _url(value: object) -> str | None:
-    """The setting if it is a URL, otherwise None. Older records have the whole value masked."""
+    """Return the setting if it is a URL, or else None.
+
+    In older records, redaction has masked the whole value.
+    """
     return value if isinstance(value, str) and "://" in value else None
 
 
 def _log_level(value: object) -> str | None:
+    """Return a log level setting in upper case, or None if it is not a string."""
     return value.upper() if isinstance(value, str) else None
 
 
 def _integer(value: object) -> int | None:
-    """A setting as an integer, whether it is written as a number or as a string; None for anything else."""
+    """Convert a setting that is an integer or a string of digits to an integer, and anything else to None."""
     if isinstance(value, str):
         return maybe_integer(value)
     if isinstance(value, int) and not isinstance(value, bool):
@@ -162,12 +180,13 @@ def _integer(value: object) -> int | None:
 
 
 def parse_host_id(text: str) -> Parsed[str | None]:
-    """The file that holds a host's identity: midonet_host_id.properties (5.x) or host_uuid.properties.
+    """Parse the host's UUID from midonet_host_id.properties (5.x) or host_uuid.properties.
 
-    #Thu Jul 23 10:12:13 JST 2015
-    host_uuid=8f1d5e0a-9c1b-4b3a-8d57-2f9a3d1c0b11
+    The UUID is returned in lower case. If there are several, the last one wins, as in any Java properties file.
 
-    The UUID in lower case; the last one counts, as in any properties file.
+    Example:
+        #Thu Jul 23 10:12:13 JST 2015
+        host_uuid=8f1d5e0a-9c1b-4b3a-8d57-2f9a3d1c0b11
     """
     scan = Scan(text)
     host_id: str | None = None

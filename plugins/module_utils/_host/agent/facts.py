@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The MidoNet agent on a host: its process, identity, version, configuration and logs."""
+"""Build the facts about a host's MidoNet agent (process, host ID, version, configuration, logs) and its metadata proxy."""
 
 from __future__ import annotations
 
@@ -50,18 +50,20 @@ _HOST_ID = "agent.host_id"
 _LOG = "agent.log"
 
 
+# An agent that has been running for longer no longer counts as starting.
 _MAX_START_S = 300
 # ZooKeeper's client logs this every few seconds until it has had its first session.
 _NEVER_CONNECTED = "Session 0x0 for server"
-_SHUTS_DOWN = re.compile(r"Shutting down the agent|KeeperState is Expired|have been disconnected for .* so exiting")
+_SHUTDOWN_MESSAGE = re.compile(r"Shutting down the agent|KeeperState is Expired|have been disconnected for .* so exiting")
 _MAX_RETRY_S = 30
-_COLLECTION_LAG_S = 5  # between reading the list of processes and the log
-# 143 is the SIGTERM of an orderly stop.
+_COLLECTION_LAG_S = 5  # the time allowed between collecting the process list and the log
+# A failure of the minions, the agent's second process. Exit code 143 is excluded: it is the SIGTERM of an orderly stop.
 _MINIONS_EXIT = re.compile(r"minions-start`* exited with error code (?!143$|0$)")
-# The agent gives up after this many starts of its minions in this time, and exits with 6003, of which 8 bits remain (Midolman.java).
-_MINIONS_STARTS = 3
+# The agent gives up after starting its minions this many times within this period (Midolman.java). It then exits with 6003, which
+# becomes 115 because an exit code has only 8 bits.
+_MAX_MINIONS_STARTS = 3
 _MINIONS_PERIOD_S = 180
-_MINIONS_DIED = 115
+_MINIONS_DIED_EXIT_CODE = 115
 
 
 # API hosts have no agent, but use the same configuration file to find NSDB.
@@ -71,10 +73,17 @@ _MINIONS_DIED = 115
     groups=["compute", "gateway", "api"],
 )
 def build(evidence: Evidence) -> Agent:
-    """Everything that is known about the agent. A host that only serves the API has packages and settings, but no process or logs."""
+    """Build the facts about the host's MidoNet agent.
+
+    On a host that only serves the API, packages and settings are read, but the agent's process and logs are not. A host whose groups are
+    unknown is assumed to have an agent.
+
+    Raises:
+        Missing: Nothing about the agent was collected.
+    """
     has_agent = not evidence.groups or any(group in evidence.groups for group in AGENT_GROUPS)
     processes = read_agent_process(evidence) if has_agent else blank(AgentProcess)
-    uuid = evidence.read_optional(_HOST_ID, parse_host_id) if has_agent else None
+    host_id = evidence.read_optional(_HOST_ID, parse_host_id) if has_agent else None
     packages = read_packages(evidence)
     config = read_config(evidence)
     settings = read_settings(evidence)
@@ -82,7 +91,7 @@ def build(evidence: Evidence) -> Agent:
     log = log_summary.read(evidence, _LOG) if has_agent else None
     log_lacks_end = log_summary.lacks_end(evidence, _LOG)
     summary = None if log is None else log_summary.summarise(log, log_lacks_end, skip_event_logs=True)
-    if _has_logged_since_end(history, summary):  # another agent has run since
+    if _has_logged_since_exit(history, summary):  # another agent has run since
         history["ended_by"] = None
         history["ended_age_s"] = None
 
@@ -90,8 +99,8 @@ def build(evidence: Evidence) -> Agent:
         **processes,
         **history,
         starting=_is_starting(evidence, processes, log),
-        stopping_s=_stopping_s(processes, log),
-        host_id=uuid,
+        stopping_s=_seconds_since_shutdown_began(processes, log),
+        host_id=host_id,
         packages=packages,
         version=midonet_version(packages),
         config=config,
@@ -109,7 +118,11 @@ def build(evidence: Evidence) -> Agent:
     return agent
 
 
-def _has_logged_since_end(history: History, log: log_summary.Log | None) -> bool:
+def _has_logged_since_exit(history: History, log: log_summary.Log | None) -> bool:
+    """Return whether the agent's log has a message from well after the last exit that the watchdog recorded.
+
+    Such a message shows that another agent has run since. Messages within SAME_RESTART_S of the exit do not count.
+    """
     ended_age_s = history["ended_age_s"]
     if log is None or ended_age_s is None:
         return False
@@ -118,78 +131,109 @@ def _has_logged_since_end(history: History, log: log_summary.Log | None) -> bool
 
 
 def _minions_errors(log: logs.Log | None, history: History, is_running: bool | None) -> list[log_summary.Message] | None:
-    """The last errors of the minions (the agent's second process) if the last agent exited because they kept failing; otherwise None."""
+    """Return the last errors of the minions (the agent's second process) if their repeated failures made the agent exit.
+
+    The agent's exit code in the watchdog's `history` identifies that case. If an agent is running again, it must have been restarted within
+    the last hour. If none is running and the watchdog recorded no exit, the agent's own log decides.
+
+    Returns:
+        The error messages, or None if the agent did not exit for this reason or that is unknown.
+    """
     if log is None or is_running is None:
         return None
     records = log_summary.own_records(log)
-    exits = [record for record in records if _MINIONS_EXIT.search(record["message"])]
-    if not exits:
+    minions_exits = [record for record in records if _MINIONS_EXIT.search(record["message"])]
+    if not minions_exits:
         return None
     if is_running:
-        gave_up = history["last_exit_code"] == _MINIONS_DIED and bool(history["restarts_last_hour"])
+        gave_up = history["last_exit_code"] == _MINIONS_DIED_EXIT_CODE and bool(history["restarts_last_hour"])
     elif history["ended_by"]:
-        gave_up = history["last_exit_code"] == _MINIONS_DIED and history["ended_by"] == "exit"
+        gave_up = history["last_exit_code"] == _MINIONS_DIED_EXIT_CODE and history["ended_by"] == "exit"
     else:
-        gave_up = _ends_with_failed_starts(records, exits)
-    return log_summary.minions_errors_before(log, exits[-1]) if gave_up else None
+        gave_up = _ends_with_failed_starts(records, minions_exits)
+    return log_summary.minions_errors_before(log, minions_exits[-1]) if gave_up else None
 
 
-def _ends_with_failed_starts(records: list[logs.Record], exits: list[logs.Record]) -> bool:
-    """Whether the agent's log ends with enough exits of the minions to make it give up. It logs the decision itself only at DEBUG."""
-    last_exit_s = exits[-1]["time_s"] or 0
-    failed_starts = sum(last_exit_s - (record["time_s"] or 0) <= _MINIONS_PERIOD_S for record in exits)
-    went_on = (records[-1]["time_s"] or 0) - last_exit_s > SAME_RESTART_S
-    return failed_starts >= _MINIONS_STARTS and not went_on
+def _ends_with_failed_starts(records: list[logs.Record], minions_exits: list[logs.Record]) -> bool:
+    """Return whether the agent's log ends with enough failures of the minions (its second process) to make the agent give up.
+
+    The failures have to be counted, because the agent logs the decision itself only at DEBUG.
+
+    Args:
+        records: The agent's log records, oldest first.
+        minions_exits: The records that report a failure of the minions; at least one.
+    """
+    last_exit_s = minions_exits[-1]["time_s"] or 0
+    failed_starts = sum(last_exit_s - (record["time_s"] or 0) <= _MINIONS_PERIOD_S for record in minions_exits)
+    kept_running = (records[-1]["time_s"] or 0) - last_exit_s > SAME_RESTART_S
+    return failed_starts >= _MAX_MINIONS_STARTS and not kept_running
 
 
 def _starts_last_hour(log: logs.Log | None, end_is_missing: bool) -> int | None:
-    """Count the starts in the event log."""
+    """Count the agent's starts in the last hour, or return None if its event log, the log's end or the host's time is missing."""
     if log is None or end_is_missing:
         return None
     if log["now_s"] is None or not log_summary.has_event_log(log):
         return None
-    return sum(log_summary.is_in_last_hour(record["time_s"], log["now_s"]) for record in log["records"] if _is_start(record))
+    starts = [record for record in log["records"] if _is_start_event(record)]
+    return sum(log_summary.is_in_last_hour(start["time_s"], log["now_s"]) for start in starts)
 
 
 def _is_starting(evidence: Evidence, processes: AgentProcess, log: logs.Log | None) -> bool | None:
-    """Whether the agent is still starting. Up to 2015.06, the event log shows when it is done; 5.x only shows a wait for ZooKeeper."""
+    """Return whether a recently launched agent is still starting up, or None if that is unknown.
+
+    Up to 2015.06, the agent writes START to its event log when it is ready. 5.x does not, so there the only sign is that the agent is still
+    trying to get its first ZooKeeper session.
+    """
     if processes["running"] is None:
         return None
-    if not processes["running"] or (processes["uptime_s"] or 0) > _MAX_START_S:
+    uptime_s = processes["uptime_s"]
+    if not processes["running"] or (uptime_s or 0) > _MAX_START_S:
         return False
-    if log is None or log["now_s"] is None or processes["uptime_s"] is None or log_summary.lacks_end(evidence, _LOG):
+    if log is None or log["now_s"] is None or uptime_s is None or log_summary.lacks_end(evidence, _LOG):
         return None
     now_s = log["now_s"]
 
     def logged_within(seconds: float) -> list[logs.Record]:
+        """Return the log records of the last `seconds` seconds."""
         return [record for record in log["records"] if record["time_s"] is not None and now_s - record["time_s"] <= seconds]
 
     if evidence.generation == "legacy" and log_summary.has_event_log(log):
-        return not any(map(_is_start, logged_within(processes["uptime_s"] + _COLLECTION_LAG_S)))
-    return any(_NEVER_CONNECTED in record["message"] for record in logged_within(min(processes["uptime_s"], _MAX_RETRY_S)))
+        records_since_launch = logged_within(uptime_s + _COLLECTION_LAG_S)
+        return not any(map(_is_start_event, records_since_launch))
+    recent_records = logged_within(min(uptime_s, _MAX_RETRY_S))
+    return any(_NEVER_CONNECTED in record["message"] for record in recent_records)
 
 
-def _stopping_s(processes: AgentProcess, log: logs.Log | None) -> float | None:
-    """Seconds since the running agent logged that it is shutting down; None if it has not, or if that is unknown."""
+def _seconds_since_shutdown_began(processes: AgentProcess, log: logs.Log | None) -> float | None:
+    """Return the seconds since the running agent logged that it is shutting down, or None if no such message is found.
+
+    Messages in the log of the minions, the agent's second process, do not count.
+    """
     if log is None or log["now_s"] is None or processes["uptime_s"] is None:
         return None
     started_s = log["now_s"] - processes["uptime_s"]
     for record in reversed(log["records"]):
         time_s = record["time_s"] or 0
         # A shutdown that is logged this soon after the start belongs to the previous agent.
-        is_of_this_agent = time_s > started_s + _MAX_RETRY_S and "minions" not in (record["file"] or "")
-        if is_of_this_agent and _SHUTS_DOWN.search(record["message"]):
+        is_from_running_agent = time_s > started_s + _MAX_RETRY_S and "minions" not in (record["file"] or "")
+        if is_from_running_agent and _SHUTDOWN_MESSAGE.search(record["message"]):
             return age_s(time_s, log["now_s"])
     return None
 
 
-def _is_start(record: logs.Record) -> bool:
+def _is_start_event(record: logs.Record) -> bool:
+    """Return whether a log record is the START entry that the agent writes to its event log once it is ready."""
     file = record["file"] or ""
     return file.endswith(log_summary.EVENT_LOG) and record["message"].startswith("START")
 
 
 def _session_lost(log: log_summary.Log | None, end_is_missing: bool) -> bool | None:
-    """Whether the agent ended within the last hour because ZooKeeper was lost."""
+    """Return whether the agent logged an exit within the last hour because it lost ZooKeeper.
+
+    A message without a readable time counts as recent. The result is None if no such message was found but the collected log does not cover
+    the whole hour.
+    """
     if log is None:
         return None
     ages = [signature["age_s"] for signature in log["signatures"] if _is_session_loss(signature)]
@@ -201,6 +245,7 @@ def _session_lost(log: log_summary.Log | None, end_is_missing: bool) -> bool | N
 
 
 def _is_session_loss(signature: log_summary.Signature) -> bool:
+    """Return whether a recognised log message reports an expired ZooKeeper session, or an exit after losing ZooKeeper."""
     return signature["signature"] == "zookeeper_exit" or "KeeperState is Expired" in signature["message"]
 
 
@@ -221,12 +266,12 @@ _CONNECT = "agent.nova_connect"
 
 
 _ASSIGN_TYPE = "/sys/class/net/metadata/addr_assign_type"
-_NET_ADDR_SET = "3"
+_NET_ADDR_SET = "3"  # the kernel's addr_assign_type for a MAC address that a program has set
 
 
 @subsystem("metadata", [RESOURCES, _CONNECT], groups=["compute", "gateway"])
 def build_metadata(evidence: Evidence) -> Metadata:
-    """The two ends of the proxy: its interface towards the VMs, and its connection to Nova."""
+    """Build the facts about the agent's metadata proxy: its interface towards the VMs, and its connection to Nova."""
     assign_type = read_resources(evidence).get(_ASSIGN_TYPE)
     return Metadata(
         address_was_set=None if assign_type is None else assign_type.strip() == _NET_ADDR_SET,
@@ -235,6 +280,10 @@ def build_metadata(evidence: Evidence) -> Metadata:
 
 
 def _nova_result(evidence: Evidence) -> str | None:
+    """Return the result of a test connection to Nova's metadata service, such as "open" or "refused".
+
+    The result is None if the test was not run, its output is unusable, or the host has no tool to connect with.
+    """
     if not evidence.was_collected(_CONNECT, round_number=2):
         return None
     attempts = evidence.read_optional(_CONNECT, daemons.parse_connect, round_number=2, accept=None)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which configuration files and logs of MidoNet and its dependencies exist, and when they were last modified."""
+"""List the configuration files and logs of MidoNet and its dependencies, with their sizes and ages."""
 
 from __future__ import annotations
 
@@ -20,6 +20,8 @@ UndoneBy = Literal["timer", "script", "nothing"]
 
 
 class File(TypedDict):
+    """A file that was found on the host."""
+
     path: Annotated[str, "Its path."]
     service: Annotated[str | None, "The service: agent, api, bgp, zookeeper or cassandra."]
     kind: Annotated[Kind, "The file type."]
@@ -30,12 +32,16 @@ class File(TypedDict):
 
 
 class NeededFile(TypedDict):
+    """A configuration file that one of the host's services requires."""
+
     service: Annotated[str, "The service that needs it."]
     name: Annotated[str, "The file name, or alternatives such as 'a or b'."]
     exists: Annotated[bool | None, "It exists; null if a directory is not readable."]
 
 
 class OptInTool(TypedDict):
+    """An opt-in tool whose changes to the host have not been undone yet."""
+
     directory: Annotated[str, "The tool's directory."]
     tool: Annotated[str, "The tool: debug, mm_trace, capture or probe."]
     undone_by: Annotated[UndoneBy, "What can undo it: its running timer, else the script in its directory, else nothing."]
@@ -70,7 +76,7 @@ _LOCATIONS = {
     "zookeeper": r"/etc/zookeeper/|/opt/zookeeper/|/var/(?:log|lib)/zookeeper/",
     "cassandra": r"/etc/cassandra/|/var/(?:log|lib)/cassandra/",
 }
-# /var/run/midonet-undo.RUN.TOOL, or a file in it; debug has no RUN.
+# An opt-in tool's undo directory, /var/run/midonet-undo.RUN.TOOL, or a file in it. The debug tool's directory has no RUN part.
 _TOOL_PATH = re.compile(r"(?P<directory>/var/run/midonet-undo(?:\.\w+)?\.(?P<tool>\w+))(?P<file>/timer|/undo)?")
 _UNDONE_BY: dict[str, UndoneBy] = {"/timer": "timer", "/undo": "script", "": "nothing"}
 _REQUIREMENTS = (
@@ -79,25 +85,34 @@ _REQUIREMENTS = (
     _Requirement("agent", ("logback.xml",), groups=("compute", "gateway")),
     _Requirement("zookeeper", ("zoo.cfg",), groups=("zookeeper",)),
     _Requirement("cassandra", ("cassandra.yaml",), groups=("cassandra",)),
-    _Requirement("api", ("web.xml", "midonet.conf"), groups=("api",)),  # the first is the legacy one
+    _Requirement("api", ("web.xml", "midonet.conf"), groups=("api",)),  # web.xml up to 2015.06
 )
 
 
 @subsystem("files", [_COMMAND])
 def build(evidence: Evidence) -> Files:
-    """The files that were found, and whether those that the host's groups need are among them."""
-    listed = evidence.read(_COMMAND, parse_file_status, accept=(0, 1), empty_is_known=False)
+    """Build the facts about the host's files: which exist, which its services require, and which opt-in tools left behind.
+
+    Raises:
+        Missing: The file listing is unavailable.
+    """
+    listed_files = evidence.read(_COMMAND, parse_file_status, accept=(0, 1), empty_is_known=False)
     errors = evidence.stderr(_COMMAND)
     for line in errors.splitlines():
         if line.strip():
             evidence.note_gap(f"{_COMMAND}: {first_line(line.strip())}")
-    files = [file for file in listed if not _TOOL_PATH.fullmatch(file["path"])]
+    files = [file for file in listed_files if not _TOOL_PATH.fullmatch(file["path"])]
     # A file may still exist in an unreadable directory, or in the truncated part of the list.
     list_is_complete = "Permission denied" not in errors and _COMMAND not in evidence.truncated
-    return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete), tools=_tools(listed))
+    return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete), tools=_find_opt_in_tools(listed_files))
 
 
-def _tools(files: list[File]) -> list[OptInTool]:
+def _find_opt_in_tools(files: list[File]) -> list[OptInTool]:
+    """Find the opt-in tools, such as debug logging or a capture, whose changes to the host have not been undone.
+
+    Each tool has a directory /var/run/midonet-undo.*. The listed path shows what can still undo the changes: it is the timer, the undo
+    script, or only the directory if there is neither.
+    """
     tools = []
     for file in files:
         match = _TOOL_PATH.fullmatch(file["path"])
@@ -108,20 +123,21 @@ def _tools(files: list[File]) -> list[OptInTool]:
 
 
 def log_ages(evidence: Evidence) -> dict[str, int]:
-    """Return the path of each listed log, with the seconds since it was modified."""
+    """Return the seconds since each of the host's listed log files was modified, by path."""
     files = parse_file_status(evidence.without_gaps().stdout(_COMMAND)).data
     return {file["path"]: file["age_s"] for file in files if file["kind"] == "log" and file["age_s"] is not None}
 
 
 @memoised
 def parse_file_status(text: str) -> Parsed[list[File]]:
-    """Files with their age and size, as `stat -c '%Y %s %a %U %n'` of GNU and busybox prints them, after the host's clock.
+    """Parse a line with the host's time, followed by the output of `stat -c '%Y %s %a %U %n'` (GNU or busybox).
 
-    1795353042 2026-11-22 22:10:42 +0900
-    1795349000 1534 644 root /etc/midolman/midolman.conf
-    1795353041 87213345 644 root /var/log/midolman/midolman.log
+    The files keep their order. A truncated last line is left out.
 
-    The files in the order of the text. A truncated last line is left out.
+    Example:
+        1795353042 2026-11-22 22:10:42 +0900
+        1795349000 1534 644 root /etc/midolman/midolman.conf
+        1795353041 87213345 644 root /var/log/midolman/midolman.log
     """
     scan = Scan(text)
     clock, body = logtime.split_clock(text)
@@ -135,23 +151,27 @@ def parse_file_status(text: str) -> Parsed[list[File]]:
         elif not line.terminated:
             scan.truncated = True
         else:
-            files.append(_file(match, clock))
+            files.append(_build_file(match, clock))
     return scan.result(files, understood=bool(clock or files or scan.truncated))
 
 
-def _file(line: re.Match[str], clock: logtime.HostTime | None) -> File:
-    modified_s, size, mode, owner, path = line.groups()
+def _build_file(match: re.Match[str], clock: logtime.HostTime | None) -> File:
+    """Build a File from a matched line of `stat` output, using the host's clock, if known, to calculate its age."""
+    modified_s, size, mode, owner, path = match.groups()
     age_s = max(0, clock.epoch_s - int(modified_s)) if clock else None
-    return File(path=path, service=service_of(path), kind=_kind(path), size_bytes=int(size), age_s=age_s, mode=mode, owner=owner)
+    return File(path=path, service=service_of(path), kind=_file_kind(path), size_bytes=int(size), age_s=age_s, mode=mode, owner=owner)
 
 
 @lru_cache(maxsize=256)
 def service_of(path: str) -> str | None:
-    """The service that a file belongs to, if any."""
-    return next((service for service, locations in _LOCATIONS.items() if re.search(locations, path)), None)
+    """Return the service that a file belongs to, such as "agent" or "zookeeper", or None if the path is not recognised."""
+    for service, locations in _LOCATIONS.items():
+        if re.search(locations, path):
+            return service
+    return None
 
 
-def _kind(path: str) -> Kind:
+def _file_kind(path: str) -> Kind:
     if path.endswith(".hprof"):
         return "heap_dump"
     if path.startswith("/var/log/"):
@@ -162,7 +182,10 @@ def _kind(path: str) -> Kind:
 
 
 def _needed_files(files: list[File], groups: set[str], list_is_complete: bool) -> list[NeededFile]:
-    """The files that these groups require, and whether each exists."""
+    """Return the configuration files that a host in these groups requires, and whether each is among `files`.
+
+    If the listing is incomplete, the existence of an unlisted file is unknown (None) rather than False.
+    """
     config_files = {(file["service"], file["path"].rsplit("/", 1)[-1]) for file in files if file["kind"] == "config"}
     needed = []
     for requirement in _REQUIREMENTS:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The agent's midolman.metrics.log (5.x), as the Metrics library writes it, preceded by the host's clock.
+"""Parse the agent's midolman.metrics.log (5.x), as the Metrics library writes it, preceded by the host's clock.
 
     1795353042 2026-11-22 22:10:42 +0900
     2026.11.22 22:10:00.123 compute1 - type=COUNTER, name=org.midonet.…PacketPipelineCounter.worker-0.packetsOnHold, count=0
@@ -22,18 +22,18 @@ from ..parsing.parsed import Parsed
 
 
 class Measure(TypedDict):
-    """One measurement."""
+    """The values of one metric at one time."""
 
     time_s: float | None  # seconds since the epoch
     kind: str  # counter, gauge, meter, histogram or timer
     name: str
-    values: dict[str, float | None]  # by the word of the library: count, mean_rate, m1 (per second, over a minute), value, …
+    values: dict[str, float | None]  # by the library's field name: count, mean_rate, m1 (per second, over a minute), value, …
 
 
 class Metrics(TypedDict):
-    """now_s: the host's clock when the log was read."""
+    """The parsed metrics log."""
 
-    now_s: int | None
+    now_s: int | None  # the host's time when the log was read, in seconds since the epoch
     measures: list[Measure]
 
 
@@ -43,8 +43,8 @@ class Throughput(TypedDict):
     seconds: Annotated[float, "Time between the reports, in seconds."]
     received: Annotated[int | None, "Packets that the datapath passed up (count)."]
     processed: Annotated[int, "Packets that the workers finished, including flow state and those that a rule drops (count)."]
-    flow_state: Annotated[int, "Those of them that carried flow state (count)."]
-    abandoned: Annotated[int | None, "Packets that they gave up after an error or a timeout (count)."]
+    flow_state: Annotated[int, "Processed packets that carried flow state (count)."]
+    abandoned: Annotated[int | None, "Packets that the workers gave up on after an error or a timeout (count)."]
 
 
 class Pipeline(TypedDict):
@@ -66,7 +66,7 @@ _NUMBER = re.compile(r"-?[0-9]{1,19}(?:\.[0-9]{1,19})?(?:[eE][+-]?[0-9]{1,2})?")
 
 
 def parse(text: str) -> Parsed[Metrics]:
-    """The measurements in their order. A truncated last line is left out."""
+    """Parse midolman.metrics.log into its measurements, in the order of the log and without a truncated last line."""
     scan = Scan(text)
     clock, body = logtime.split_log_clock(text)
     measures: list[Measure] = []
@@ -80,13 +80,16 @@ def parse(text: str) -> Parsed[Metrics]:
             scan.reject(line)
         else:
             time_s = logtime.local(match["time"], clock)
-            measures.append(Measure(time_s=time_s, kind=match["kind"].lower(), name=match["name"], values=_values(match["values"])))
+            measures.append(Measure(time_s=time_s, kind=match["kind"].lower(), name=match["name"], values=_parse_values(match["values"])))
     data = Metrics(now_s=clock.epoch_s if clock else None, measures=measures)
     return scan.result(data, understood=bool(clock or measures or scan.truncated))
 
 
-def _values(text: str) -> dict[str, float | None]:
-    """Read ", count=12, m1=0.2, rate_unit=events/second", without the units."""
+def _parse_values(text: str) -> dict[str, float | None]:
+    """Parse fields such as ", count=12, m1=0.2, rate_unit=events/second" into numbers by name.
+
+    Units are skipped. Any other value that is not a number becomes None.
+    """
     values = {}
     for pair in text.split(", ")[1:]:
         name, _equals, value = pair.partition("=")
@@ -96,14 +99,18 @@ def _values(text: str) -> dict[str, float | None]:
 
 
 def read_pipeline(evidence: Evidence) -> Pipeline | None:
-    """The latest queue metrics. None, without a gap, if the agent logs none."""
+    """Return the latest metrics of the agent's packet queues, or None if it logs none.
+
+    Logging metrics is optional, so the facts count as complete without them. The field "m1" is a rate per second over the last minute.
+    """
     metrics = evidence.read_if_present(METRICS, parse)
     if not metrics or not metrics["measures"]:
         return None
-    latest = {measure["name"]: measure["values"] for measure in metrics["measures"]}
+    latest_values = {measure["name"]: measure["values"] for measure in metrics["measures"]}
 
     def total(name_suffix: str, field: str) -> float | None:
-        return sum_of_known(values.get(field) for name, values in latest.items() if name.endswith(name_suffix))
+        """Sum a field's latest value over all metrics whose name has the suffix, or return None if none has the field."""
+        return sum_of_known(values.get(field) for name, values in latest_values.items() if name.endswith(name_suffix))
 
     return Pipeline(
         age_s=age_s(metrics["measures"][-1]["time_s"], metrics["now_s"]),
@@ -115,16 +122,23 @@ def read_pipeline(evidence: Evidence) -> Pipeline | None:
 
 
 def _throughput(measures: list[Measure]) -> Throughput | None:
-    history: dict[str, list[Measure]] = {}
+    """Count the packets that the agent handled between its last two periodic metrics reports.
+
+    The result is None if there are fewer than two reports, their times are unknown, or a restart has reset the counters.
+    """
+    series_by_name: dict[str, list[Measure]] = {}
     for measure in measures:
-        history.setdefault(measure["name"], []).append(measure)
+        series_by_name.setdefault(measure["name"], []).append(measure)
 
     def delta(*name_suffixes: str) -> int | None:
-        """The growth of these counters between the last two reports, summed over all workers; None if any is unknown."""
-        deltas = [_last_delta(series) for name, series in history.items() if name.endswith(name_suffixes)]
-        return sum(filter(None, deltas)) if deltas and None not in deltas else None
+        """Sum the named counters' increase between the last two reports over all workers, or return None if any is unknown."""
+        deltas = [_last_delta(series) for name, series in series_by_name.items() if name.endswith(name_suffixes)]
+        if not deltas or None in deltas:
+            return None
+        return sum(filter(None, deltas))
 
-    reports = next((series for name, series in history.items() if name.endswith(".packetsProcessed")), None)
+    # Any one worker's counter gives the times of the reports.
+    reports = next((series for name, series in series_by_name.items() if name.endswith(".packetsProcessed")), None)
     processed = delta(".packetsProcessed", ".statePacketsProcessed")
     if reports is None or processed is None:
         return None
@@ -141,7 +155,7 @@ def _throughput(measures: list[Measure]) -> Throughput | None:
 
 
 def _last_delta(series: list[Measure]) -> int | None:
-    """A counter's growth between its last two reports; None without two counts, or if a restart has reset it."""
+    """Return a counter's increase between its last two reports, or None if a count is missing or a restart has reset it."""
     if len(series) < 2:
         return None
     earlier, later = (measure["values"].get("count") for measure in series[-2:])

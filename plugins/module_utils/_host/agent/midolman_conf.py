@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""midolman.conf and midonet.conf: sections with assignments, or the nested blocks and dotted keys that mn-conf takes.
+"""Parse midolman.conf and midonet.conf, either in INI format or with the nested blocks and dotted keys that mn-conf accepts.
 
 [zookeeper]                                  zookeeper {
 zookeeper_hosts = 10.0.0.1:2181                zookeeper_hosts = "10.0.0.1:2181"
@@ -20,23 +20,27 @@ from ..parsing.strings import split_commas, unquote
 
 _NAME = r'"?([A-Za-z0-9_][A-Za-z0-9_.-]{0,150})"?'
 _SECTION = re.compile(r"\[\s*([A-Za-z0-9_.-]{1,150})\s*\]")
-_OPEN = re.compile(_NAME + r"\s*[:=]?\s*\{")
-_CLOSE = re.compile(r"\}\s*,?")
+_BLOCK_START = re.compile(_NAME + r"\s*[:=]?\s*\{")
+_BLOCK_END = re.compile(r"\}\s*,?")
 _ASSIGN = re.compile(_NAME + r"\s*(?:[:=]|\+=)\s*(.*)")
 _COMMENT = ("#", ";", "//")
-_MAX_LENGTH = 4096
+_MAX_LINE_LENGTH = 4096
+_MAX_SERVER_LENGTH = 260
 # Real files nest three levels deep. Without a limit, dotted names would grow with the input.
 _MAX_DEPTH = 32
 
 
 @memoised
 def parse(text: str) -> Parsed[dict[str, str]]:
-    """Values by dotted name ("zookeeper.root_key"); the last one wins. The last line does not need a newline."""
+    """Parse a MidoNet configuration file into its values by dotted name, such as "zookeeper.root_key".
+
+    If a name is set twice, the last value wins. The last line does not need a newline.
+    """
     scan = Scan(text)
     reader = _Reader()
     understood = False
     for line in lines(text):
-        stripped = line.text[:_MAX_LENGTH].strip()
+        stripped = line.text[:_MAX_LINE_LENGTH].strip()
         if not stripped:
             continue
         if stripped.startswith(_COMMENT) or reader.read_structure(stripped):
@@ -48,6 +52,7 @@ def parse(text: str) -> Parsed[dict[str, str]]:
             understood = True
         else:
             scan.reject(line)
+    # Without any setting in a section or block, the whole text may be an error message.
     has_dotted_name = any("." in name for name in reader.values)
     if not has_dotted_name and error_message(strip_ansi(text)):
         return outcome(text, {}, False, [], scan.error)
@@ -55,7 +60,7 @@ def parse(text: str) -> Parsed[dict[str, str]]:
 
 
 class _Reader:
-    """Keeps track of the current section and blocks, and collects the values in them."""
+    """The parser's state: the current section, the open blocks and the values read so far."""
 
     def __init__(self) -> None:
         self.values: dict[str, str] = {}
@@ -63,24 +68,27 @@ class _Reader:
         self._blocks: list[str] = []
 
     def is_at_top_level(self) -> bool:
-        """Whether the next line is outside any section and block."""
+        """Return whether the next line is outside any section or block."""
         return not self._section and not self._blocks
 
     def read_structure(self, line: str) -> bool:
-        """Read a section heading, or the start or end of a block. Returns False for any other line."""
+        """Track a "[section]" heading, or the start or end of a "name { … }" block, and return whether the line is one of these."""
         if section := _SECTION.fullmatch(line):
             self._section = section.group(1)
             self._blocks = []
-        elif block := _OPEN.fullmatch(line):
+        elif block := _BLOCK_START.fullmatch(line):
             self._blocks.append(block.group(1))
-        elif self._blocks and _CLOSE.fullmatch(line):
+        elif self._blocks and _BLOCK_END.fullmatch(line):
             self._blocks.pop()
         else:
             return False
         return True
 
     def read_setting(self, line: str) -> bool:
-        """Read an assignment, or skip an include. Returns False for any other line."""
+        """Store a "name = value" line under its full dotted name, and return whether the line was understood.
+
+        An include is accepted but not followed. A setting that is nested too deeply is rejected.
+        """
         assignment = _ASSIGN.fullmatch(line)
         if assignment is None:
             return line.startswith("include ")
@@ -88,30 +96,36 @@ class _Reader:
             return False
         name, value = assignment.groups()
         path = filter(None, [self._section, *self._blocks, name])
-        self.values[".".join(path)] = _value(value)
+        self.values[".".join(path)] = _parse_value(value)
         return True
 
 
-def _value(text: str) -> str:
-    """A value without its quotes; a list becomes words with commas between."""
+def _parse_value(text: str) -> str:
+    """Strip a value's quotes and trailing comma, and flatten a list such as ["a", "b"] to "a,b"."""
     value = text.strip().rstrip(",").rstrip()
     if value.startswith("[") and value.endswith("]"):
         elements = split_commas(value.replace("[", "").replace("]", ""))
-        return ",".join(map(_value, elements))
+        return ",".join(map(_parse_value, elements))
     return unquote(value)
 
 
 def servers(value: str, port: int) -> list[str]:
-    """ "10.0.0.1, zk2:2182/midonet" as ["10.0.0.1:2181", "zk2:2182"]; the port is added where there is none."""
+    """Split a comma-separated server list into "host:port" entries, with `port` as the default.
+
+    For example, "10.0.0.1, zk2:2182/midonet" with port 2181 gives ["10.0.0.1:2181", "zk2:2182"]. Entries that are empty, contain spaces or
+    are too long for a host name are skipped.
+    """
     endpoints = []
     for entry in value.split(","):
         server = entry.partition("/")[0].strip()
-        if len(server.split()) == 1 and len(server) <= 260:
+        is_one_word = len(server.split()) == 1
+        if is_one_word and len(server) <= _MAX_SERVER_LENGTH:
             endpoints.append(_with_port(server, port))
     return endpoints
 
 
 def _with_port(server: str, default_port: int) -> str:
+    """Append the default port unless the server already has one, putting a bare IPv6 address in brackets."""
     ends_in_number = server.rpartition(":")[2].isdecimal()
     if ends_in_number and (server.count(":") == 1 or "]:" in server):
         return server

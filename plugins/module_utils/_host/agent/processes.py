@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Processes of MidoNet, its dependencies and conflicting services."""
+"""Find the processes of MidoNet, its dependencies and conflicting services."""
 
 from __future__ import annotations
 
@@ -18,6 +18,8 @@ State = Literal["normal", "stopped", "blocked"]
 
 
 class Process(TypedDict):
+    """A process of MidoNet, a dependency or a conflicting service."""
+
     program: Annotated[
         str,
         "Its type: agent, agent_minions, watchdog, cluster, tomcat, zookeeper, cassandra, bgpd, ovs_vswitchd, neutron_ovs_agent or qemu.",
@@ -33,6 +35,8 @@ class Process(TypedDict):
 
 
 class AgentProcess(TypedDict):
+    """The processes of the agent and its watchdog."""
+
     running: Annotated[bool | None, "An agent process is running; null on hosts without an agent."]
     count: Annotated[int | None, "Agent processes (count)."]
     pid: Annotated[int | None, "PID of the newest agent."]
@@ -47,25 +51,39 @@ _STATES: dict[str, State] = {"T": "stopped", "D": "blocked"}
 
 @subsystem("processes", [daemons.PROCESSES, RESOURCES])
 def build(evidence: Evidence) -> list[Process]:
-    """The processes of the programs that we know."""
+    """List the host's processes that belong to MidoNet, its dependencies or conflicting services.
+
+    A process in a container also gets the command that enters the container (docker, podman, nsenter or setpriv).
+
+    Raises:
+        Missing: The process list is unavailable.
+    """
     listing = daemons.read_processes(evidence)
     if listing is None:
         raise Missing(evidence.describe_gaps())
-    halted = _halted(evidence)
-    entry = {int(pid): command for pid, command in _CONTAINER_LINE.findall(evidence.stdout(RESOURCES))}
+    halted_states = _read_halted_states(evidence)
+    container_commands = {int(pid): command for pid, command in _CONTAINER_LINE.findall(evidence.stdout(RESOURCES))}
     processes = []
     for process in listing:
         program = identify_program(process["command"])
-        if program:
-            pid = process["pid"]
-            state = None if halted is None else halted.get(pid, "normal")
-            parent_pid, age_s = process["parent_pid"], process["age_s"]
-            processes.append(Process(program=program, pid=pid, parent_pid=parent_pid, age_s=age_s, state=state, entered_by=entry.get(pid)))
+        if not program:
+            continue
+        pid = process["pid"]
+        processes.append(
+            Process(
+                program=program,
+                pid=pid,
+                parent_pid=process["parent_pid"],
+                age_s=process["age_s"],
+                state=None if halted_states is None else halted_states.get(pid, "normal"),
+                entered_by=container_commands.get(pid),
+            )
+        )
     return processes
 
 
-def _halted(evidence: Evidence) -> dict[int, State] | None:
-    """The state of each process that cannot run, by PID; None if they were not listed."""
+def _read_halted_states(evidence: Evidence) -> dict[int, State] | None:
+    """Return the state of each stopped (T) or blocked (D) process by PID, or None if the states were not collected."""
     section = sections_by_name(evidence.stdout(RESOURCES)).get("halted")
     if section is None:
         return None
@@ -73,21 +91,24 @@ def _halted(evidence: Evidence) -> dict[int, State] | None:
 
 
 def read_agent_process(evidence: Evidence) -> AgentProcess:
-    """Whether the agent and its watchdog are running. Every field is None if the processes could not be listed."""
+    """Find the agent and its watchdog in the host's process list.
+
+    The PID and uptime are those of the newest agent. Every field is None if the processes could not be listed.
+    """
     processes = daemons.read_processes(evidence)
     if processes is None:
         return blank(AgentProcess)
     jvms = {process["pid"]: process for process in processes if identify_program(process["command"]) == "agent"}
-    # A child of the agent has the same command line until it has started its own program.
+    # A child of the agent has the same command line between fork and exec.
     agents = [process for process in jvms.values() if process["parent_pid"] not in jvms]
     newest = min(agents, key=lambda process: process["age_s"] or 0, default=None)
     has_watchdog = any(identify_program(process["command"]) == "watchdog" for process in processes)
-    # What was not found may be in the truncated part of the list.
-    is_whole = daemons.PROCESSES not in evidence.truncated
+    # A process that was not found may be in the truncated part of the list.
+    list_is_complete = daemons.PROCESSES not in evidence.truncated
     return AgentProcess(
-        running=bool(agents) if agents or is_whole else None,
-        count=len(agents) if is_whole else None,
+        running=bool(agents) if agents or list_is_complete else None,
+        count=len(agents) if list_is_complete else None,
         pid=newest["pid"] if newest else None,
         uptime_s=newest["age_s"] if newest else None,
-        watchdog=has_watchdog if has_watchdog or is_whole else None,
+        watchdog=has_watchdog if has_watchdog or list_is_complete else None,
     )

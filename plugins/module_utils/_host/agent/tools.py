@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the agent's own tools list: hosts, meters and tracers."""
+"""Parse the listings of the agent's command-line tools: hosts (mm-ctl), meters (mm-meter) and tracers (mm-trace)."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _SHELL_ERROR = r"ERROR: .*|.*command not found.*|.*No such file.*|.*Permission d
 
 
 def read_hosts(evidence: Evidence) -> list[Host] | None:
-    """The hosts that mm-ctl lists. None if it was not run or cannot list them (2015.06 and newer)."""
+    """Return the hosts that mm-ctl lists, or None if it was not run, failed or cannot list hosts (2015.06 and newer)."""
     if not evidence.was_collected(HOSTS):
         return None
     if evidence.exit_code(HOSTS) == 0 and not evidence.stdout(HOSTS).strip():
@@ -32,7 +32,10 @@ def read_hosts(evidence: Evidence) -> list[Host] | None:
 
 
 def read_list(evidence: Evidence, command_id: str, parse: Parser[list[T]]) -> list[T] | None:
-    """Tracers or meters, which only modules collect. Empty output with an error message means unknown."""
+    """Parse the list of the agent's tracers or meters, which modules collect but playbooks do not.
+
+    The result is None if the command was not run or failed. An empty list that comes with an error message counts as a failure.
+    """
     if not evidence.was_collected(command_id):
         return None
     entries = evidence.read_optional(command_id, parse)
@@ -53,7 +56,7 @@ class Binding(TypedDict):
 
 
 class Host(TypedDict):
-    """One agent's host as the network state database has it."""
+    """An agent's host as it is registered in NSDB."""
 
     id: Annotated[str, "UUID."]
     local: Annotated[bool, "It is this host."]
@@ -65,7 +68,7 @@ class Host(TypedDict):
 
 _HOST = re.compile(r"Host: id=(\S{1,64})(?: (\(\*\)))?")
 _ADDRESS = re.compile(r"[^/\s]{0,255}/([0-9a-fA-F.:]{2,45})(?:%\S{1,16})?")
-# Interfaces may be set in type with a blank before them.
+# The quoted interface name may be preceded by spaces.
 _MAPPING = re.compile(r"VirtualPortMapping\{virtualPortId=([^,\s]{1,64}), *localDeviceName=\s{0,4}'([^'\n]{0,64})'\}")
 _CTL_ERROR = re.compile(
     r"Invalid command.*|Failed to get host ID.*|State configuration error.*|Configuration file not found.*|.*Permission denied.*"
@@ -76,7 +79,7 @@ _STACK = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: )\S.*")
 
 
 def parse_mm_ctl(text: str) -> Parsed[list[Host]]:
-    """Read mm-ctl --list-hosts of MidoNet up to 2015.03.
+    """Parse the output of `mm-ctl --list-hosts` (MidoNet up to 2015.03).
 
         Host: id=2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a00 (*)
           name=gateway1
@@ -92,7 +95,7 @@ def parse_mm_ctl(text: str) -> Parsed[list[Host]]:
     hosts: list[Host] = []
     succeeded = False
     for line, stripped in scan.complete_lines(reject_truncated=False):
-        in_stack_trace = scan.error and _STACK.fullmatch(stripped)
+        in_stack_trace = bool(scan.error) and _STACK.fullmatch(stripped) is not None
         if heading := _HOST.fullmatch(stripped):
             host_id, local_mark = heading.groups()
             hosts.append(Host(id=host_id, local=local_mark is not None, name=None, alive=None, addresses=[], bindings=[]))
@@ -108,7 +111,7 @@ def parse_mm_ctl(text: str) -> Parsed[list[Host]]:
 
 
 def _update_host(host: Host, line: str) -> bool:
-    """Read a line below a host's heading. Returns False if it is not recognised."""
+    """Store one of mm-ctl's lines below a "Host:" heading in `host`, and return whether the line was recognised."""
     if line.startswith("name="):
         host["name"] = line[len("name=") :]
     elif line in ("isAlive=true", "isAlive=false"):
@@ -127,7 +130,7 @@ def _update_host(host: Host, line: str) -> bool:
 
 
 class Meter(TypedDict):
-    """kind: device, port_tx, port_rx, tunnel or user. id: of the device or port, or the user's name; tunnels have addresses."""
+    """A traffic meter in the agent."""
 
     key: Annotated[str, "Its name in the agent."]
     kind: Annotated[str, "device, port_tx, port_rx, tunnel or user."]
@@ -143,16 +146,18 @@ _METER_ERROR = re.compile(rf"\[mm-meter\] .*|{_SHELL_ERROR}")
 
 
 def parse_mm_meter(text: str) -> Parsed[list[Meter]]:
-    """`mm-meter list` (2015.01 and newer): one key per line.
+    """Parse the output of `mm-meter list` (2015.01 and newer), which has one meter key per line.
 
-    meters:port:tx:0df2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000
-    meters:tunnel:167772161:167772162
-    meters:user:NAME
+    For example:
+
+        meters:port:tx:0df2c21f-6b3a-4f5e-8a1b-1c2d3e4f5000
+        meters:tunnel:167772161:167772162
+        meters:user:NAME
     """
     scan = Scan(text)
     meters: list[Meter] = []
     for line, stripped in scan.complete_lines(reject_truncated=False):
-        meter = _meter(stripped)
+        meter = _parse_meter(stripped)
         if meter is not None:
             meters.append(meter)
         elif _METER_ERROR.fullmatch(stripped):
@@ -162,21 +167,22 @@ def parse_mm_meter(text: str) -> Parsed[list[Meter]]:
     return scan.result(meters, understood=bool(meters) or scan.truncated)
 
 
-def _meter(key: str) -> Meter | None:
+def _parse_meter(key: str) -> Meter | None:
+    """Parse a meter key such as "meters:port:tx:UUID" or "meters:tunnel:167772161:167772162", or return None if it is invalid."""
     if device := _DEVICE_KEY.fullmatch(key):
         kind, device_id = device.groups()
         return Meter(key=key, kind=kind.replace(":", "_"), id=device_id.lower(), source=None, destination=None)
     if user := _USER_KEY.fullmatch(key):
         return Meter(key=key, kind="user", id=user.group(1), source=None, destination=None)
     if tunnel := _TUNNEL_KEY.fullmatch(key):
-        source, destination = map(_address, tunnel.groups())
+        source, destination = map(_ipv4_from_java_int, tunnel.groups())
         if source and destination:
             return Meter(key=key, kind="tunnel", id=None, source=source, destination=destination)
     return None
 
 
-def _address(number: str) -> str | None:
-    """Java prints an IPv4 address as a signed number."""
+def _ipv4_from_java_int(number: str) -> str | None:
+    """Convert an IPv4 address that Java printed as a signed 32-bit number to dotted notation, or to None if it is invalid."""
     try:
         return str(ipaddress.IPv4Address(values.signed32(number) & 0xFFFFFFFF))  # type: ignore[no-untyped-call]
     except ValueError:
@@ -187,7 +193,7 @@ def _address(number: str) -> str | None:
 
 
 class Tracer(TypedDict):
-    """Unset criteria are None. Numbers that Java prints signed are converted to unsigned."""
+    """A packet tracer in the agent. Unset criteria are null. Numbers that Java prints signed are converted to unsigned."""
 
     level: Annotated[str, "debug or trace."]
     limit: Annotated[int | None, "Maximum packets to trace (count)."]
@@ -201,6 +207,7 @@ class Tracer(TypedDict):
     dst_port: Annotated[int | None, "Destination port."]
 
 
+# For each option of mm-trace: the field of Tracer that it sets, and the function that converts its value.
 _OPTIONS: dict[str, tuple[str, Callable[[str], Any]]] = {
     "--limit": ("limit", numbers.integer),
     "--ethertype": ("ethertype", values.unsigned16),
@@ -219,11 +226,12 @@ _TRACE_ERROR = re.compile(rf"\[mm-trace\] .*|{_SHELL_ERROR}")
 
 
 def parse_mm_trace(text: str) -> Parsed[list[Tracer]]:
-    """Read mm-trace list: the tracers that an agent has.
+    """Parse the output of `mm-trace list` into the agent's packet tracers.
 
+    Each tracer is printed as the command that created it. The output is empty if there are none.
+
+    Example:
         mm-trace --debug --limit 100 --ip-protocol 6 --ip-src 10.0.0.1 --dst-port 80
-
-    One line per tracer, each of them the options of the command that made it; nothing when there is none.
     """
     scan = Scan(text)
     tracers: list[Tracer] = []
@@ -233,15 +241,18 @@ def parse_mm_trace(text: str) -> Parsed[list[Tracer]]:
             reports_removal = True
         elif _TRACE_ERROR.fullmatch(stripped):
             scan.note_error(stripped)
-        elif tracer := _tracer(stripped.split()):
+        elif tracer := _parse_tracer(stripped.split()):
             tracers.append(tracer)
         else:
             scan.reject(line)
     return scan.result(tracers, understood=bool(tracers) or reports_removal or scan.truncated)
 
 
-def _tracer(words: list[str]) -> Tracer | None:
-    """Read the program, the level, and then pairs of option and value."""
+def _parse_tracer(words: list[str]) -> Tracer | None:
+    """Parse the words of a line such as "mm-trace --debug --dst-port 80", or return None if they do not describe a tracer.
+
+    The program and log level are followed by pairs of option and value, so the number of words must be even.
+    """
     if len(words) % 2 or len(words) > _MAX_WORDS:
         return None
     program, level, *options = words

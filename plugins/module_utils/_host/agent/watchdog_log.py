@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The tail of upstart-stderr.log, where the watchdog logs the agent's starts and exits, preceded by the host's clock.
+"""Parse the tail of upstart-stderr.log, where the watchdog logs the agent's starts and exits, preceded by the host's clock.
 
     1795353042 2026-11-22 22:10:42 +0900
     [wdog] 2026-11-22 22:01:07 Child died with status 29
@@ -28,7 +28,7 @@ EndedBy = Literal["exit", "signal", "watchdog", "request"]
 
 
 class History(TypedDict):
-    """How earlier agents ended."""
+    """The agent's recent restarts and its last exit."""
 
     restarts_last_hour: Annotated[int | None, "Restarts by the watchdog in the last hour (count); null if the end of the log is missing."]
     restarts_stopped: Annotated[bool | None, "The agent has now been running for much longer than between its last restarts."]
@@ -43,7 +43,7 @@ class History(TypedDict):
 
 
 class Event(TypedDict):
-    """What happened to the child."""
+    """An exit or a hang of the watchdog's child, the agent."""
 
     event: str  # died or unresponsive
     time_s: float | None  # seconds since the epoch; None when the time could not be read
@@ -51,19 +51,19 @@ class Event(TypedDict):
 
 
 class ChildExit(TypedDict):
-    """How the latest child ended."""
+    """The cause and time of the agent's last exit."""
 
     cause: EndedBy  # watchdog: it was ended because it hung; request: the service was stopped
     time_s: float | None  # seconds since the epoch; None when the time could not be read
 
 
 class WatchdogLog(TypedDict):
-    """now_s: the host's clock when the log was read."""
+    """The parsed watchdog log."""
 
-    now_s: int | None
+    now_s: int | None  # the host's time when the log was read, in seconds since the epoch
     events: list[Event]
-    jvm_error: str | None  # why Java last gave up, unless the agent has ended in another way since
-    last_output: list[str]  # the last different lines of the script or Java, unless the agent ran for a while after them
+    jvm_error: str | None  # the last fatal JVM error, unless the agent has ended in another way since
+    last_output: list[str]  # the last distinct lines from the start script or JVM, unless the agent ran for a while after them
     ending: ChildExit | None  # None if the latest child has not ended
 
 
@@ -83,19 +83,23 @@ _JVM_ERROR = re.compile(
     r"|There is insufficient memory|java\.lang\.\w{1,60}Error\b|Exception in thread .main.|Exception thrown by the agent"
     r"|java: (?:No such file|(?:command )?not found)"
 )
-# Shell traces, stack frames, and what a start prints in any case.
+# Shell traces, stack frames, and the lines that a healthy start also prints.
 _ROUTINE_OUTPUT = re.compile(
     r"\++ |\s|SLF4J|log4j:|Picked up |CompilerOracle|.{0,40} VM warning|WARNING: |\d\d:\d\d:\d\d,\d+ \|-|[\d.: -]{19,24} (?:INFO|DEBUG) "
 )
-_OUTPUT_LINES = 3
-# A child that lives longer has got past whatever was printed at its start.
+_MAX_OUTPUT_LINES = 3
+# An agent that lives longer has started successfully, so its start-up output does not explain its exit.
 _FAILED_START_S = 60
-_MARK = "[wdog] "
+_WATCHDOG_PREFIX = "[wdog] "
 _MAX_LENGTH = 400
 
 
 def read_history(evidence: Evidence, is_running: bool) -> History:
-    """How earlier agents ended; all None without a readable log. While an agent runs, ended_by, ended_age_s and last_output are None."""
+    """Read the agent's recent restarts and its last exit from the log of its watchdog.
+
+    Every field is None if the log is unreadable. While an agent is running (`is_running`), ended_by, ended_age_s and last_output are None.
+    The restarts count as stopped once the next one is long overdue, going by the intervals between the earlier ones.
+    """
     log = evidence.read_optional(WATCHDOG_LOG, parse)
     if log is None:
         return blank(History)
@@ -103,34 +107,40 @@ def read_history(evidence: Evidence, is_running: bool) -> History:
         evidence.note_error_line(WATCHDOG_LOG)
         return blank(History)
     exit_codes = [event["status"] for event in log["events"] if event["event"] == "died"]
+    last_output = "" if is_running else "; ".join(map(first_line, log["last_output"]))
     history = History(
         restarts_last_hour=_restarts_last_hour(evidence, log),
         restarts_stopped=is_running and is_overdue(_recent_death_ages_s(log)),
         last_exit_code=exit_codes[-1] if exit_codes else None,
         jvm_error=first_line(log["jvm_error"]) or None,
-        last_output=None if is_running else "; ".join(map(first_line, log["last_output"])) or None,
+        last_output=last_output or None,
         ended_by=None,
         ended_age_s=None,
     )
-    ending = None if is_running else log["ending"]
-    if ending and ending["time_s"] is not None and log["now_s"] is not None:
-        history["ended_by"] = ending["cause"]
-        history["ended_age_s"] = max(0.0, log["now_s"] - ending["time_s"])
+    last_exit = None if is_running else log["ending"]
+    if last_exit and last_exit["time_s"] is not None and log["now_s"] is not None:
+        history["ended_by"] = last_exit["cause"]
+        history["ended_age_s"] = max(0.0, log["now_s"] - last_exit["time_s"])
     return history
 
 
 def _restarts_last_hour(evidence: Evidence, log: WatchdogLog) -> int | None:
+    """Count the agent's restarts in the last hour, or return None if times or the end of the watchdog's log are missing.
+
+    A hang and the exit that follows it count as one restart.
+    """
     events = log["events"]
     if log["now_s"] is None or any(event["time_s"] is None for event in events):
         evidence.note_gap(f"{WATCHDOG_LOG}: restart times could not be read")
         return None
     if log_summary.lacks_end(evidence, WATCHDOG_LOG):
         return None
-    restarts = [event for event, following in zip_longest(events, events[1:]) if not _is_same_restart(event, following)]
+    restarts = [event for event, next_event in zip_longest(events, events[1:]) if not _is_same_restart(event, next_event)]
     return sum(log_summary.is_in_last_hour(restart["time_s"], log["now_s"]) for restart in restarts)
 
 
 def _recent_death_ages_s(log: WatchdogLog) -> list[float]:
+    """Return the seconds since each of the agent's exits in the last hour, or an empty list if the host's time is unknown."""
     now_s = log["now_s"]
     if now_s is None:
         return []
@@ -138,31 +148,38 @@ def _recent_death_ages_s(log: WatchdogLog) -> list[float]:
     return [now_s - time_s for time_s in times_s if time_s is not None and log_summary.is_in_last_hour(time_s, now_s)]
 
 
-def _is_same_restart(event: Event, following: Event | None) -> bool:
-    """Whether the event is an unresponsive child whose death follows soon afterwards."""
-    if following is None or event["event"] == "died" or following["event"] != "died":
+def _is_same_restart(event: Event, next_event: Event | None) -> bool:
+    """Return whether `event` is a hang of the agent and `next_event` is its exit soon afterwards.
+
+    The watchdog kills an unresponsive agent, so the two events belong to one restart.
+    """
+    if next_event is None or event["event"] == "died" or next_event["event"] != "died":
         return False
-    seconds_apart = (following["time_s"] or 0.0) - (event["time_s"] or 0.0)
+    seconds_apart = (next_event["time_s"] or 0.0) - (event["time_s"] or 0.0)
     return seconds_apart <= SAME_RESTART_S
 
 
 def parse(text: str) -> Parsed[WatchdogLog]:
-    """The watchdog's events in their order."""
+    """Parse the watchdog's log into the agent's exits and hangs, in order, and the output that may explain the last exit.
+
+    Lines that start with "[wdog] " come from the watchdog, and the others from the start script or the JVM. A line is rejected if it is
+    truncated, or has that prefix after other text.
+    """
     scan = Scan(text)
     clock, body = logtime.split_log_clock(text)
     reader = _Reader(clock)
     for line in body:
-        before_mark, mark, message = line.text.partition(_MARK)
-        if not mark:
+        before_prefix, prefix, message = line.text.partition(_WATCHDOG_PREFIX)
+        if not prefix:
             reader.add_child_output(line.text)
             if not line.terminated and line.text.strip():
                 scan.reject(line)
-        elif line.terminated and not before_mark.strip():
+        elif line.terminated and not before_prefix.strip():
             reader.add_message(message)
         else:
             scan.reject(line)
     log = reader.log
-    log["ending"] = _ending(reader.messages_since_start, clock)
+    log["ending"] = _find_last_exit(reader.messages_since_start, clock)
     understood = bool(clock or log["events"])
     if not understood:
         scan.reject_all()
@@ -170,7 +187,7 @@ def parse(text: str) -> Parsed[WatchdogLog]:
 
 
 class _Reader:
-    """Follows what happened to the watchdog's children."""
+    """The parser's state, which builds a WatchdogLog line by line."""
 
     def __init__(self, clock: logtime.HostTime | None) -> None:
         self.log = WatchdogLog(now_s=clock.epoch_s if clock else None, events=[], jvm_error=None, last_output=[], ending=None)
@@ -180,27 +197,30 @@ class _Reader:
         self._deaths_since_error = 0
 
     def add_child_output(self, line: str) -> None:
-        """Read a line of the shell or the JVM."""
+        """Read a line from the agent's start script or JVM, keeping the last fatal JVM error and the last few distinct unusual lines."""
         if _JVM_ERROR.search(line, 0, _MAX_LENGTH):
             self.log["jvm_error"] = line.strip("# \t")[:200]
             self._deaths_since_error = 0
         if line.strip() and not _ROUTINE_OUTPUT.match(line):
             text = line.strip()[:200]
-            earlier = [other for other in self.log["last_output"] if other != text]
-            self.log["last_output"] = [*earlier, text][-_OUTPUT_LINES:]
+            earlier_lines = [other for other in self.log["last_output"] if other != text]
+            self.log["last_output"] = [*earlier_lines, text][-_MAX_OUTPUT_LINES:]
 
     def add_message(self, text: str) -> None:
-        """Read one of the watchdog's own messages."""
+        """Read one of the watchdog's own messages, given without its "[wdog] " prefix.
+
+        A start of the agent clears the previous agent's messages and output. An exit or a hang is recorded as an event.
+        """
         if _STARTED.search(text, 0, _MAX_LENGTH):
             self.messages_since_start.clear()
             self.log["last_output"] = []
-            self._started_s = _time_s(text.strip(), self._clock)
+            self._started_s = _parse_timestamp(text.strip(), self._clock)
         message = text.strip()[:_MAX_LENGTH]
         self.messages_since_start.append(message)
-        meaning = _meaning(_without_time(message))
-        if meaning is not None:
-            self.log["events"].append({**meaning, "time_s": _time_s(message, self._clock)})
-            if meaning["event"] == "died":
+        event = _parse_event(_strip_timestamp(message))
+        if event is not None:
+            self.log["events"].append({**event, "time_s": _parse_timestamp(message, self._clock)})
+            if event["event"] == "died":
                 self._deaths_since_error += 1
                 self._forget_old_output(self.log["events"][-1]["time_s"])
         # The error only explains the first death after it.
@@ -208,44 +228,57 @@ class _Reader:
             self.log["jvm_error"] = None
 
     def _forget_old_output(self, died_s: float | None) -> None:
+        """Discard the saved output if the agent, which exited at `died_s`, ran for too long for this to be a failed start."""
         if died_s is not None and self._started_s is not None and died_s - self._started_s > _FAILED_START_S:
             self.log["last_output"] = []
 
 
-def _without_time(message: str) -> str:
+def _strip_timestamp(message: str) -> str:
     return message.lstrip("0123456789-:, ")
 
 
-def _time_s(message: str, clock: logtime.HostTime | None) -> float | None:
+def _parse_timestamp(message: str, clock: logtime.HostTime | None) -> float | None:
+    """Convert the local time at the start of a message to seconds since the epoch, or to None if it cannot be read."""
     return logtime.local(message.lstrip("[("), clock)
 
 
-def _ending(messages: list[str], clock: logtime.HostTime | None) -> ChildExit | None:
-    """How a child ended, from the watchdog's messages since its start."""
-    ends = [index for index, message in enumerate(messages) if _is_end(message)]
-    if not ends:
+def _find_last_exit(messages: list[str], clock: logtime.HostTime | None) -> ChildExit | None:
+    """Return the cause and time of the agent's last exit, or None if it has not exited.
+
+    Args:
+        messages: The watchdog's messages since it last logged a start of the agent.
+    """
+    exit_indexes = [index for index, message in enumerate(messages) if _reports_exit(message)]
+    if not exit_indexes:
         return None
     # The watchdog of 2015.06 does not log starts, so the messages may cover several children. Use those of the last one.
-    first = ends[-2] + 1 if len(ends) > 1 else 0
-    last = ends[-1]
-    cause = _cause_of_end(" ".join(messages[first : last + 1]))
-    return ChildExit(cause=cause, time_s=_time_s(messages[last], clock))
+    first = exit_indexes[-2] + 1 if len(exit_indexes) > 1 else 0
+    last = exit_indexes[-1]
+    cause = _cause_of_exit(" ".join(messages[first : last + 1]))
+    return ChildExit(cause=cause, time_s=_parse_timestamp(messages[last], clock))
 
 
-def _is_end(message: str) -> bool:
+def _reports_exit(message: str) -> bool:
+    """Return whether a watchdog message reports that the agent exited, including an orderly exit on SIGTERM."""
     if _TERMINATED in message:
         return True
-    meaning = _meaning(_without_time(message))
-    return meaning is not None and meaning["event"] == "died"
+    event = _parse_event(_strip_timestamp(message))
+    return event is not None and event["event"] == "died"
 
 
-def _cause_of_end(text: str) -> EndedBy:
+def _cause_of_exit(text: str) -> EndedBy:
+    """Determine why the agent exited, from the watchdog's messages about it joined into one text.
+
+    Returns:
+        "request" if the service was stopped, "watchdog" if the watchdog killed a hung agent, "signal" for any other fatal signal, and
+        "exit" if the agent exited by itself.
+    """
     if _STOP_REQUESTED in text:
         return "request"
     killed = _KILLED.search(text)
     # The watchdog also logs "unresponsive" for a child that has just died. So only blame it for SIGTERM or SIGKILL (9), which it sends.
-    may_be_own_signal = _TERMINATED in text or (killed is not None and killed[1] == "9")
-    if may_be_own_signal and _UNRESPONSIVE.search(text):
+    may_be_watchdog_signal = _TERMINATED in text or (killed is not None and killed[1] == "9")
+    if may_be_watchdog_signal and _UNRESPONSIVE.search(text):
         return "watchdog"
     if _TERMINATED in text:
         return "request"
@@ -253,8 +286,11 @@ def _cause_of_end(text: str) -> EndedBy:
 
 
 @memoised
-def _meaning(message: str) -> Event | None:
-    """The event that a message reports, if any, without its time."""
+def _parse_event(message: str) -> Event | None:
+    """Return the exit or hang that a watchdog message reports, or None for any other message.
+
+    The event's time is left unset. Death by a signal gets the status 128 plus the signal number, as in a shell.
+    """
     if died := _DIED.search(message):
         return Event(event="died", time_s=None, status=int(died[1]))
     if killed := _KILLED.search(message):
