@@ -11,8 +11,8 @@ Content-Type: application/vnd.org.midonet.collection.Route-v1+json
 [{"id": "de9b…", …}]
 
 A body is one object or a list of objects in JSON; an error is an object too: {"code": 404, "message": "…", "violations": []}.
-Both generations name fields alike; what only one of them has is None in the other. Media types tell which version of a type
-an answer is of ("application/vnd.org.midonet.Port-v3+json"); the fields that are read here did not change their meaning.
+Both MidoNet generations use the same field names; a field that one of them lacks is None there. The media type gives the version of a
+resource ("application/vnd.org.midonet.Port-v3+json"), but the fields that are read here mean the same in every version.
 """
 
 from __future__ import annotations
@@ -38,15 +38,15 @@ LISTS = "topology.rest"
 DETAILS = "topology.rest_details"
 RULES = "topology.rules"
 # Only in older records, where locate and trace ran them in place of RULES.
-_VMS = "topology.machines"
-_WAY = "topology.way"
-RETIRED = (_VMS, _WAY)
-COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", _VMS, RULES, _WAY, DETAILS)
+_RETIRED_VMS_COMMAND = "topology.machines"
+_RETIRED_PATH_COMMAND = "topology.way"
+RETIRED = (_RETIRED_VMS_COMMAND, _RETIRED_PATH_COMMAND)
+COMMANDS = (LISTS, "topology.host_bindings", "topology.subnets", _RETIRED_VMS_COMMAND, RULES, _RETIRED_PATH_COMMAND, DETAILS)
 
 OK = 200
 UNAUTHORIZED = 401
 NOT_FOUND = 404
-# Statuses for a list that this release does not have. A rejected media type (406) is a gap.
+# Statuses for a list that this release does not have. A rejected media type (406), in contrast, makes the facts incomplete.
 NO_SUCH_LIST = (NOT_FOUND, 405)
 # Details are requested for at most this many objects of each kind.
 _MAX_DETAILS = 100
@@ -54,7 +54,17 @@ _MAX_HEAD_LENGTH = 65536
 
 
 class Response(NamedTuple):
-    """One response. Its body can have tens of megabytes, so it is only copied out of the command's output while it is parsed."""
+    """The API's response to one request.
+
+    A body can be tens of megabytes long, so it is only copied out of the command's output while it is parsed.
+
+    Attributes:
+        path: The requested path, or "login".
+        status: The HTTP status code; None if no HTTP response arrived.
+        command_output: The whole output of the command that made the request.
+        body_span: The body's position in that output.
+        body_line: The number of the body's first line in that output.
+    """
 
     command_id: str
     path: str
@@ -65,50 +75,69 @@ class Response(NamedTuple):
 
     @property
     def body(self) -> Section:
+        """A copy of the body, with the path and its first line number."""
         return Section(self.path, self.body_line, self.command_output[self.body_span])
 
 
 class Responses:
-    """API responses by path. A failed login is a gap, but a command that was not run is not."""
+    """The API responses that were collected from one host, by request path.
+
+    A failed login marks the facts as incomplete, but a command that was not run does not.
+    """
 
     def __init__(self, evidence: Evidence) -> None:
+        """Index the responses of every API command that was collected, including a round 2 command that only older records have."""
         self._evidence = evidence
         self._by_path: dict[str, Response] = {}
-        self.complete_paths: set[str] = set()  # those that were parsed so far, and in full
+        self.complete_paths: set[str] = set()  # the paths whose bodies read_object() has parsed completely
         for command_id in COMMANDS:
             if evidence.was_collected(command_id):
-                self._add_responses_of(command_id, 1)
-        if evidence.was_collected(_WAY, 2):
-            self._add_responses_of(_WAY, 2)
+                self._index_responses(command_id, 1)
+        if evidence.was_collected(_RETIRED_PATH_COMMAND, 2):
+            self._index_responses(_RETIRED_PATH_COMMAND, 2)
 
     def get(self, path: str) -> Response | None:
-        """The response to a path, or to "login"; None if it was not requested."""
+        """Return the response for a path such as "/hosts", or for "login", or None if it was not requested."""
         return self._by_path.get(path)
 
     def paths_like(self, template: str, status: int | None = None) -> dict[str, str]:
-        """Map each ID to its requested path, for a template such as /routers/{}/routes. With `status`, only paths that got that status."""
+        """Return the requested paths that match a template such as "/routers/{}/routes", by the object ID in place of "{}".
+
+        Details are only collected for a limited number of objects. If that limit was reached, the facts are marked as incomplete.
+
+        Args:
+            status: If given, only return the paths whose response has this HTTP status.
+        """
         pattern = re.compile(template.format("([^/]+)"))
         matches = filter(None, map(pattern.fullmatch, self._by_path))
-        responses = {match[1]: self._by_path[match[0]] for match in matches}
-        if sum(response.command_id == DETAILS for response in responses.values()) >= _MAX_DETAILS:
+        responses_by_id = {match[1]: self._by_path[match[0]] for match in matches}
+        detail_count = sum(response.command_id == DETAILS for response in responses_by_id.values())
+        if detail_count >= _MAX_DETAILS:
             self._evidence.note_gap(f"{DETAILS} is limited to {_MAX_DETAILS} {template.split('/')[1]}")
-        return {uuid: response.path for uuid, response in responses.items() if status in (None, response.status)}
+        return {uuid: response.path for uuid, response in responses_by_id.items() if status in (None, response.status)}
 
     def read_object(self, path: str, parse: Parser[T]) -> T | None:
-        """The data of a successful response, or None. A failed one is a gap, unless this release has no such list."""
+        """Parse the body of the response for a path, or return None if there is no usable response.
+
+        A failed request marks the facts as incomplete, unless its status (404 or 405) means that this MidoNet release lacks the resource.
+        """
         response = self._by_path.get(path)
         if response is None or response.status in NO_SUCH_LIST:
             return None
         body = response.body
         parsed = parse(body.text)
         if response.status != OK:
-            self._evidence.note_gap(f"{response.command_id}: {path}: {_why_failed(response.status, parsed)}")
+            self._evidence.note_gap(f"{response.command_id}: {path}: {_describe_failure(response.status, parsed)}")
             return None
         if parsed.state == UNDERSTOOD:
             self.complete_paths.add(path)
         return self._evidence.take_optional(response.command_id, placed(parsed, body), empty_is_known=False)
 
-    def _add_responses_of(self, command_id: str, round_number: int) -> None:
+    def _index_responses(self, command_id: str, round_number: int) -> None:
+        """Index the responses in one command's output by path, and mark the facts as incomplete if the login failed.
+
+        The first response for a path wins. Paths of the connectivity test's own objects are skipped.
+        """
         # The exit code only reflects the last request.
         text = self._evidence.text_optional(command_id, round_number, accept=None)
         if text is None:
@@ -118,6 +147,7 @@ class Responses:
         for path, first_line, start, end in spans(text, is_name=_is_request):
             if not path or path in self._by_path or has_test_id(path):
                 continue
+            # Only copy enough to cover the headers, because the body may be huge.
             head = text[start : min(end, start + _MAX_HEAD_LENGTH)]
             status, body_in_head, body_line = http_response.split(head)
             body_start = start + len(head) - len(body_in_head)
@@ -128,10 +158,12 @@ class Responses:
 
 
 def _is_request(header: str) -> bool:
+    """Return whether a section header in the command's output names an API request: a path or "login"."""
     return header.startswith("/") or header == "login"
 
 
-def _why_failed(status: int | None, body: Parsed[T]) -> str:
+def _describe_failure(status: int | None, body: Parsed[T]) -> str:
+    """Describe a failed request by the error message in its body, or else by its HTTP status."""
     if body.state == TOOL_ERROR and body.error:
         return body.error
     return f"status {status}" if status else "no response"
@@ -141,7 +173,13 @@ def _why_failed(status: int | None, body: Parsed[T]) -> str:
 
 
 def read_objects(text: str, convert: Callable[[Record], T | None]) -> Parsed[list[T]]:
-    """Convert each object in a body, in order; `convert` returns None to reject one. A truncated list gives its complete objects."""
+    """Parse a JSON body that holds one object or a list of objects, and convert each object in order.
+
+    A truncated list gives its complete objects. If the body is the API's error object, the result carries its message and no data.
+
+    Args:
+        convert: Converts one JSON object, or returns None to count it as unparsed.
+    """
     reader = json_text.Reader(text)
     converted: list[T] = []
     for value in reader.values():
@@ -156,8 +194,8 @@ def read_objects(text: str, convert: Callable[[Record], T | None]) -> Parsed[lis
     return list_outcome(text, converted, reader.unparsed)
 
 
-def _read_one(text: str, convert: Callable[[Record], T | None], default: T) -> Parsed[T]:
-    """Convert a body that holds a single object."""
+def _read_single_object(text: str, convert: Callable[[Record], T | None], default: T) -> Parsed[T]:
+    """Parse and convert a JSON body that must hold exactly one object; otherwise the result is a failure with `default` as its data."""
     parsed = read_objects(text, convert)
     if parsed.state not in (UNDERSTOOD, PARTIAL):
         return Parsed(parsed.state, default, parsed.unparsed, parsed.error)
@@ -167,7 +205,7 @@ def _read_one(text: str, convert: Callable[[Record], T | None], default: T) -> P
 
 
 def _api_error(record: Record) -> str | None:
-    """The API's error message, if the body is one."""
+    """Return "code: message" if a JSON object is an API error, or else None; an object with an ID is a resource, not an error."""
     message = get_str(record, "message")
     code = get_int(record, "code")
     if message is None or code is None or "id" in record:
@@ -176,10 +214,11 @@ def _api_error(record: Record) -> str | None:
 
 
 def parse_rest_hosts(text: str) -> Parsed[list[str]]:
-    """The UUIDs of the hosts that the API lists. They show which NSDB it uses.
+    """Parse the body of /hosts into the hosts' UUIDs, which show which NSDB the API uses.
 
-    /hosts, Host-v2 (2015.06), Host-v3 (5.x):
-    [{"id": "2ff0…", "name": "gateway1", "alive": true, "addresses": ["10.0.0.1"], …}]
+    A host is recognised by its "alive" field, both in Host-v2 (2015.06) and in Host-v3 (5.x):
+
+        [{"id": "2ff0…", "name": "gateway1", "alive": true, "addresses": ["10.0.0.1"], …}]
     """
     return read_objects(text, lambda record: get_str(record, "id") if "alive" in record else None)
 
@@ -194,15 +233,19 @@ class Application(TypedDict):
 
 
 def parse_rest_application(text: str) -> Parsed[Application]:
-    """The root of the API (Application-v5 and earlier): its version and resources.
+    """Parse the API's root document (Application-v5 and earlier) into its version and resources.
 
     {"uri": "http://127.0.0.1:8181/midonet-api/", "version": "v5.2", "hosts": "http://127.0.0.1:8181/midonet-api/hosts", …,
      "portTemplate": "http://127.0.0.1:8181/midonet-api/ports/{id}"}
     """
-    return _read_one(text, _application, Application(version=None, uri=None, resources=[], templates=[]))
+    return _read_single_object(text, _application, Application(version=None, uri=None, resources=[], templates=[]))
 
 
 def _application(record: Record) -> Application | None:
+    """Convert the API's root document, or return None if the object has neither links nor a URI.
+
+    Every string field except "uri" and "version" is a link: to a collection ("hosts"), or a URL template ("portTemplate").
+    """
     links = sorted(name for name, value in record.items() if isinstance(value, str) and name not in ("uri", "version"))
     if not links and "uri" not in record:
         return None
@@ -215,7 +258,7 @@ def _application(record: Record) -> Application | None:
 
 
 class SystemState(TypedDict):
-    """active: no upgrade is under way; writable: the API takes changes."""
+    """The system state that the API reports."""
 
     active: Annotated[bool | None, "No upgrade is under way."]
     writable: Annotated[bool | None, "The API accepts changes."]
@@ -227,15 +270,16 @@ _AVAILABILITIES = {"READWRITE": True, "READONLY": False}
 
 
 def parse_rest_system_state(text: str) -> Parsed[SystemState]:
-    """/system_state (SystemState-v2). It is constant in 5.x.
+    """Parse the body of /system_state (SystemState-v2), which never changes in 5.x.
 
     {"state": "ACTIVE", "availability": "READWRITE", "writeVersion": "1.10", "uri": "http://…/system_state"}
     {"state": "ACTIVE", "availability": "READWRITE", "version": "5.2", "information": null}
     """
-    return _read_one(text, _system_state, SystemState(active=None, writable=None, version=None))
+    return _read_single_object(text, _system_state, SystemState(active=None, writable=None, version=None))
 
 
 def _system_state(record: Record) -> SystemState | None:
+    """Convert the JSON object of /system_state, or return None if it has neither a state nor an availability."""
     if "state" not in record and "availability" not in record:
         return None
     return SystemState(

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The REST API: the program that serves it, and its answer to an anonymous request."""
+"""Build the facts about MidoNet's REST API: its server process, configuration, log and responses."""
 
 from __future__ import annotations
 
@@ -98,6 +98,7 @@ _SERVICE_LOG = re.compile(r"/var/log/(tomcat[0-9]{0,2}|midonet-cluster)/")
 _ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 # An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
+# A shutdown message only counts if it is this close to the log's last record.
 _SHUTDOWN_S = 120
 _SERVER_KINDS: tuple[ServerKind, ...] = ("cluster", "tomcat")
 KEYSTONE_UNREACHABLE = ("Connection to Keystone failed", "Could not connect to Keystone")
@@ -112,10 +113,17 @@ _LOGIN_ERRORS: dict[Culprit, tuple[str, ...]] = {
 
 @subsystem("api", [_HTTP, _KEYSTONE, _CONFIG, _LOG, LISTS, DETAILS], groups=["api"])
 def build(evidence: Evidence) -> Api:
-    """The server's process, configuration and log, and how it answers requests with and without a login."""
+    """Build the facts about the REST API on this host: its process, configuration, log, and responses with and without a login.
+
+    The probe is an anonymous request to the API's root. The field "trouble" describes what is wrong with the API, while "probe_failure"
+    explains why the probe did not get a response from a running API.
+
+    Raises:
+        Missing: Nothing about the API was collected.
+    """
     server = _server_process(evidence)
-    config = _config(evidence)
-    probe = _probe(evidence, server, config)
+    config = _read_config(evidence)
+    probe = _read_probe(evidence, server, config)
     if probe.response is not None:
         server = _server_that_responded(server, probe.response)
     status = probe.response["status"] if probe.response else None
@@ -134,7 +142,7 @@ def build(evidence: Evidence) -> Api:
         open=status == OK if status in (OK, UNAUTHORIZED) else None,
         reads_database=_reads_database(evidence, responses),
         host_ids=_host_ids(evidence),
-        login=_login(evidence, responses) or _keystone_failure(evidence.without_gaps(), status),
+        login=_read_login(evidence, responses) or _keystone_failure(evidence.without_gaps(), status),
         system_state=responses.read_object("/system_state", rest.parse_rest_system_state),
         application=responses.read_object("/", rest.parse_rest_application),
         config=config,
@@ -152,7 +160,7 @@ def build(evidence: Evidence) -> Api:
         api["trouble"] = "is waiting for ZooKeeper"
     else:
         api["trouble"] = _problem_without_response(probe)
-    if api["reads_database"] is False:  # it is broken, whatever happened to the probe
+    if api["reads_database"] is False:  # the API is broken, whatever happened to the probe
         api["probe_failure"] = None
     evidence.require_any(api, "nothing was collected about the API")
     return api
@@ -162,6 +170,7 @@ def build(evidence: Evidence) -> Api:
 
 
 def _server_process(evidence: Evidence) -> _Server:
+    """Find the API's server (midonet-cluster or Tomcat) in the process list; `running` is None if the list is inconclusive."""
     processes = daemons.read_processes(evidence)
     if processes is None:
         return _Server(kind=None, running=None)
@@ -169,12 +178,15 @@ def _server_process(evidence: Evidence) -> _Server:
         if any(identify_program(process["command"]) == kind for process in processes):
             return _Server(kind, running=True)
     if daemons.PROCESSES in evidence.truncated:
-        return _Server(kind=None, running=None)  # the rest of the list may have it
+        return _Server(kind=None, running=None)  # the server may be in the truncated part of the list
     return _Server(kind=None, running=False)
 
 
 def _service_name(evidence: Evidence, log: logs.Log | None) -> str | None:
-    """The name of the API's service, or None. Before 5.x it is taken from the log directory, which distributions name after it."""
+    """Return the name of the system service that runs the API, or None if it is unknown or ambiguous.
+
+    Before 5.x the name is taken from the log directory, such as /var/log/tomcat7, which distributions name after the service.
+    """
     if evidence.generation == "v5":
         return "midonet-cluster"
     matches = map(_SERVICE_LOG.search, log["files"] if log else ())
@@ -183,7 +195,10 @@ def _service_name(evidence: Evidence, log: logs.Log | None) -> str | None:
 
 
 def _server_that_responded(process: _Server, response: http_response.Response) -> _Server:
-    """Correct the process list's view with an HTTP response. Any response but a proxy's error page proves that a server is running."""
+    """Correct the server's kind and state, as found in the process list, using its HTTP response.
+
+    Any response except a proxy's error page proves that a server is running, even if its process was not found.
+    """
     kind = process.kind or _kind_from_header(response["server"])
     is_from_proxy = response["status"] in _PROXY_ERRORS and response["body"] != "json"
     if process.running is False and not is_from_proxy:
@@ -192,6 +207,7 @@ def _server_that_responded(process: _Server, response: http_response.Response) -
 
 
 def _kind_from_header(server_header: str | None) -> ServerKind | None:
+    """Identify the API's server from the HTTP Server header: midonet-cluster embeds Jetty, and Coyote is Tomcat's connector."""
     name = (server_header or "").lower()
     if "jetty" in name:
         return "cluster"
@@ -200,8 +216,8 @@ def _kind_from_header(server_header: str | None) -> ServerKind | None:
     return None
 
 
-def _config(evidence: Evidence) -> Config | None:
-    """Settings from the server's and client's configuration files; None if none was collected."""
+def _read_config(evidence: Evidence) -> Config | None:
+    """Read the API's web.xml and logback.xml and midonet-cli's settings file, or return None if none of them was collected."""
     if not evidence.was_collected(_CONFIG):
         return None
     # The exit code only reflects the last file.
@@ -232,7 +248,7 @@ def _config(evidence: Evidence) -> Config | None:
 
 
 def parse_web_xml(text: str) -> Parsed[dict[str, str]]:
-    """The context parameters in web.xml of midonet-api (2015.06 and before), by name. Those of servlets and filters are skipped.
+    """Parse the web.xml of midonet-api (2015.06 and earlier) into its context parameters, by name.
 
     <context-param>
       <param-name>zookeeper-zookeeper_hosts</param-name>
@@ -240,7 +256,7 @@ def parse_web_xml(text: str) -> Parsed[dict[str, str]]:
       <param-value>127.0.0.1:2181</param-value>
     </context-param>
 
-    The file is truncated if </web-app> is missing.
+    Parameters of servlets and filters are skipped. The file counts as truncated if </web-app> is missing.
     """
     values: dict[str, str] = {}
     name: str | None = None
@@ -267,30 +283,38 @@ def parse_web_xml(text: str) -> Parsed[dict[str, str]]:
 # The anonymous request
 
 
-def _probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe:
+def _read_probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe:
+    """Return the outcome of the anonymous HTTP request to the API's root.
+
+    A running server counts as hung if both this request and the topology requests timed out. Whether the API responds is unknown (`answers`
+    is None) if the output is unusable, or if a refused connection may only mean that the API listens elsewhere.
+    """
     no_response = daemons.no_response_reason(evidence, _HTTP)
-    has_only_timeouts = evidence.timed_out(_HTTP) and evidence.timed_out(LISTS) and not evidence.stdout(_HTTP).strip()
-    if server.running and has_only_timeouts:
+    all_requests_timed_out = evidence.timed_out(_HTTP) and evidence.timed_out(LISTS) and not evidence.stdout(_HTTP).strip()
+    if server.running and all_requests_timed_out:
         no_response = "timeout"
     if no_response is None:
         response = evidence.read_optional(_HTTP, http_response.parse, accept=(0, 1), empty_is_known=False)
         return _Probe(answers=None) if response is None else _Probe(answers=True, response=response)
-    if no_response == "refused" and not daemons.refusal_is_conclusive(
-        evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS
-    ):
-        return _Probe(answers=None, no_response=no_response)
+    if no_response == "refused":
+        is_conclusive = daemons.refusal_is_conclusive(evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS)
+        if not is_conclusive:
+            return _Probe(answers=None, no_response=no_response)
     return _Probe(answers=False, no_response=no_response)
 
 
 def _reached_other_server(api: Api) -> bool:
-    """Tell whether the probe found no API on the default port, which it prefers, while the clients use another port."""
+    """Return whether the anonymous test request seems to have reached a web server other than the API.
+
+    The request prefers the default port. If no API responded there while midonet-cli is set to another port, it went to the wrong one.
+    """
     lacks_api = api["http_status"] == NOT_FOUND or (api["http_status"] == OK and api["http_json"] is False)
     default_port = _TOMCAT_PORT if api["kind"] == "tomcat" else _CLUSTER_PORT
     return lacks_api and _client_port(api["config"]) not in (None, default_port)
 
 
 def _client_port(config: Config | None) -> int | None:
-    """The API port that midonet-cli uses."""
+    """Return the port in midonet-cli's API URL, or None if the URL is unknown or has no port."""
     if config is None or not config["client_api_url"]:
         return None
     port = re.search(r":([0-9]{1,5})(?:/|$)", config["client_api_url"])
@@ -298,7 +322,7 @@ def _client_port(config: Config | None) -> int | None:
 
 
 def _is_json(response: http_response.Response | None, truncated: bool) -> bool | None:
-    """Whether the body is JSON; None if it is missing or too short to tell."""
+    """Return whether the response's body is JSON, or None if it is missing or was truncated before it could be recognised."""
     if response is None or response["body"] is None:
         return None
     if response["body"] == "json":
@@ -309,38 +333,45 @@ def _is_json(response: http_response.Response | None, truncated: bool) -> bool |
 # Requests with a login
 
 
-def _login(evidence: Evidence, responses: Responses) -> Login | None:
-    """Whether the login succeeded, and if not, which side failed. None if it was not attempted."""
+def _read_login(evidence: Evidence, responses: Responses) -> Login | None:
+    """Return the result of logging in to the API, with the cause of any failure, or None if no login was attempted."""
     login = responses.get("login")
     if login is None:
         return None
-    if login.status is None and _timed_out(evidence, login.command_id):
+    if login.status is None and _request_timed_out(evidence, login.command_id):
         return Login(http_status=None, accepted=False, blamed="silence")
     if login.status != OK:
         accepted = None if login.status is None else False
-        return Login(http_status=login.status, accepted=accepted, blamed=_culprit(login))
+        return Login(http_status=login.status, accepted=accepted, blamed=_classify_refusal(login))
     # The login only counts if its token works.
     hosts = responses.get("/hosts")
     if hosts is not None and hosts.status == UNAUTHORIZED:
-        return Login(http_status=UNAUTHORIZED, accepted=False, blamed=_culprit_after_login(hosts))
+        return Login(http_status=UNAUTHORIZED, accepted=False, blamed=_classify_token_refusal(hosts))
     return Login(http_status=OK, accepted=True, blamed=None)
 
 
 def _keystone_failure(evidence: Evidence, anonymous_status: int | None) -> Login | None:
-    """A failed Login if a request with a made-up token shows that Keystone is unreachable or hangs; otherwise None."""
+    """Return a failed Login if a request with a made-up token shows that Keystone is unreachable or hangs, or else None.
+
+    The API has to validate any token with Keystone, so this test needs no credentials.
+
+    Args:
+        anonymous_status: The HTTP status of the same request without a token.
+    """
     if not evidence.was_collected(_KEYSTONE):
         return None
     response = evidence.stdout(_KEYSTONE)
     if any(error in response for error in KEYSTONE_UNREACHABLE):
         return Login(http_status=UNAUTHORIZED, accepted=False, blamed="identity_service")
-    # A heading alone means no response. If the same request without a token was answered, the API is waiting for Keystone.
-    is_silent = response.strip() == "### token" and not evidence.ended_early(_KEYSTONE)
-    if is_silent and anonymous_status == UNAUTHORIZED:
+    # A heading alone means no response. If the same request without a token got a response, the API is waiting for Keystone.
+    got_no_response = response.strip() == "### token" and not evidence.ended_early(_KEYSTONE)
+    if got_no_response and anonymous_status == UNAUTHORIZED:
         return Login(http_status=None, accepted=False, blamed="silence")
     return None
 
 
-def _culprit(refusal: Response) -> Culprit:
+def _classify_refusal(refusal: Response) -> Culprit:
+    """Return why the API refused a login or token, going by the error message in the response, or "other" if it is not recognised."""
     body = refusal.body.text
     for culprit, errors in _LOGIN_ERRORS.items():
         if any(error in body for error in errors):
@@ -348,9 +379,9 @@ def _culprit(refusal: Response) -> Culprit:
     return "other"
 
 
-def _culprit_after_login(refusal: Response) -> Culprit:
-    """Why the API refuses a token that it has just issued."""
-    culprit = _culprit(refusal)
+def _classify_token_refusal(refusal: Response) -> Culprit:
+    """Return why the API refused a token that it had just issued."""
+    culprit = _classify_refusal(refusal)
     if culprit == "credentials":
         # The client's credentials worked. The API then uses its own account to validate the token.
         return "own_credentials"
@@ -360,8 +391,11 @@ def _culprit_after_login(refusal: Response) -> Culprit:
     return culprit
 
 
-def _timed_out(evidence: Evidence, command_id: str) -> bool:
-    """Whether the API accepted the request but never answered. curl reports that; the bash fallback prints nothing."""
+def _request_timed_out(evidence: Evidence, command_id: str) -> bool:
+    """Return whether a request that has no response in the command's output timed out.
+
+    curl reports a timeout on standard error. The bash fallback prints nothing, so complete output without an error also means a timeout.
+    """
     errors = evidence.stderr(command_id)
     if errors.strip():
         return "(28) Operation timed out" in errors
@@ -370,14 +404,20 @@ def _timed_out(evidence: Evidence, command_id: str) -> bool:
 
 
 def _host_ids(evidence: Evidence) -> list[str] | None:
-    """The UUIDs of the hosts that the API lists; None unless all were read. A missing list is a gap in the topology, not here."""
+    """Return the UUIDs of the hosts that the API lists, or None unless the whole list was read.
+
+    A missing list makes the topology incomplete, so it is not also counted against the API's facts.
+    """
     responses = Responses(evidence.without_gaps())
     hosts = responses.read_object("/hosts", rest.parse_rest_hosts)
     return hosts if "/hosts" in responses.complete_paths else None
 
 
 def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
-    """Whether the API can read NSDB; None if unknown."""
+    """Return whether the API can read NSDB, or None if that is unknown.
+
+    It cannot if the anonymous request got a database error, or if /hosts got a server error or no response after a successful login.
+    """
     anonymous_response = evidence.stdout(_HTTP)
     if any(error in anonymous_response for error in _DATABASE_ERRORS):
         return False
@@ -394,6 +434,7 @@ def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
 
 
 def _problem_without_response(probe: _Probe) -> str | None:
+    """Describe an API that did not respond, as a phrase that follows "The API", or return None if the probe was inconclusive."""
     if probe.answers is None:
         return None
     if probe.no_response == "refused":
@@ -402,10 +443,14 @@ def _problem_without_response(probe: _Probe) -> str | None:
 
 
 def _problem_with_response(api: Api, response_text: str, log: logs.Log | None) -> str | None:
-    """The problem of an API that answers, as a phrase. None if the API is healthy or its state is unknown."""
+    """Describe what is wrong with an API that responded, as a phrase that follows "The API".
+
+    The result is None if the API is healthy or its state is unknown. 401 is a healthy response to the anonymous request, whose raw response
+    is `response_text`. 404 means that the web server runs without the API application.
+    """
     status = api["http_status"]
     if status == NOT_FOUND:
-        return with_detail("has not started, although its server is running", _why_not_started(log))
+        return with_detail("has not started, although its server is running", _find_startup_error(log))
     if api["reads_database"] is False:
         return "responds, but cannot read the network state database"
     if status == OK and api["http_json"] is False:
@@ -417,6 +462,7 @@ def _problem_with_response(api: Api, response_text: str, log: logs.Log | None) -
 
 
 def _waits_for_zookeeper(log: logs.Log | None) -> bool:
+    """Return whether the API has recently logged that it cannot reach ZooKeeper."""
     if log is None or log["now_s"] is None:
         return False
     times = [record["time_s"] for record in log["records"] if record["signature"] == "zookeeper_unreachable"]
@@ -424,13 +470,14 @@ def _waits_for_zookeeper(log: logs.Log | None) -> bool:
 
 
 def _ends_with_session_loss(log: logs.Log) -> bool:
+    """Return whether the last minutes of the API's log report a shutdown because the ZooKeeper session was lost."""
     end_s = max((record["time_s"] or 0 for record in log["records"]), default=0)
     last_records = (record for record in log["records"] if end_s - (record["time_s"] or 0) < _SHUTDOWN_S)
     return any(record["signature"] == "zookeeper_session_lost" and "shutting down" in record["message"] for record in last_records)
 
 
-def _why_not_started(log: logs.Log | None) -> str | None:
-    """Tomcat's reason for failing to start the web application."""
+def _find_startup_error(log: logs.Log | None) -> str | None:
+    """Return the error from Tomcat's last failure to start the API's web application, or None if the log shows none."""
     if log is None:
         return None
     stacks = [record["stack"] for record in log["records"] if record["signature"] == "application_not_started" and record["stack"]]
