@@ -43,6 +43,8 @@ _ESCAPES = {'"': '"', "\\": "\\", "/": "/", "b": "\b", "f": "\f", "n": "\n", "r"
 
 
 class _Token(NamedTuple):
+    """A HOCON token, with its character offset in the text."""
+
     kind: str  # the name of a group in _TOKEN, or "end"
     text: str
     offset: int

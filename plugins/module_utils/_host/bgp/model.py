@@ -8,7 +8,7 @@ from typing import Literal, TypedDict
 
 from ..annotated import Annotated
 
-# A router of the host's own FRR or Quagga has this and the name of its VRF in place of a namespace.
+# A router in the host's own FRR or Quagga has no namespace of its own, so its "namespace" field is this prefix plus its VRF's name.
 VRF_PREFIX = "vrf:"
 
 Software = Literal["quagga", "frr"]
@@ -28,6 +28,8 @@ SessionState = Literal[
 
 
 class RouterLink(TypedDict):
+    """An interface in a BGP router's namespace."""
+
     name: Annotated[str, "Name."]
     admin_up: Annotated[bool | None, "It is enabled."]
     carrier: Annotated[bool | None, "It has a carrier."]
@@ -108,6 +110,8 @@ class Routes(TypedDict):
 
 
 class NextHop(TypedDict):
+    """One next hop of a route."""
+
     address: Annotated[str | None, "The gateway; null when directly connected."]
     link: Annotated[str | None, "The interface."]
     installed: Annotated[bool, "It is in the kernel's table."]
@@ -127,6 +131,8 @@ class ZebraRoute(TypedDict):
 
 
 class Version(TypedDict):
+    """The routing software and its release."""
+
     software: Annotated[Software | None, "The routing software."]
     version: Annotated[str | None, "Its release."]
 
@@ -139,6 +145,8 @@ class Zebra(Version):
 
 
 class Denial(TypedDict):
+    """A route that a filter is certain to block to or from one peer."""
+
     peer: Annotated[str, "The peer's address."]
     direction: Annotated[str, "in or out."]
     network: Annotated[str, "The network in CIDR notation."]
@@ -146,6 +154,8 @@ class Denial(TypedDict):
 
 
 class ConfiguredNeighbour(TypedDict):
+    """A peer in the running configuration."""
+
     address: Annotated[str, "The peer's address."]
     remote_as: Annotated[int | None, 'The peer\'s AS number; null for "external" and "internal".']
     shutdown: Annotated[bool, "It is administratively shut down."]
@@ -158,10 +168,12 @@ class Configured(TypedDict):
     local_as: Annotated[int, "Its AS number."]
     neighbours: Annotated[list[ConfiguredNeighbour], "Configured peers that exchange IPv4 routes."]
     networks: Annotated[list[str], "Prefixes configured for announcement."]
-    denials: Annotated[list[Denial], "Where a filter is certain to keep one of them in, or the default route out."]
+    denials: Annotated[list[Denial], "Filters that are certain to block an announced prefix or the incoming default route."]
 
 
 class Router(TypedDict):
+    """A BGP router in one network namespace or VRF."""
+
     namespace: Annotated[str, "The network namespace."]
     daemon_pids: Annotated[list[int] | None, "PIDs of its BGP daemons; null without root."]
     links: Annotated[list[RouterLink] | None, "Interfaces in the namespace."]

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""BGP routers: the agent's, one per network namespace, or the host's own FRR or Quagga, one per VRF."""
+"""Build the facts about a gateway's BGP routers.
+
+The agent runs one router per network namespace. The host's own FRR or Quagga has one per VRF.
+"""
 
 from __future__ import annotations
 
@@ -53,14 +56,15 @@ _ZEBRA = "bgp.zebra"
 _LOG = "bgp.log"
 _FILES = "bgp.files"
 
-# The commands that print one section per namespace. VRFs lack those of ip, because other subsystems cover the host's own namespace.
+# The commands that print one section per namespace. The ip commands print none for a VRF, because other subsystems cover the
+# host's own namespace.
 _IP_COMMANDS = (_LINKS, _ADDRESSES, _NEIGHBOURS)
-# Optional or newer commands, whose absence is not a gap.
+# Optional or newer commands, whose absence does not make the facts incomplete.
 _OPTIONAL_COMMANDS = (_SESSIONS, _ROUTES, _PATHS, _ZEBRA)
 _NAMESPACE_COMMANDS = (*_IP_COMMANDS, _SUMMARY, _CONFIG, *_OPTIONAL_COMMANDS)
 
 _NAMESPACE_HEADER = re.compile(r"mbgp\S*|bgp-\S*|vrf:\S*")
-# Names are file names. The shell's error for a missing `ip` contains a colon and spaces.
+# A namespace's name is a file name. Colons and spaces are excluded so that the shell's error for a missing `ip` does not match.
 _LISTED_NAMESPACE = re.compile(r"[^\s:/]{1,255}(?: \(id: [0-9]{1,10}\))?")
 _NO_ROUTER = re.compile(r"(?:% |Default )?(?:BGP instance not found|No BGP process is configured)")
 _BGPD_PROCESS = re.compile(r"([0-9]{1,10}) (?:\S*/)?bgpd(?: .*)?")
@@ -72,7 +76,7 @@ _Sections = Optional[Dict[str, Section]]
 
 
 class _Namespace:
-    """What the commands printed for one namespace or VRF."""
+    """The output of the BGP commands for one network namespace or VRF."""
 
     def __init__(self, evidence: Evidence, name: str, sections_by_command: Mapping[str, _Sections]) -> None:
         self.evidence = evidence
@@ -80,21 +84,35 @@ class _Namespace:
         self._sections_by_command = sections_by_command
 
     def section(self, command_id: str) -> Section | None:
+        """Return this namespace's section of a command's output, or None if there is none."""
         by_namespace = self._sections_by_command.get(command_id) or {}
         return by_namespace.get(self.name)
 
     def timed_out(self, command_id: str) -> bool:
-        """Tell whether the command timed out while it was waiting for this namespace, whose section is then the last one, and empty."""
-        printed = list((self._sections_by_command.get(command_id) or {}).values())
-        is_waiting = any(last.name == self.name and not last.text.strip() for last in printed[-1:])
+        """Return whether the command timed out while it was waiting for this namespace.
+
+        The command visits the namespaces in turn, so the one that hung has the last section, and that section is empty.
+        """
+        by_namespace = self._sections_by_command.get(command_id)
+        if not by_namespace:
+            return False
+        last_section = list(by_namespace.values())[-1]
+        is_waiting = last_section.name == self.name and not last_section.text.strip()
         return is_waiting and self.evidence.timed_out(command_id)
 
     def reports_no_router(self, command_id: str) -> bool:
+        """Return whether this namespace's daemon responded to the command that it has no BGP instance configured."""
         section = self.section(command_id)
         return section is not None and _NO_ROUTER.match(section.text.strip()) is not None
 
     def read(self, command_id: str, parse: Parser[T], empty_is_known: bool = False) -> T | None:
-        """Parse this namespace's section of a command. None if it has no usable output, which is noted as a gap if output was expected."""
+        """Parse this namespace's section of a command's output, or return None if it is unusable or no BGP instance is configured.
+
+        Missing output marks the facts as incomplete only if it was expected.
+
+        Args:
+            empty_is_known: True if an empty section means "there are no entries", False if it means that the data is unknown.
+        """
         section = self.section(command_id)
         if section is None:
             if self._expects_section(command_id):
@@ -110,6 +128,10 @@ class _Namespace:
         return self.evidence.take_optional(command_id, parsed)
 
     def _expects_section(self, command_id: str) -> bool:
+        """Return whether the command's output should have a section for this namespace.
+
+        None is expected from an optional command, from a command that failed altogether, or from an ip command for a VRF.
+        """
         if command_id in _OPTIONAL_COMMANDS or self._sections_by_command.get(command_id) is None:
             return False
         return not (_is_vrf(self.name) and command_id in _IP_COMMANDS)
@@ -117,14 +139,18 @@ class _Namespace:
 
 @subsystem("bgp", [_NAMESPACES, *_NAMESPACE_COMMANDS, _LOG, _FILES], groups=["gateway"])
 def build(evidence: Evidence) -> Bgp:
-    """One router for each namespace or VRF whose processes were listed."""
+    """Build a gateway's BGP facts, with one router for each namespace or VRF whose processes were listed.
+
+    Raises:
+        Missing: The namespaces could not be listed.
+    """
     process_lists = _read_sections(evidence, _NAMESPACES)
     if process_lists is None:
         raise Missing(evidence.describe_gaps())
     error = _error_in_brackets(evidence, _NAMESPACES)
     if process_lists and error:
         evidence.note_gap(f"{_NAMESPACES}:{error}")
-    command_ids = [command_id for command_id in _NAMESPACE_COMMANDS if _was_due(evidence, command_id)]
+    command_ids = [command_id for command_id in _NAMESPACE_COMMANDS if _should_read(evidence, command_id)]
     sections_by_command = {}
     if process_lists:
         sections_by_command = {command_id: _read_sections(evidence, command_id) for command_id in command_ids}
@@ -141,7 +167,7 @@ def build(evidence: Evidence) -> Bgp:
         routers=routers,
         namespaces=_all_namespaces(evidence),
         log=log_summary.build(evidence, _LOG) if routers else None,
-        files=_files(evidence),
+        files=_read_config_files(evidence),
     )
 
 
@@ -149,6 +175,7 @@ def build(evidence: Evidence) -> Bgp:
 
 
 def _is_namespace(header: str) -> bool:
+    """Return whether a section header names one of the agent's BGP namespaces (mbgp*, bgp-*) or a VRF (vrf:*)."""
     return _NAMESPACE_HEADER.fullmatch(header) is not None
 
 
@@ -157,17 +184,18 @@ def _is_vrf(namespace: str) -> bool:
 
 
 def _round_of(command_id: str) -> int:
-    """The round in which a command runs. Paths can only be requested once the prefix is known."""
+    """Return the collection round in which a command runs: 2 for the paths to a prefix, which must be known first, and otherwise 1."""
     return 2 if command_id == _PATHS else 1
 
 
-def _was_due(evidence: Evidence, command_id: str) -> bool:
-    """Whether the command is required, or is optional and was run."""
+def _should_read(evidence: Evidence, command_id: str) -> bool:
+    """Return whether the command is required, or is optional and was collected."""
     return command_id not in _OPTIONAL_COMMANDS or evidence.was_collected(command_id, _round_of(command_id))
 
 
 def _read_sections(evidence: Evidence, command_id: str) -> _Sections:
-    # The exit code of vtysh is the last namespace's; the other ones may have answered.
+    """Split a command's output into sections by namespace or VRF, or return None if the output is unavailable."""
+    # The exit code of vtysh only reflects the last namespace; the daemons in the others may have responded.
     accept = (0,) if command_id in (_NAMESPACES, *_IP_COMMANDS) else None
     text = evidence.text_optional(command_id, _round_of(command_id), accept)
     if text is None:
@@ -176,7 +204,7 @@ def _read_sections(evidence: Evidence, command_id: str) -> _Sections:
 
 
 def _error_in_brackets(evidence: Evidence, command_id: str) -> str:
-    """The first line of the command's standard error, to append to a message; empty if there is none."""
+    """Return the first line of a command's standard error as the message suffix " (error)", or "" if there is none."""
     error = evidence.stderr(command_id).strip().split("\n", 1)[0][:160]
     return f" ({error})" if error else ""
 
@@ -185,7 +213,7 @@ def _error_in_brackets(evidence: Evidence, command_id: str) -> str:
 
 
 def parse_ip_netns(text: str) -> Parsed[list[str]]:
-    """The names in `ip netns list`. Newer releases add the ID that the kernel gave a namespace.
+    """Parse the output of `ip netns list` into namespace names, without the ID that newer releases append.
 
     mbgp1_ns
     bgp-0a1b2c3 (id: 0)
@@ -196,7 +224,10 @@ def parse_ip_netns(text: str) -> Parsed[list[str]]:
 
 
 def _all_namespaces(evidence: Evidence) -> list[str] | None:
-    """All of the host's network namespaces, not only MidoNet's. None in older records."""
+    """Return the sorted names of all the host's network namespaces, not only MidoNet's.
+
+    The command prints them before its first section. The result is None if that list is unusable or missing, as in older records.
+    """
     listing = sections_by_name(evidence.stdout(_NAMESPACES), is_name=_is_namespace).get("")
     parsed = parse_ip_netns(listing.text if listing else "")
     if parsed.state == PARTIAL:
@@ -206,8 +237,8 @@ def _all_namespaces(evidence: Evidence) -> list[str] | None:
     return sorted(parsed.data)
 
 
-def _files(evidence: Evidence) -> Files | None:
-    """The routing daemons' start-up configuration, which only modules collect."""
+def _read_config_files(evidence: Evidence) -> Files | None:
+    """Summarise the routing daemons' configuration files, or return None if they were not collected; only modules collect them."""
     if not evidence.was_collected(_FILES):
         return None
     text = evidence.text_optional(_FILES, accept=(0, 1)) or ""
@@ -220,10 +251,13 @@ def _files(evidence: Evidence) -> Files | None:
             variables.update(file_variables or {})
         elif path.endswith(("/bgpd.conf", "/zebra.conf")):
             daemon_configs.append(file.text)
+    # "bgpd=yes" enables a daemon. Names with an underscore, such as vtysh_enable, are other options.
+    enabled_daemons = sorted(name for name, value in variables.items() if value in ("yes", "1") and "_" not in name)
+    # Redaction hides passwords, but marks the default one.
     has_default_password = any("REDACTED(default)" in config for config in daemon_configs)
     return Files(
         files=sorted(files),
-        daemons=sorted(name for name, value in variables.items() if value in ("yes", "1") and "_" not in name),
+        daemons=enabled_daemons,
         vtysh_enable={"yes": True, "no": False}.get(variables.get("vtysh_enable", "")),
         default_password=has_default_password if daemon_configs else None,
     )
@@ -233,7 +267,11 @@ def _files(evidence: Evidence) -> Files | None:
 
 
 def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, Software | None]:
-    """The router in a namespace, and the software that it runs."""
+    """Build the facts about the BGP router in one namespace from the output of ip and vtysh.
+
+    Returns:
+        (router, software), where the software is "quagga", "frr" or None if unknown.
+    """
     daemon_pids = _daemon_pids(namespace.evidence, process_list)
     links = namespace.read(_LINKS, ip_link.parse)
     addresses = namespace.read(_ADDRESSES, ip_addr.parse)
@@ -246,7 +284,7 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
     router = Router(
         namespace=namespace.name,
         daemon_pids=daemon_pids,
-        links=convert_each(lambda link: _link(link, addresses), links),
+        links=convert_each(lambda link: _router_link(link, addresses), links),
         addresses=convert_each(_cidr, addresses),
         router_id=None,
         local_as=None,
@@ -255,8 +293,8 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
         filters_out=None if sessions is None else _has_outbound_filter(namespace),
         routes=routes,
         paths=None if paths is None else paths["routes"],
-        zebra=_zebra(namespace.evidence, namespace.section(_ZEBRA)),
-        configured=None if config is None else _configured(config, namespace),
+        zebra=_read_zebra(namespace.evidence, namespace.section(_ZEBRA)),
+        configured=None if config is None else _find_router_config(config, namespace),
         timed_out=namespace.timed_out(_SUMMARY),
         has_router=None,
     )
@@ -270,16 +308,22 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
     elif namespace.reports_no_router(_SUMMARY):
         router["has_router"] = False
         router["peers"] = []
-    return router, _software(summary, config)
+    return router, _detect_software(summary, config)
 
 
-def _software(*outputs: vtysh.Summary | vtysh_config.Config | None) -> Software | None:
-    """The software that the first of the daemon's answers reveals."""
-    return next((output["software"] for output in outputs if output and output["software"]), None)
+def _detect_software(*outputs: vtysh.Summary | vtysh_config.Config | None) -> Software | None:
+    """Return "quagga" or "frr" from the first parsed vtysh output that identifies the software, or None if none does."""
+    for output in outputs:
+        if output and output["software"]:
+            return output["software"]
+    return None
 
 
 def _daemon_pids(evidence: Evidence, process_list: Section) -> list[int] | None:
-    """The PIDs of bgpd in a namespace; None if none is listed and the list cannot be trusted."""
+    """Return the PIDs of bgpd in a namespace's process list, which has one "PID command" per line.
+
+    An empty list means that bgpd is not running. If none is found but the listing had errors or invalid lines, the result is None.
+    """
     lines = [line.strip() for line in process_list.text.split("\n") if line.strip()]
     pids = [int(bgpd[1]) for bgpd in map(_BGPD_PROCESS.fullmatch, lines) if bgpd]
     if evidence.stderr(_NAMESPACES).strip():
@@ -291,27 +335,32 @@ def _daemon_pids(evidence: Evidence, process_list: Section) -> list[int] | None:
     return pids
 
 
-def _link(link: ip_link.Link, addresses: list[ip_addr.Address] | None) -> RouterLink:
-    own_addresses = None
+def _router_link(link: ip_link.Link, addresses: list[ip_addr.Address] | None) -> RouterLink:
+    """Combine an interface with its own entries among the namespace's `addresses`, which are None if unknown."""
+    link_addresses = None
     if addresses is not None:
-        own_addresses = [_cidr(address) for address in addresses if address["link"] == link["name"]]
+        link_addresses = [_cidr(address) for address in addresses if address["link"] == link["name"]]
     return RouterLink(
         name=link["name"],
         admin_up=link["admin_up"],
         carrier=link["carrier"],
         oper_state=link["oper_state"],
-        addresses=own_addresses,
+        addresses=link_addresses,
     )
 
 
 def _cidr(address: ip_addr.Address) -> str:
+    """Format an address in CIDR notation, or without a prefix length if that is unknown."""
     if address["prefix_length"] is None:
         return address["address"]
     return f"{address['address']}/{address['prefix_length']}"
 
 
 def _neighbour_state(address: str, neighbours: list[ip_neigh.Neighbour] | None) -> str | None:
-    # Only the IPv4 neighbour table is collected.
+    """Return the state of a peer's ARP entry in lower case, "absent" if it has no entry, or None if that is unknown.
+
+    The state of an IPv6 peer is always unknown, because only the IPv4 neighbour table is collected.
+    """
     if neighbours is None or ":" in address:
         return None
     for neighbour in reversed(neighbours):
@@ -321,12 +370,17 @@ def _neighbour_state(address: str, neighbours: list[ip_neigh.Neighbour] | None) 
 
 
 def _has_outbound_filter(namespace: _Namespace) -> bool:
+    """Return whether `show ip bgp neighbors` reports an outbound policy for any session in the namespace."""
     sessions = namespace.section(_SESSIONS)
     return sessions is not None and "Outbound path policy configured" in sessions.text
 
 
-def _configured(config: vtysh_config.Config, namespace: _Namespace) -> Configured | None:
-    """The first router configured in the VRF; None if there is none, for example because bgpd is stopped."""
+def _find_router_config(config: vtysh_config.Config, namespace: _Namespace) -> Configured | None:
+    """Return the first "router bgp" configuration in the namespace's VRF, which is the default VRF for a network namespace.
+
+    The result is None if there is none, for example because bgpd is stopped. If the configuration was truncated, the list of routes that
+    filters deny is emptied, because it cannot be trusted.
+    """
     vrf = namespace.name[len(VRF_PREFIX) :] if _is_vrf(namespace.name) else ""
     for router in config["routers"]:
         if (router["vrf"] or "default") == (vrf or "default"):
@@ -335,14 +389,17 @@ def _configured(config: vtysh_config.Config, namespace: _Namespace) -> Configure
     return None
 
 
-def _zebra(evidence: Evidence, section: Section | None) -> Zebra | None:
-    """The daemon version and routes of one namespace; None if not collected."""
+def _read_zebra(evidence: Evidence, section: Section | None) -> Zebra | None:
+    """Parse one namespace's daemon version and zebra route table, or return None if neither is available.
+
+    The table counts as complete if it is shorter than the command's line limit and the output was not truncated.
+    """
     if section is None:
         return None
     subsections = _zebra_subsections(section)
-    version_text = subsections.pop("", None)
+    version_section = subsections.pop("", None)
     route_table = next(iter(subsections.values()), None)
-    version = evidence.parse_section_if_any(_ZEBRA, version_text, zebra.parse_vtysh_version)
+    version = evidence.parse_section_if_any(_ZEBRA, version_section, zebra.parse_vtysh_version)
     routes = evidence.parse_section_if_any(_ZEBRA, route_table, zebra.parse_vtysh_routes)
     if version is None and routes is None:
         return None
@@ -353,20 +410,23 @@ def _zebra(evidence: Evidence, section: Section | None) -> Zebra | None:
 
 
 def _zebra_subsections(section: Section) -> dict[str, Section]:
-    """The version, which has no header, and the route table. Their lines are counted from the start of the command's output."""
+    """Split a namespace's zebra output into the version (key "") and the route table (key "routes of …").
+
+    Line numbers are counted from the start of the command's whole output, so that parse errors point at the right line.
+    """
     lines_before = section.first_line - 1
     subsections = sections(section.text, is_name=lambda header: header.startswith("routes of "))
-    return {inner.name: inner._replace(first_line=lines_before + inner.first_line) for inner in subsections}
+    return {subsection.name: subsection._replace(first_line=lines_before + subsection.first_line) for subsection in subsections}
 
 
 # Daemons that share a control socket
 
 
 def _discard_output_of_other_namespaces(evidence: Evidence, routers: list[Router]) -> None:
-    """Discard what a daemon reported for namespaces other than its own.
+    """Clear the facts of routers whose vtysh output may have come from another namespace's daemon.
 
-    Namespaces share the file system, so one daemon may answer for all of them, and they then have the same router ID. Only the
-    namespace with that ID as an address keeps the answer.
+    Namespaces share the file system, and so the control socket. One daemon may therefore respond for all of them, which shows as a
+    duplicate router ID. If exactly one of those namespaces has that ID as an address, it keeps the output; otherwise none does.
     """
     for router in routers:
         if _is_vrf(router["namespace"]) or router["router_id"] is None:
@@ -383,11 +443,12 @@ def _discard_output_of_other_namespaces(evidence: Evidence, routers: list[Router
 
 
 def _has_router_id_as_address(router: Router) -> bool:
+    """Return whether the BGP router ID is one of the addresses in the router's namespace."""
     return any(cidr.split("/", 1)[0] == router["router_id"] for cidr in router["addresses"] or ())
 
 
 def forget_daemon(router: Router) -> None:
-    """Make what the daemon reported unknown."""
+    """Reset every field of the router that its routing daemon reported to None (unknown), in place."""
     router["has_router"] = None
     router["router_id"] = None
     router["local_as"] = None

@@ -27,6 +27,8 @@ from .model import Peer, SessionState, Software
 
 
 class Summary(TypedDict):
+    """The parsed BGP summary: the router's identity and its sessions."""
+
     software: Software | None
     router_id: str | None
     local_as: int | None
@@ -39,11 +41,11 @@ ERROR = re.compile(
     r"|.*command not found|.*[Nn]o such file or directory|.*[Pp]ermission denied|Error"
 )
 _NO_NEIGHBOUR = re.compile(r"%?\s*No (?:\S+ ){0,3}neighbors? (?:is|are|found|configured).*|% No matching neighbor", re.IGNORECASE)
-_HEAD = re.compile(r"BGP router identifier (\S+), local AS number ([0-9.]{1,12})(.*)")
+_ROUTER_IDENTITY = re.compile(r"BGP router identifier (\S+), local AS number ([0-9.]{1,12})(.*)")
 _FAMILY = re.compile(r"((?:IPv[46]|L2VPN|VPNv[46]|Link-State)\b[\w ]*?) Summary(?: \(.*\))?:?")
 _FRR_ONLY = re.compile(r"BGP table version [0-9]+|.* vrf-id -?[0-9]+.*|Displayed neighbors [0-9]+")
 # Lines that say nothing about sessions.
-_OTHER = re.compile(
+_IGNORED_LINE = re.compile(
     r"BGP table version [0-9]+|RIB entries [0-9]+, using .*|Peers [0-9]+, using .*|Peer groups [0-9]+, using .*"
     r"|Total number of (?:neighbors|peers)(?: established)? [0-9]+|Total num\. .*|Displayed neighbors [0-9]+"
     r"|Dynamic neighbor.*|\* - dynamic neighbor"
@@ -72,7 +74,10 @@ _UNIT_SECONDS = {"y": 365 * 86400, "w": 7 * 86400, "d": 86400, "h": 3600, "m": 6
 
 
 def parse_summary(text: str) -> Parsed[Summary]:
-    """``show ip bgp summary`` or ``show bgp summary``. A state that is not known here is None, and so is every neighbour_state."""
+    """Parse the output of ``show ip bgp summary`` or ``show bgp summary``.
+
+    A session state that is not recognised becomes None. Each peer's neighbour_state (its ARP entry) is left None for the caller to set.
+    """
     text = strip_ansi(text)
     scan = Scan(text)
     reader = _TableReader(scan)
@@ -80,13 +85,13 @@ def parse_summary(text: str) -> Parsed[Summary]:
         if line.terminated:
             reader.read(line)
         else:
-            # Any of its columns may be cut short.
+            # Skip a truncated line, because its last value may be cut short.
             scan.truncated = True
     return scan.result(reader.summary, reader.understood, incomplete=bool(reader.wrapped_address))
 
 
 def as_number(text: str) -> int:
-    """An AS number in plain (4200000000) or dotted (64512.10) notation; ValueError otherwise."""
+    """Parse an AS number in plain (4200000000) or dotted (64512.10) notation, and raise ValueError if it is neither."""
     high, dot, low = text.partition(".")
     if not dot:
         return numbers.integer(text)
@@ -94,7 +99,7 @@ def as_number(text: str) -> int:
 
 
 def maybe_as_number(text: str) -> int | None:
-    """An AS number in either notation; None for anything else."""
+    """Parse an AS number in plain or dotted notation, or return None if it is invalid."""
     try:
         return as_number(text)
     except ValueError:
@@ -102,7 +107,11 @@ def maybe_as_number(text: str) -> int | None:
 
 
 def uptime(text: str) -> int | None:
-    """Seconds of ``00:00:33``, ``1d02h03m``, ``05w6d07h``, ``01y02w3d``; None for ``never``; ValueError otherwise."""
+    """Convert a vtysh duration (``00:00:33``, ``1d02h03m``, ``05w6d07h``, ``01y02w3d``) to seconds, and ``never`` to None.
+
+    Raises:
+        ValueError: The text has another format.
+    """
     if text == "never":
         return None
     clock = _UPTIME_CLOCK.fullmatch(text)
@@ -115,18 +124,21 @@ def uptime(text: str) -> int | None:
 
 
 class _TableReader:
-    """Reads the summary line by line."""
+    """The parser's state, which builds the BGP summary line by line."""
 
     def __init__(self, scan: Scan) -> None:
         self.summary = Summary(software=None, router_id=None, local_as=None, peers=[])
         self.understood = False
-        self.wrapped_address = ""  # too long for its column: the rest of its row is on the next line
+        self.wrapped_address = ""  # an address that is too long for its column, so that the rest of its row is on the next line
         self._scan = scan
         self._family: str | None = None
-        self._columns: list[str] = []  # of the table that the next line belongs to
+        self._columns: list[str] = []  # the headings of the current table; empty outside a table
 
     def read(self, line: Line) -> None:
-        """Read one complete line."""
+        """Read one complete line of the BGP summary: a peer's row, a heading, a statistic or an error.
+
+        A blank line ends the current table. A long address is printed on a line of its own, and is kept until the rest of its row follows.
+        """
         text = line.text.strip()
         if not text:
             if not self.wrapped_address:
@@ -137,7 +149,7 @@ class _TableReader:
             self._add_peer(line)
         elif self._read_heading(text):
             self.understood = True
-        elif _OTHER.fullmatch(text):
+        elif _IGNORED_LINE.fullmatch(text):
             if _FRR_ONLY.fullmatch(text):
                 self.summary["software"] = "frr"
         elif ERROR.match(text):
@@ -146,27 +158,35 @@ class _TableReader:
             self._scan.reject(line)
 
     def _add_peer(self, line: Line) -> None:
+        """Add the peer in a table row, whose address may have been on the previous line, or count the line as unparsed."""
         words = f"{self.wrapped_address} {line.text}".split()
         self.wrapped_address = ""
         try:
-            self.summary["peers"].append(_peer(words, self._columns, self._family))
+            self.summary["peers"].append(_parse_peer(words, self._columns, self._family))
         except ValueError:
             self._scan.reject(line)
 
     def _read_heading(self, text: str) -> bool:
+        """Read a heading of the BGP summary, and return whether the line is one.
+
+        Headings are the column names, an address family (FRR only), the router's identity, and the notice that there are no neighbours.
+        """
         if text.startswith("Neighbor ") and "State/PfxRcd" in text:
             self._columns = text.split()
         elif family := _FAMILY.fullmatch(text):
             self._family = family.group(1)
             self.summary["software"] = "frr"
-        elif identity := _HEAD.fullmatch(text):
+        elif identity := _ROUTER_IDENTITY.fullmatch(text):
             self._read_identity(*identity.groups())
         else:
             return _NO_NEIGHBOUR.fullmatch(text) is not None
         return True
 
     def _read_identity(self, router_id: str, local_as: str, rest: str) -> None:
-        """Store the router's ID, AS number and software. Every address family repeats them, and the first one wins."""
+        """Store the router's ID, AS number and software from a "BGP router identifier …" line.
+
+        Every address family repeats the line, and the first one wins. Only FRR prints "vrf-id" in `rest`, the text after the AS number.
+        """
         summary = self.summary
         if summary["router_id"] is None:
             summary["router_id"] = router_id
@@ -177,11 +197,12 @@ class _TableReader:
 
 
 def _is_lone_address(text: str) -> bool:
-    """Whether a neighbour is alone on its line: an address or an interface's name, nothing else."""
-    return " " not in text and any(sign in text for sign in ":.(")
+    """Return whether a line holds only a neighbour's address or name, as happens when it is too long for its column."""
+    return " " not in text and any(character in text for character in ":.(")
 
 
 def _is_row(text: str) -> bool:
+    """Return whether a line starts like a row of the BGP summary: neighbour, BGP version, AS number and further columns."""
     words = text.split(None, 3)
     if len(words) < 4:
         return False
@@ -189,31 +210,43 @@ def _is_row(text: str) -> bool:
     return version in ("4", "5") and remote_as[0].isdigit()
 
 
-def _peer(words: list[str], columns: list[str], family: str | None) -> Peer:
-    """Read a row by the names of the table's columns. Raises ValueError if it does not fit them."""
-    remaining = deque(words)
-    peer: Peer = {**blank(Peer), "address": _address(remaining.popleft()), "family": family}
+def _parse_peer(words: list[str], columns: list[str], family: str | None) -> Peer:
+    """Parse the words of a row in the BGP summary, given the table's column headings and address family.
+
+    The free text in the Desc column is ignored, and the PfxSnt column may be empty.
+
+    Raises:
+        ValueError: The row does not match the columns.
+    """
+    remaining_words = deque(words)
+    peer: Peer = {**blank(Peer), "address": _bare_address(remaining_words.popleft()), "family": family}
     for column in columns[1:]:
-        if column == "Desc" or (column == "PfxSnt" and not remaining):
+        if column == "Desc" or (column == "PfxSnt" and not remaining_words):
             return peer
-        if not remaining:
+        if not remaining_words:
             raise ValueError("a column is missing")
-        _read_column(peer, column, remaining)
-    if remaining:
+        _read_column(peer, column, remaining_words)
+    if remaining_words:
         raise ValueError("more words than columns")
     return peer
 
 
-def _read_column(peer: Peer, column: str, remaining: deque[str]) -> None:
-    """Consume one column's words. Raises ValueError if they do not fit it."""
-    word = remaining.popleft()
+def _read_column(peer: Peer, column: str, remaining_words: deque[str]) -> None:
+    """Remove one column's value from the front of a summary row's words, and store it in `peer`.
+
+    A state such as "Idle (Admin)" takes two words. Columns that are not stored, such as MsgRcvd, must be numeric.
+
+    Raises:
+        ValueError: The value is not valid for the column.
+    """
+    word = remaining_words.popleft()
     if column == "AS":
         peer["remote_as"] = as_number(word)
     elif column == "Up/Down":
         peer["uptime_s"] = uptime(word)
     elif column == "State/PfxRcd":
-        if word == "Idle" and remaining and remaining[0].startswith("("):
-            word += " " + remaining.popleft()
+        if word == "Idle" and remaining_words and remaining_words[0].startswith("("):
+            word += " " + remaining_words.popleft()
         _read_state(peer, word)
     elif column == "PfxSnt":
         peer["prefixes_sent"] = maybe_integer(word)
@@ -223,8 +256,8 @@ def _read_column(peer: Peer, column: str, remaining: deque[str]) -> None:
         raise ValueError("not a counter")
 
 
-def _address(word: str) -> str:
-    """The bare address in ``rtr1(203.0.113.1)`` (host names shown) or ``*203.0.113.1`` (a dynamic neighbour)."""
+def _bare_address(word: str) -> str:
+    """Extract the address from ``rtr1(203.0.113.1)`` (host names shown) or ``*203.0.113.1`` (a dynamic neighbour)."""
     word = word.lstrip("*")
     if word.endswith(")") and "(" in word:
         return word[word.index("(") + 1 : -1]
@@ -232,7 +265,14 @@ def _address(word: str) -> str:
 
 
 def _read_state(peer: Peer, word: str) -> None:
-    """Read the State/PfxRcd column. An established session shows its number of prefixes in place of its state."""
+    """Store the value of the State/PfxRcd column in `peer`.
+
+    In place of its state, an established session shows its number of prefixes, or "(Policy)" if a missing policy blocks them. The name of
+    an unknown state is tolerated, and leaves the state unset.
+
+    Raises:
+        ValueError: The value cannot be a state.
+    """
     prefixes = maybe_integer(word)
     if prefixes is not None and prefixes >= 0:
         peer.update({"state": "established", "prefixes_received": prefixes, "policy_blocked": False})

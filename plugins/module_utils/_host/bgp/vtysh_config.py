@@ -25,17 +25,19 @@ from .vtysh import ERROR, as_number
 
 
 class Config(TypedDict):
+    """The parsed running configuration, with one router for each "router bgp" section."""
+
     software: Software | None
     routers: list[Configured]
 
 
-_START = re.compile(r"(?:Building configuration\.\.\.|Current configuration:)")
-_FRR = re.compile(r"frr (?:version|defaults) \S.*")
+_CONFIG_BANNER = re.compile(r"(?:Building configuration\.\.\.|Current configuration:)")
+_FRR_BANNER = re.compile(r"frr (?:version|defaults) \S.*")
 _ROUTER = re.compile(r"router bgp ([0-9.]{1,12})(?: (?:vrf|view) (\S+))?(?: as-notation \S+)?")
-# A command of the configuration language: words, indented by its section. Anything else did not come from the daemon.
+# A configuration command, without its indentation. A line that is not printable ASCII is rejected.
 _COMMAND = re.compile(r"[!-~][ -~]*")
 # Keywords that start a command outside and inside BGP sections, in Quagga 0.99 to 1.2 and FRR 3 to 10.
-_ANYWHERE = frozenset(
+_GENERAL_KEYWORDS = frozenset(
     """
     accept-lifetime access-class access-list address address-family admin-grp affinity affinity-map affinity-mode agentx
     allow-external-route-update allow-reserved-ranges area authentication auto-cost ava-bw babel bandwidth banner behavior bfd bgp
@@ -53,7 +55,7 @@ _ANYWHERE = frozenset(
     timers timestamp traffic-eng transmit-interval tunnel unrsv-bw use-bw username vni vrf vrrp write-multiplier zebra
     """.split()
 )
-_IN_BGP = frozenset(
+_BGP_KEYWORDS = frozenset(
     """
     address-family advertise advertise-all-vni advertise-default-gw advertise-pip advertise-subnet advertise-svi-ip
     advertisement-delay aggregate-address auto-route-target auto-summary autort bgp bmp coalesce-time dampening default
@@ -68,7 +70,10 @@ _IN_BGP = frozenset(
 
 
 def parse_running_config(text: str) -> Parsed[Config]:
-    """``show running-config``. A configuration without its last line "end" is partial."""
+    """Parse the BGP routers in the output of ``show running-config``.
+
+    The result is partial if the closing "end" is missing. Error messages are only recognised before the configuration starts.
+    """
     scan = Scan(text)
     reader = _ConfigReader()
     has_end = False
@@ -93,43 +98,51 @@ def parse_running_config(text: str) -> Parsed[Config]:
 
 
 class _ConfigReader:
-    """Reads commands, and passes those inside a "router bgp" section on to it."""
+    """The parser's state, which detects the software and groups commands into "router bgp" sections."""
 
     def __init__(self) -> None:
         self.software: Software | None = None  # None until the text is recognisable as a configuration
         self.sections: list[_RouterSection] = []
-        self._section: _RouterSection | None = None  # the one that indented commands belong to
+        self._section: _RouterSection | None = None  # the section that indented commands belong to
 
     def read(self, command: str, indented: bool) -> None:
-        """Read one command. Raises ValueError if it is not understood."""
+        """Read one configuration command, and pass it to the current "router bgp" section if it is indented below one.
+
+        The software is assumed to be Quagga unless a line identifies FRR.
+
+        Raises:
+            ValueError: The command is not understood.
+        """
         if not _COMMAND.fullmatch(command):
             raise ValueError("not a command")
         words = command.split()
-        if _START.fullmatch(command):
+        if _CONFIG_BANNER.fullmatch(command):
             self.software = self.software or "quagga"
-        elif _FRR.fullmatch(command):
+        elif _FRR_BANNER.fullmatch(command):
             self.software = "frr"
             self._section = None
         elif command.startswith("router bgp"):
             self._start_section(command)
         elif self._section is not None and indented:
-            _require_keyword(words, _IN_BGP)
+            _require_keyword(words, _BGP_KEYWORDS)
             self._section.read(words)
         else:
-            _require_keyword(words, _ANYWHERE)
+            _require_keyword(words, _GENERAL_KEYWORDS)
             self._section = None
 
     def _start_section(self, command: str) -> None:
-        head = _ROUTER.fullmatch(command)
-        if head is None:
+        """Start a section for a "router bgp AS [vrf NAME]" command, and raise ValueError if the command is malformed."""
+        heading = _ROUTER.fullmatch(command)
+        if heading is None:
             raise ValueError("not a BGP router")
-        local_as, vrf = head.groups()
+        local_as, vrf = heading.groups()
         self._section = _RouterSection(as_number(local_as), vrf)
         self.sections.append(self._section)
         self.software = self.software or "quagga"
 
 
 def _require_keyword(words: list[str], keywords: frozenset[str]) -> None:
+    """Raise ValueError unless the command's first word, after any "no", is one of the keywords."""
     is_negation = words[0] == "no" and len(words) > 1
     keyword = words[1] if is_negation else words[0]
     if keyword not in keywords:
@@ -138,7 +151,7 @@ def _require_keyword(words: list[str], keywords: frozenset[str]) -> None:
 
 @dataclass
 class _Peer:
-    """The settings of a neighbour or a peer group. Those that are None are inherited."""
+    """The settings of a neighbour or a peer group. A neighbour inherits unset (None) settings from its group."""
 
     remote_as: int | None = None
     shutdown: bool = False
@@ -147,6 +160,10 @@ class _Peer:
     exchanges_ipv4: bool | None = None
 
     def read_option(self, option: str, *values: str) -> None:
+        """Apply the option and values of a "neighbor NAME OPTION VALUES…" command, ignoring options that are not needed.
+
+        "peer-group" with a value joins that group. Without a value, it declares NAME itself to be a group.
+        """
         if option == "remote-as" and len(values) == 1:
             self.remote_as = None if values[0] in ("external", "internal", "auto") else as_number(values[0])
         # "shutdown rtt 150 count 5" shuts the session down only when it gets slow.
@@ -157,6 +174,7 @@ class _Peer:
             self.is_group = not values
 
     def inherit(self, group: _Peer) -> None:
+        """Fill in unset settings from the peer group; a group that is shut down also shuts down its members."""
         if self.remote_as is None:
             self.remote_as = group.remote_as
         if self.exchanges_ipv4 is None:
@@ -165,7 +183,7 @@ class _Peer:
 
 
 class _RouterSection:
-    """The commands below one "router bgp"."""
+    """The settings in one "router bgp" section."""
 
     def __init__(self, local_as: int, vrf: str | None) -> None:
         self._local_as = local_as
@@ -176,7 +194,11 @@ class _RouterSection:
         self._peers: dict[str, _Peer] = defaultdict(_Peer)  # neighbours and peer groups, by name
 
     def read(self, words: list[str]) -> None:
-        """Read one command. Raises ValueError for an invalid AS number."""
+        """Apply one command of a "router bgp" section, ignoring all but neighbours, networks and address families.
+
+        Raises:
+            ValueError: A neighbour's AS number is invalid.
+        """
         enabled = words[0] != "no"
         if not enabled:
             words = words[1:]
@@ -196,6 +218,12 @@ class _RouterSection:
             self._read_neighbour(arguments[0], arguments[1:], enabled)
 
     def _read_neighbour(self, name: str, words: list[str], enabled: bool) -> None:
+        """Apply a "neighbor NAME …" command to the neighbour or peer group.
+
+        Args:
+            words: The words after the name. The word "interface", as in "neighbor eth0 interface remote-as 64512", is skipped.
+            enabled: False if the command starts with "no". Of such commands, only "activate" has an effect.
+        """
         if words == ["activate"]:
             if self._in_ipv4_unicast:
                 self._peers[name].exchanges_ipv4 = enabled
@@ -206,18 +234,18 @@ class _RouterSection:
                 peer.read_option(*words)
 
     def router(self, filters: RouteFilters) -> Configured:
-        """The router with its IPv4 neighbours, and the routes that its filters deny."""
-        neighbours = self._neighbours()
-        ipv4_neighbours = [
-            ConfiguredNeighbour(address=address, remote_as=peer.remote_as, shutdown=peer.shutdown)
-            for address, peer in neighbours.items()
-            if peer.exchanges_ipv4 or (peer.exchanges_ipv4 is None and self._ipv4_by_default)
-        ]
-        denials = list(self._denials(neighbours, filters))
+        """Return the router's configuration, with its IPv4 neighbours and the routes that its filters deny."""
+        neighbours = self._resolve_neighbours()
+        ipv4_neighbours = []
+        for address, peer in neighbours.items():
+            exchanges_ipv4 = self._ipv4_by_default if peer.exchanges_ipv4 is None else peer.exchanges_ipv4
+            if exchanges_ipv4:
+                ipv4_neighbours.append(ConfiguredNeighbour(address=address, remote_as=peer.remote_as, shutdown=peer.shutdown))
+        denials = list(self._find_denials(neighbours, filters))
         return Configured(vrf=self._vrf, local_as=self._local_as, neighbours=ipv4_neighbours, networks=self._networks, denials=denials)
 
-    def _neighbours(self) -> dict[str, _Peer]:
-        """The neighbours by address, with the settings of their peer groups applied. The groups themselves are not neighbours."""
+    def _resolve_neighbours(self) -> dict[str, _Peer]:
+        """Apply each peer group's settings to its members, and return the neighbours by address, without the groups."""
         for peer in self._peers.values():
             if peer.group in self._peers:
                 group = self._peers[peer.group]
@@ -225,7 +253,8 @@ class _RouterSection:
                 peer.inherit(group)
         return {address: peer for address, peer in self._peers.items() if not peer.is_group}
 
-    def _denials(self, neighbours: dict[str, _Peer], filters: RouteFilters) -> Iterator[Denial]:
+    def _find_denials(self, neighbours: dict[str, _Peer], filters: RouteFilters) -> Iterator[Denial]:
+        """Yield each case in which a neighbour's filter is certain to block the incoming default route or an announced network."""
         routes = [("in", "0.0.0.0/0"), *(("out", network) for network in self._networks)]
         for address, peer in neighbours.items():
             for direction, network in routes:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ``show ip bgp neighbors`` of Quagga and FRR; also what midonet-cli shows as a port's bgp-status.
+"""Read ``show ip bgp neighbors`` of Quagga and FRR, which midonet-cli also shows as a port's bgp-status.
 
     BGP neighbor is 203.0.113.1, remote AS 64512, local AS 64513, external link
       BGP version 4, remote router ID 203.0.113.1, local router ID 203.0.113.10
@@ -28,16 +28,16 @@ from ..parsing.parsed import Parsed, blank
 from .model import Session
 from .vtysh import ERROR, STATES, maybe_as_number, uptime
 
-_START = re.compile(
+_SESSION_HEADING = re.compile(
     r"BGP neighbor (?:is|on) (\S{1,64})(?: \S{1,64})?, +remote AS (?:[0-9.]{1,12}|Unspecified), +local AS ([0-9.]{1,12})[^,]{0,60},"
     r" +(?:(?:confed-)?(?:internal|external)|unspecified) link.*"
 )
-_STATES = {printed.lower(): state for printed, state in STATES.items()}
+_STATES = {name.lower(): state for name, state in STATES.items()}
 _STATE = re.compile(r"BGP state = (\w{1,20})(?:, up for \S{1,30})?( \(NSF passive\))?.*")
 _ACCEPTED = re.compile(r"([0-9]{1,12}) accepted(?: prefix(?:es)?.*|, [0-9]{1,12} sent prefixes.*)")
 _LAST_RESET = re.compile(r"Last reset ([0-9]\S{0,30}?|never)(?:,? +(?:due to )?(\S.*))?")
 # Each group is named after the field that it fills.
-_NUMBERS = re.compile(
+_NUMERIC_FIELDS = re.compile(
     r"(?:Hold|Last read .{1,60}, hold) time is (?P<hold_time_s>[0-9]{1,6})(?: seconds)?,"
     r" keepalive interval is (?P<keepalive_s>[0-9]{1,6}) seconds"
     r"|Configured hold time is (?P<configured_hold_time_s>[0-9]{1,6})(?: seconds)?,"
@@ -52,7 +52,7 @@ _NUMBERS = re.compile(
 _FAMILY = r"(?:(?:IPv[46]|VPNv[46]|L2VPN|Link-State)[ -][\w/ -]{1,30}|VPNv[46])"
 # Lines to ignore, in the order that bgp_show_peer() prints them (bgp_vty.c in Quagga 0.99 to 1.2 and FRR 3 to 10). Most are matched by
 # prefix. Any other line is reported as unparsed.
-_OTHER = re.compile(
+_IGNORED_LINE = re.compile(
     # The peer itself.
     r"(?:Local Role|Remote Role|Domainname): .*|(?:Member of peer-group|Belongs to the subnet range group:?) .*|Last read .*"
     r"|Configured tcp-mss is .*|Configured conditional advertisements interval is .*|Time until conditional advertisements begin is .*"
@@ -98,11 +98,14 @@ _OTHER = re.compile(
     r"|Shutdown .*|Read thread: .*|Message received .*|Message: .*|(?:[0-9A-F]{2,8} )*[0-9A-F]{2,8}|TTL[ -]security.*"
     r"|(?:BFD: )?Type: .*|BFD(?: Hold Time .*|: .*)|Detect Mul(?:tiplier)?: .*|Status: .*|(?:BFD )?[Pp]rofile: .*"
 )
-_MESSAGE = re.compile(r'^ +"([^"\n]{1,64})": ?\{\n +"lastShutdownDescription": ?(".*"),?$', re.MULTILINE)
+_SHUTDOWN_MESSAGE = re.compile(r'^ +"([^"\n]{1,64})": ?\{\n +"lastShutdownDescription": ?(".*"),?$', re.MULTILINE)
 
 
 def parse(text: str) -> Parsed[list[Session]]:
-    """Every session in its order. The answer is partial if one has no state."""
+    """Parse the output of ``show ip bgp neighbors`` into its sessions, in order.
+
+    A peer's shutdown message is appended to the reason for the last reset. The result is partial if a session has no state.
+    """
     text = strip_ansi(text)
     scan = Scan(text)
     sessions = _read_sessions(scan)
@@ -120,36 +123,41 @@ def parse(text: str) -> Parsed[list[Session]]:
 
 
 def _read_sessions(scan: Scan) -> list[Session]:
+    """Parse one session from each "BGP neighbor is …" block, and report errors and unrecognised lines to `scan`.
+
+    An administrative shutdown has a line of its own, so it is combined with the state "idle" into "idle_admin" at the end.
+    """
     sessions: list[Session] = []
-    shut_down = []
+    shut_down_sessions = []
     for line, stripped in scan.complete_lines(reject_truncated=False):
-        if heading := _START.fullmatch(stripped):
+        if heading := _SESSION_HEADING.fullmatch(stripped):
             address, local_as = heading.groups()
             sessions.append({**blank(Session), "address": address.strip(":,").lstrip("*"), "local_as": maybe_as_number(local_as)})
         elif not sessions and _is_error(stripped):
             scan.note_error(stripped)
         elif sessions and stripped.startswith("Administratively shut down"):
-            shut_down.append(sessions[-1])
+            shut_down_sessions.append(sessions[-1])
         elif not sessions or not _read_detail(sessions[-1], stripped):
             scan.reject(line)
-    for session in shut_down:
+    for session in shut_down_sessions:
         if session["state"] == "idle":
             session["state"] = "idle_admin"
     return sessions
 
 
 def _is_error(line: str) -> bool:
+    """Return whether a line is an error message from vtysh or bgpd."""
     return ERROR.match(line) is not None or line.startswith(("No such neighbor", "BGP instance not found"))
 
 
 def _read_detail(session: Session, line: str) -> bool:
-    """Read a line below a session's heading. Returns False if it is not recognised."""
-    if numbers := _NUMBERS.fullmatch(line):
+    """Store the values of one line in a "BGP neighbor is …" block in `session`, and return whether the line was recognised."""
+    if numbers := _NUMERIC_FIELDS.fullmatch(line):
         fields: Any = {field: int(digits) for field, digits in numbers.groupdict().items() if digits}
         session.update(fields)
     elif state := _STATE.fullmatch(line):
         name, nsf_passive = state.groups()
-        # Graceful restart: the peer's routes stay in use until it is back, or its time is over.
+        # Graceful restart: the peer's routes stay in use until it is back or the restart timer expires.
         session["state"] = "restarting" if nsf_passive else _STATES.get(name.lower())
     elif accepted := _ACCEPTED.fullmatch(line):  # once for each address family
         session["accepted_prefixes"] = (session["accepted_prefixes"] or 0) + int(accepted[1])
@@ -163,19 +171,20 @@ def _read_detail(session: Session, line: str) -> bool:
     elif line.startswith("Peer Authentication Enabled"):
         session["password"] = True
     else:
-        return _OTHER.fullmatch(line) is not None
+        return _IGNORED_LINE.fullmatch(line) is not None
     return True
 
 
 def _shutdown_messages(text: str) -> dict[str, str]:
-    """The messages that the collector appended, by neighbour."""
+    """Return the peers' shutdown messages by address, from the lines of FRR's JSON that the collector appends to the output."""
     if "lastShutdownDescription" not in text:
         return {}
-    quoted = _MESSAGE.findall("\n".join(line.text for line in lines(text)))
-    return {address: _unquote(message) for address, message in quoted}
+    quoted_messages = _SHUTDOWN_MESSAGE.findall("\n".join(line.text for line in lines(text)))
+    return {address: _unquote(message) for address, message in quoted_messages}
 
 
 def _unquote(text: str) -> Any:
+    """Decode a JSON string, or only strip its quotes if it is not valid JSON."""
     try:
         return json.loads(text)
     except ValueError:

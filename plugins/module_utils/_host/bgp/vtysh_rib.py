@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the BGP table of Quagga and FRR, and the part of it that a neighbour is sent.
+"""Read the BGP table of Quagga and FRR, and the routes that are advertised to a neighbour.
 
     BGP table version is 2, local router ID is 203.0.113.10, vrf id 0
        Network          Next Hop            Metric LocPrf Weight Path
@@ -30,7 +30,7 @@ from .vtysh import ERROR
 
 
 class Table(TypedDict):
-    """displayed_networks and displayed_paths are the daemon's own count below the table."""
+    """A parsed BGP table. displayed_networks and displayed_paths are the totals in its footer, or None if not printed."""
 
     routes: list[Path]
     displayed_networks: int | None
@@ -39,24 +39,25 @@ class Table(TypedDict):
 
 # A locally originated network: weight 32768 and no next hop.
 OWN_WEIGHT = 32768
-# Some announce the default route in two halves.
-_DEFAULTS = ("0.0.0.0/0", "0.0.0.0/1", "::/0")
+# Some peers announce the default route in two halves, so the first half counts as well.
+_DEFAULT_ROUTES = ("0.0.0.0/0", "0.0.0.0/1", "::/0")
 
 _COLUMNS = re.compile(r" {2,12}Network +Next Hop +Metric +LocPrf +Weight +Path")
-_OTHER = re.compile(
+_IGNORED_LINE = re.compile(
     r"(?:Status|Origin|Nexthop|RPKI validation) codes: .*|i internal, r RIB-failure, .*|h history, .*|.* = multipath,.*|BGP route .*"
     r"|Originating default network .*|Network .*Path|\s*r RIB-failure.*|(?:Route Distinguisher|Paths|Instance|For address family).*:?.*"
     r"|BGP table version is [0-9]+, local router ID is [0-9.]{7,15}(?:, .*)?|Default local pref [0-9]+, local AS [0-9.]{1,12}"
 )
-_FOOT = re.compile(
+_FOOTER = re.compile(
     r"(?:Displayed +([0-9]{1,12}) (?:out of [0-9]+ total prefixes?|routes and ([0-9]{1,12}) total paths).*"
     r"|Total number of prefixes ([0-9]{1,12}).*|Total number of prefixes \S+ advertised .*)"
 )
-# No such neighbour, no such table, an empty one.
+# The daemon's messages for an unknown neighbour, a missing table and an empty table.
 _REFUSAL = re.compile(r"%? ?No (?:such neighbor|BGP process|BGP prefixes|neighbor)\b.*", re.IGNORECASE)
-_EMPTY = re.compile(r"%? ?No BGP (?:prefixes|network)\b.*|No BGP prefixes displayed.*", re.IGNORECASE)
+_EMPTY_TABLE = re.compile(r"%? ?No BGP (?:prefixes|network)\b.*|No BGP prefixes displayed.*", re.IGNORECASE)
 
 _ORIGINS = {"i": "igp", "e": "egp", "?": "incomplete"}
+_ROW_START_CHARACTERS = " *sdhurSRVIN=>"  # a space or a status code
 _STATUS_FIELD = re.compile(r"[ sdhurSRVIN*>=i]{2,12}")
 _NETWORK = re.compile(r"([0-9]{1,3}(?:\.[0-9]{1,3}){3})(?:/([0-9]{1,2}))?|[0-9a-fA-F:.]{2,45}/[0-9]{1,3}")
 _NEXT_HOP = re.compile(r"(?:[0-9a-fA-F:.]{2,45}|[A-Za-z0-9_.-]{1,64})(?:\([^()\s]{1,64}\))?(?:@[0-9]+)?<?")
@@ -64,7 +65,10 @@ _PATH = re.compile(r"(?:([0-9,{}() .]{1,2000}?) )?([ie?])")
 
 
 def parse(text: str) -> Parsed[Table]:
-    """``show ip bgp`` or ``show ip bgp neighbors A advertised-routes``. A table without its last lines is partial."""
+    """Parse the output of ``show ip bgp`` or ``show ip bgp neighbors ADDRESS advertised-routes``.
+
+    The result is partial if the footer is missing, or its totals show that rows are missing.
+    """
     return _read_table(text, is_excerpt=False)
 
 
@@ -74,10 +78,10 @@ def parse_part(text: str) -> Parsed[Table]:
 
 
 def parse_vtysh_rib_summary(text: str) -> Parsed[Routes]:
-    """The default route, the locally originated networks and the size of ``show ip bgp``.
+    """Summarise ``show ip bgp`` as its default routes, its locally originated networks and the size of the table.
 
     A table with the whole Internet has 900,000 rows, so the collector keeps only the first ones, the router's own and the totals.
-    The counts are the daemon's totals if it prints them, and otherwise those of the rows.
+    The counts are the daemon's totals if it prints them, and otherwise the rows are counted.
     """
     parsed = parse(text)
     paths = parsed.data["routes"]
@@ -87,20 +91,21 @@ def parse_vtysh_rib_summary(text: str) -> Parsed[Routes]:
         networks=_count_networks(paths) if network_total is None else network_total,
         paths=len(paths) if path_total is None else path_total,
         complete=parsed.state == OK and path_total in (None, len(paths)),
-        default=[path for path in paths if path["network"] in _DEFAULTS],
+        default=[path for path in paths if path["network"] in _DEFAULT_ROUTES],
         own=[path for path in paths if path["weight"] == OWN_WEIGHT],
     )
     return Parsed(parsed.state, routes, parsed.unparsed, parsed.error)
 
 
-def _network(text: str) -> str | None:
-    """A network in CIDR notation, with the classful length if Quagga omits it. None if invalid."""
+def _parse_network(text: str) -> str | None:
+    """Return a network in CIDR notation, adding the classful prefix length that Quagga omits, or None if the text is invalid."""
     if not _NETWORK.fullmatch(text):
         return None
     return text if "/" in text else f"{text}/{_classful_length(text)}"
 
 
 def _classful_length(address: str) -> int:
+    """Return the prefix length of an IPv4 address's class (A, B or C), or 0 for the default route."""
     if address == "0.0.0.0":
         return 0
     first_octet = int(address.partition(".")[0])
@@ -117,9 +122,10 @@ class _WrappedRow(NamedTuple):
 
 
 class _RowReader:
-    """Reads the rows below one heading."""
+    """A parser for the rows of a BGP table."""
 
     def __init__(self, heading: str) -> None:
+        """Take the positions of the columns from the table's heading line."""
         self._network_start = heading.index("Network")
         self._metric_end = heading.index("Metric") + len("Metric")
         self._preference_end = heading.index("LocPrf") + len("LocPrf")
@@ -133,7 +139,13 @@ class _RowReader:
         return self._wrapped is not None
 
     def read(self, line: str) -> Path | None:
-        """Return a route, or None if the row continues on the next line. Raises ValueError if it is not a row."""
+        """Parse one line of the BGP table into a path, or return None if the row continues on the next line.
+
+        A row wraps after a long network or next hop. A row with an empty Network column is another path to the previous network.
+
+        Raises:
+            ValueError: The line is not a row, or not the expected continuation of one.
+        """
         status = line[: self._network_start]
         if self._wrapped is not None:
             wrapped = self._wrapped
@@ -151,7 +163,7 @@ class _RowReader:
                 raise ValueError("a path without a network")
             return self._read_from_next_hop(status, line, self._network_start)
         printed_network = rest.partition(" ")[0]
-        network = _network(printed_network)
+        network = _parse_network(printed_network)
         if network is None:
             raise ValueError("not a network")
         self._network = network
@@ -161,6 +173,15 @@ class _RowReader:
         return self._read_from_next_hop(status, line, self._network_start + len(printed_network))
 
     def _read_from_next_hop(self, status: str, line: str, offset: int) -> Path | None:
+        """Parse a BGP table row from its next hop onwards, or return None if the row wraps after the next hop.
+
+        Args:
+            status: The row's status codes, such as "*>".
+            offset: The position in the line from which to look for the next hop.
+
+        Raises:
+            ValueError: The rest of the line is malformed.
+        """
         next_hop, *attributes = line[offset:].split(None, 1)
         if not _NEXT_HOP.fullmatch(next_hop):
             raise ValueError("not a next hop")
@@ -170,9 +191,18 @@ class _RowReader:
         return self._read_attributes(status, next_hop, line, line.index(next_hop, offset) + len(next_hop))
 
     def _read_attributes(self, status: str, next_hop: str, line: str, offset: int) -> Path:
-        """Read the columns after the next hop."""
-        # Each number ends below the end of its heading. Only a preference can be too long for its column (%10u, %7u, %7u): it follows
-        # the metric without a blank then, and moves the weight.
+        """Parse the metric, local preference, weight, AS path and origin of a BGP table row, and return the complete path.
+
+        Args:
+            status: The row's status codes, such as "*>".
+            next_hop: The next hop as printed. Suffixes that start with "(", "@" or "<" are removed.
+            offset: The position in the line just after the next hop; 0 if the next hop was on the previous line.
+
+        Raises:
+            ValueError: A column is malformed.
+        """
+        # The numbers are right-aligned below their headings (%10u, %7u, %7u). Only the local preference can overflow its column. It then
+        # follows the metric without a space, and pushes the weight to the right.
         metric_end = max(offset, self._metric_end)
         preference_end = _end_of_number(line, max(metric_end, self._preference_end))
         weight_end = self._weight_end + preference_end - self._preference_end
@@ -189,76 +219,82 @@ class _RowReader:
             internal=status.rstrip().endswith("i"),
             dampened="d" in status or "h" in status,  # damped, or withdrawn and kept as history
             next_hop=next_hop.partition("(")[0].partition("@")[0].rstrip("<"),
-            metric=_number(line[offset:metric_end]),
-            local_preference=_number(line[metric_end:preference_end]),
-            weight=_number(line[preference_end:weight_end]),
+            metric=_parse_number(line[offset:metric_end]),
+            local_preference=_parse_number(line[metric_end:preference_end]),
+            weight=_parse_number(line[preference_end:weight_end]),
             as_path=as_path.strip(),
             origin=_ORIGINS[origin],
         )
 
 
 def _end_of_number(line: str, offset: int) -> int:
-    """Move an offset that lies inside a number to its end."""
+    """Return the offset just after the number that `offset` would split, or `offset` itself if it splits no number."""
     while offset < len(line) and line[offset - 1 : offset + 1].isdigit():
         offset += 1
     return offset
 
 
-def _number(column: str) -> int | None:
-    """The number in a column; None if it is empty. Raises ValueError for anything else."""
+def _parse_number(column: str) -> int | None:
+    """Return the integer in a table cell or None if the cell is blank, and raise ValueError for anything else."""
     column = column.strip()
     return numbers.integer(column) if column else None
 
 
 class _TableReader:
-    """Reads a table line by line."""
+    """The parser's state, which builds a BGP table line by line."""
 
     def __init__(self, scan: Scan) -> None:
         self._scan = scan
         self.table = Table(routes=[], displayed_networks=None, displayed_paths=None)
         self.understood = False
         self.has_footer = False
-        self.rows: _RowReader | None = None
+        self.row_reader: _RowReader | None = None
 
     def read(self, line: Line) -> None:
-        """Read one complete line that is not blank."""
+        """Read one complete, non-blank line of a BGP table as a row, a header or footer line, or an error.
+
+        Rows are only expected after the column headings. Other lines can start like a row, so a line that fails as one is tried again.
+        """
         text = line.text.rstrip()
-        if self.rows is not None and (self.rows.is_inside_row or text[0] in " *sdhurSRVIN=>"):
-            if not self._read_row(self.rows, text) and not self._read_frame(text):
+        if self.row_reader is not None and (self.row_reader.is_inside_row or text[0] in _ROW_START_CHARACTERS):
+            if not self._read_row(self.row_reader, text) and not self._read_header_or_footer(text):
                 self._scan.reject(line)
-        elif not self._read_frame(text):
+        elif not self._read_header_or_footer(text):
             self._read_error(line)
 
-    def _read_row(self, rows: _RowReader, line: str) -> bool:
+    def _read_row(self, row_reader: _RowReader, line: str) -> bool:
+        """Return whether the line is a row or part of one, and add its path to the table once the row is complete."""
         try:
-            route = rows.read(line)
+            route = row_reader.read(line)
         except ValueError:
             return False
         if route is not None:
             self.table["routes"].append(route)
         return True
 
-    def _read_frame(self, line: str) -> bool:
-        """Read a line above or below the rows. Returns False if it is not recognised."""
+    def _read_header_or_footer(self, line: str) -> bool:
+        """Read the column headings, the totals, the notice of an empty table or a legend, and return whether the line is one of these."""
         stripped = line.strip()
         if _COLUMNS.fullmatch(line):
-            self.rows = _RowReader(line)
-        elif footer := _FOOT.fullmatch(stripped):
+            self.row_reader = _RowReader(line)
+        elif footer := _FOOTER.fullmatch(stripped):
             displayed_networks, paths, total_networks = footer.groups()
             self._set_totals(optional_int(displayed_networks or total_networks), optional_int(paths))
-        elif _EMPTY.fullmatch(stripped):
+        elif _EMPTY_TABLE.fullmatch(stripped):
             self._set_totals(0, 0)
-        elif not _OTHER.fullmatch(stripped):
+        elif not _IGNORED_LINE.fullmatch(stripped):
             return False
         self.understood = True
         return True
 
     def _set_totals(self, networks: int | None, paths: int | None) -> None:
+        """Store the numbers of networks and paths that the table's footer reports."""
         self.has_footer = True
         self.table["displayed_networks"] = networks
         self.table["displayed_paths"] = paths
 
     def _read_error(self, line: Line) -> None:
+        """Record the line as an error message of vtysh or bgpd if it is one, and otherwise as unparsed."""
         stripped = line.text.strip()
         if _REFUSAL.fullmatch(stripped) or ERROR.match(stripped):
             self._scan.note_error(stripped)
@@ -267,6 +303,11 @@ class _TableReader:
 
 
 def _read_table(text: str, is_excerpt: bool) -> Parsed[Table]:
+    """Parse a BGP table, and mark the result as partial if its footer or some of its rows are missing.
+
+    Args:
+        is_excerpt: True if rows were left out on purpose, so that they need not add up to the footer's totals.
+    """
     scan = Scan(text)
     reader = _TableReader(scan)
     for line in lines(text):
@@ -274,13 +315,13 @@ def _read_table(text: str, is_excerpt: bool) -> Parsed[Table]:
             scan.truncated = True
         elif line.text.strip():
             reader.read(line)
-    lacks_footer = reader.rows is not None and not reader.has_footer
+    lacks_footer = reader.row_reader is not None and not reader.has_footer
     lacks_rows = not is_excerpt and _lacks_rows(reader.table)
     return scan.result(reader.table, reader.understood, incomplete=lacks_footer or lacks_rows)
 
 
 def _lacks_rows(table: Table) -> bool:
-    """Whether the daemon counted more than the text holds."""
+    """Return whether the totals in the table's footer show that rows are missing."""
     if table["displayed_paths"] in (None, len(table["routes"])):
         return False
     # For a filtered table (cidr-only, a neighbour's routes), FRR 8.4 counts all paths but only the networks shown, so compare those.
@@ -288,5 +329,5 @@ def _lacks_rows(table: Table) -> bool:
 
 
 def _count_networks(routes: list[Path]) -> int:
-    """The number of different networks."""
+    """Count the distinct networks that the paths lead to."""
     return len({route["network"] for route in routes})
